@@ -34,7 +34,10 @@ final class NodeSettings {
     int electionTimeoutTicks = config.get(Directives.ELECTION_TIMEOUT_MS) / TICK_MILLIS;
     int heartbeatTicks = Math.max(1, config.get(Directives.HEARTBEAT_MS) / TICK_MILLIS);
     return NodeOptions.DEFAULT.toBuilder()
-        .core(CoreOptions.DEFAULT.withTimes(electionTimeoutTicks, heartbeatTicks))
+        .core(
+            CoreOptions.DEFAULT
+                .withTimes(electionTimeoutTicks, heartbeatTicks)
+                .withMaxHeldBytes(Math.toIntExact(config.get(Directives.REPLICATION_HOLD_BYTES))))
         .maxLogBytes(config.get(Directives.LOG_MAX_BYTES))
         .snapshotBytesPerTick(config.get(Directives.SNAPSHOT_MAX_RATE) * TICK_MILLIS / 1000)
         .maxWriteTicks(config.get(Directives.DISK_STALL_MAX_MS) / TICK_MILLIS)

@@ -16,8 +16,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Thread-safe.
  */
 class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
-  /** After a slow task, nobody stands in for so many tasks. */
-  private static final int TASKS_AFTER_SLOW = 1000;
+  /** After a slow task, this many are left to the thread; twice as many if the next is slow too. */
+  private static final int MIN_TASKS_AFTER_SLOW = 16;
+
+  private static final int MAX_TASKS_AFTER_SLOW = 4096;
 
   private final long slowNanos;
 
@@ -27,8 +29,9 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
   /** Held while a task runs. */
   private final ReentrantLock turn = new ReentrantLock();
 
-  /** For how many more tasks nobody stands in. Confined to the thread that stands in. */
+  // Confined to the thread that stands in.
   private int tasksToLeave;
+  private int tasksAfterSlow = MIN_TASKS_AFTER_SLOW;
 
   /**
    * @param slowNanos a task that takes longer keeps the other thread from its own work
@@ -50,7 +53,7 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
   }
 
   private void runInTurn(Runnable task) {
-    turn.lock(); // Free, unless somebody stands in just now.
+    turn.lock(); // Free, unless another thread is standing in.
     try {
       run(task);
     } finally {
@@ -80,8 +83,8 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
         turn.unlock();
       }
       if (System.nanoTime() - begin > slowNanos) {
-        tasksToLeave = TASKS_AFTER_SLOW;
-      }
+        tasksToLeave = tasksAfterSlow;
+tasksAfterSlow = Math.min(2 * tasksAfterSlow, MAX_TASKS_AFTER_SLOW);} else {tasksAfterSlow = MIN_TASKS_AFTER_SLOW;}
       return true;
     } finally {
       unfinished.decrementAndGet();

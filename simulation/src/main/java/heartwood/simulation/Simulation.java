@@ -118,8 +118,10 @@ public final class Simulation {
             (int) random.between(1, random.chance(0.5) ? 1 << 20 : 2_000),
             (int) random.between(1_000, 1 << 20),
             random.between(500, 1 << 20));
+    // In a third of the runs no entry is held back, in a third a few, in a third all that may be.
+    int[] heldBytes = {0, 300, 1 << 20};
     return new NodeOptions(
-        core,
+        core.withMaxHeldBytes(heldBytes[core.maxWindowBytes() % heldBytes.length]),
         plan.cacheBytes(),
         plan.maxLogBytes(),
         (int) random.between(20, 150),

@@ -11,13 +11,16 @@ package heartwood.raft.core;
  * @param maxWindowBytes bytes that may be in flight to one follower
  * @param maxUncommittedBytes bytes that may wait for a majority; beyond that, proposals are
  *     rejected
+ * @param maxHeldBytes bytes of entries that may wait until the next tick for a follower that the
+ *     majority does not need; 0: every follower gets every entry at once
  */
 public record CoreOptions(
     int electionTimeoutTicks,
     int heartbeatTicks,
     int maxAppendBytes,
     int maxWindowBytes,
-    long maxUncommittedBytes) {
+    long maxUncommittedBytes,
+    int maxHeldBytes) {
   public static final CoreOptions DEFAULT = new CoreOptions(30, 5, 1 << 19, 16 << 20, 256L << 20);
 
   public CoreOptions {
@@ -31,27 +34,74 @@ public record CoreOptions(
     }
   }
 
+  /** Settings with which every follower gets every entry at once. */
+  public CoreOptions(
+      int electionTimeoutTicks,
+      int heartbeatTicks,
+      int maxAppendBytes,
+      int maxWindowBytes,
+      long maxUncommittedBytes) {
+    this(
+        electionTimeoutTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxWindowBytes,
+        maxUncommittedBytes,
+        0);
+  }
+
   /** A copy with other times. One method sets both, because they are checked together. */
   public CoreOptions withTimes(int electionTimeoutTicks, int heartbeatTicks) {
     return new CoreOptions(
-        electionTimeoutTicks, heartbeatTicks, maxAppendBytes, maxWindowBytes, maxUncommittedBytes);
+        electionTimeoutTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxWindowBytes,
+        maxUncommittedBytes,
+        maxHeldBytes);
   }
 
   /** A copy with another limit for AppendEntries. */
   public CoreOptions withMaxAppendBytes(int maxAppendBytes) {
     return new CoreOptions(
-        electionTimeoutTicks, heartbeatTicks, maxAppendBytes, maxWindowBytes, maxUncommittedBytes);
+        electionTimeoutTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxWindowBytes,
+        maxUncommittedBytes,
+        maxHeldBytes);
   }
 
   /** A copy with another limit for bytes in flight to one follower. */
   public CoreOptions withMaxWindowBytes(int maxWindowBytes) {
     return new CoreOptions(
-        electionTimeoutTicks, heartbeatTicks, maxAppendBytes, maxWindowBytes, maxUncommittedBytes);
+        electionTimeoutTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxWindowBytes,
+        maxUncommittedBytes,
+        maxHeldBytes);
   }
 
   /** A copy with another limit for uncommitted bytes. */
   public CoreOptions withMaxUncommittedBytes(long maxUncommittedBytes) {
     return new CoreOptions(
-        electionTimeoutTicks, heartbeatTicks, maxAppendBytes, maxWindowBytes, maxUncommittedBytes);
+        electionTimeoutTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxWindowBytes,
+        maxUncommittedBytes,
+        maxHeldBytes);
+  }
+
+  /** A copy with another limit for entries that wait for the next tick. */
+  public CoreOptions withMaxHeldBytes(int maxHeldBytes) {
+    return new CoreOptions(
+        electionTimeoutTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxWindowBytes,
+        maxUncommittedBytes,
+        maxHeldBytes);
   }
 }

@@ -63,6 +63,28 @@ final class Followers {
     return progress == null ? 0 : progress.matchIndex();
   }
 
+  /** Whether the leader and the followers ahead of this one are a majority. */
+  boolean hasQuorumAheadOf(Progress follower) {
+    return Quorum.agrees(
+        state.configuration(),
+        node -> {
+          Progress other = progressByPeer.get(node);
+          return node.equals(state.self()) || (other != null && other.isAheadOf(follower));
+        });
+  }
+
+  /** Sends every entry at once to a follower for a while. */
+  void hurry(NodeId peer) {
+    Progress progress = progressByPeer.get(peer);
+    if (progress != null) {
+      progress.hurry();
+    }
+  }
+
+  void hurryAll() {
+    progressByPeer.values().forEach(Progress::hurry);
+  }
+
   void tick() {
     int silenceLimitTicks = 2 * state.options().electionTimeoutTicks();
     progressByPeer.values().forEach(progress -> progress.onTick(silenceLimitTicks));

@@ -110,4 +110,7 @@ public sealed interface Input {
    * does not take over the leadership.
    */
   record DiskLow(boolean isLow) implements Input {}
+
+  /** A client waits until all followers have the log, so the leader must not hold entries back. */
+  record ReplicateNow() implements Input {}
 }

@@ -42,6 +42,7 @@ final class LeaderReads {
   void onRequest(NodeId from, ReadIndexRequest request) {
     if (state.isLeader() && state.configuration().isMember(from)) {
       queue.addRequest(from, request.requestId());
+      followers.hurry(from); // It cannot answer before it has the entries.
     } else {
       outbox.send(
           from,

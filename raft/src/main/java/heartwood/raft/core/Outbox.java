@@ -109,7 +109,7 @@ final class Outbox {
   }
 
   void onPersisted(long sequence) {
-    ensure(sequence <= persistSequence, "persist " + sequence + " was requested", state);
+    ensure(sequence <= persistSequence, "a finished persist was requested", state);
     durableSequence = Math.max(durableSequence, sequence);
     while (!persists.isEmpty() && persists.getFirst()[0] <= sequence) {
       long[] done = persists.removeFirst();

@@ -39,6 +39,9 @@ final class Progress {
   private static final int NEVER = Integer.MAX_VALUE / 2;
   private static final long NOT_WANTED = -1;
 
+  /** At least one whole tick, so that a client that asks again and again never waits for one. */
+  private static final int HURRY_TICKS = 2;
+
   private final int maxWindowBytes;
 
   private State state = State.PROBE;
@@ -50,6 +53,15 @@ final class Progress {
 
   /** The index of the next entry to send. */
   private long nextIndex;
+
+  /** Orders followers with equal match indexes: the one that acknowledged first has the lowest. */
+  private long acknowledgement;
+
+  /** Whether entries were sent since the last tick. */
+  private boolean isServedInTick;
+
+  /** For this many more ticks the follower gets every entry at once. */
+  private int hurryTicks;
 
   private int windowBytes = INITIAL_WINDOW_BYTES;
   private long inflightBytes;
@@ -151,7 +163,30 @@ final class Progress {
     return state == State.REPLICATE && inflightBytes < windowBytes;
   }
 
+  /** Whether the follower has had entries in this tick, and no client waits for it. */
+  boolean mayWaitForTick() {
+    return isServedInTick && hurryTicks == 0;
+  }
+
+  /** A client waits until this follower has the whole log. */
+  void hurry() {
+    hurryTicks = HURRY_TICKS;
+  }
+
+  /** Whether this follower takes entries, and has acknowledged more than another, or sooner. */
+  boolean isAheadOf(Progress other) {
+    return state == State.REPLICATE
+        && (matchIndex > other.matchIndex
+            || (matchIndex == other.matchIndex && acknowledgement < other.acknowledgement));
+  }
+
+  /** The leader's acknowledgement with this number has advanced the match index. */
+  void onAdvanced(long number) {
+    acknowledgement = number;
+  }
+
   void onEntriesSent(long toIndex, long bytes) {
+    isServedInTick = true;
     nextIndex = toIndex + 1;
     inflight.addLast(new long[] {toIndex, bytes});
     inflightBytes += bytes;
@@ -259,6 +294,8 @@ final class Progress {
 
   /** Counts a tick. Returns to PROBE if sent entries stay unanswered for too long. */
   void onTick(int silenceLimitTicks) {
+    isServedInTick = false;
+    hurryTicks = Math.max(0, hurryTicks - 1);
     ticksSinceOffer++;
     if (++ticksSinceWanted > 2 * silenceLimitTicks) {
       wantedIndex = NOT_WANTED; // A follower that still needs one will ask again.

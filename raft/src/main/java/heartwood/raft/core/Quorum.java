@@ -34,11 +34,19 @@ public final class Quorum {
   }
 
   private static boolean majorityAgrees(Set<NodeId> voters, Predicate<NodeId> yes) {
-    return voters.stream().filter(yes).count() > voters.size() / 2;
+    return count(voters, yes) > voters.size() / 2;
   }
 
   private static boolean majorityIsBlocked(Set<NodeId> voters, Predicate<NodeId> no) {
-    return voters.size() - voters.stream().filter(no).count() <= voters.size() / 2;
+    return voters.size() - count(voters, no) <= voters.size() / 2;
+  }
+
+  private static int count(Set<NodeId> voters, Predicate<NodeId> counts) {
+    int count = 0;
+    for (NodeId voter : voters) {
+      count += counts.test(voter) ? 1 : 0;
+    }
+    return count;
   }
 
   private static long majorityIndex(Set<NodeId> voters, ToLongFunction<NodeId> matchIndex) {

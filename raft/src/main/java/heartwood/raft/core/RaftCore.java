@@ -138,6 +138,8 @@ public final class RaftCore {
       onPersisted(persisted.sequence());
     } else if (input instanceof Input.ReadIndex read) {
       onReadIndex(read.readId());
+    } else if (input instanceof Input.ReplicateNow) {
+      followers.hurryAll();
     } else if (input instanceof Input.Unreachable unreachable) {
       replication.onUnreachable(unreachable.peer());
     } else if (input instanceof Input.SnapshotStaged snapshot) {
@@ -390,10 +392,12 @@ public final class RaftCore {
   }
 
   private void requireNoOtherLeader(NodeId from) {
-    ensure(
-        !state.isLeader(),
-        "term " + state.currentTerm() + " has one leader, but " + from + " claims it, too",
-        state);
+    if (state.isLeader()) { // The text is costly, and every message of a leader comes here.
+      ensure(
+          false,
+          "term " + state.currentTerm() + " has one leader, but " + from + " claims it, too",
+          state);
+    }
   }
 
   // ---- Replication: Raft §5.3 ----

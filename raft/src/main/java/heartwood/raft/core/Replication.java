@@ -17,6 +17,9 @@ final class Replication {
   private final Followers followers;
   private final Snapshots snapshots;
 
+  /** Counts the replies that have advanced a match index. */
+  private long acknowledgements;
+
   Replication(RaftState state, Outbox outbox, Followers followers, Snapshots snapshots) {
     this.state = state;
     this.log = state.log();
@@ -39,6 +42,9 @@ final class Replication {
       sendEntries(peer, progress.nextIndex(), progress.nextIndex() - 1);
       progress.onProbeSent();
     }
+    if (mayHoldBack(progress)) {
+      return;
+    }
     while (progress.hasRoom() && progress.nextIndex() <= log.lastIndex()) {
       long fromIndex = progress.nextIndex();
       long toIndex = fromIndex;
@@ -51,6 +57,22 @@ final class Replication {
       sendEntries(peer, fromIndex, toIndex);
       progress.onEntriesSent(toIndex, bytes);
     }
+  }
+
+  /**
+   * Whether a follower's entries may wait for the next tick, because quicker followers will commit
+   * them. It then takes many entries with one message and one sync. If a quicker follower falls
+   * silent, this one overtakes it after that tick, and gets entries at once from then on.
+   */
+  private boolean mayHoldBack(Progress progress) {
+    if (!progress.hasRoom() || !progress.mayWaitForTick()) {
+      return false;
+    }
+    long room = state.options().maxHeldBytes();
+    for (long index = progress.nextIndex(); index <= log.lastIndex() && room > 0; index++) {
+      room -= log.bytesAt(index);
+    }
+    return room > 0 && followers.hasQuorumAheadOf(progress);
   }
 
   private void sendEntries(NodeId peer, long fromIndex, long toIndex) {
@@ -78,10 +100,13 @@ final class Replication {
     }
     ensure(
         accepted.matchIndex() <= log.lastIndex(),
-        from + " acknowledges only entries of the leader",
+        "a follower acknowledges only entries of the leader",
         state);
     progress.onActive();
     boolean isNews = progress.maybeUpdate(accepted.matchIndex());
+    if (isNews) {
+      progress.onAdvanced(++acknowledgements);
+    }
     boolean snapshotIsIn =
         progress.state() == Progress.State.SNAPSHOT && progress.matchIndex() >= log.baseIndex();
     if (progress.state() == Progress.State.PROBE || snapshotIsIn) {

@@ -67,6 +67,7 @@ final class Transfer {
     if (chosen == null || progress == null || !state.configuration().isVoter(chosen)) {
       return;
     }
+    progress.hurry();
     successor = chosen;
     hasHandedOver = true;
     elapsedTicks = 0;

@@ -25,6 +25,9 @@ final class Applier {
   private static final int MAX_APPLY_BYTES = 4 << 20;
   private static final int READ_PATIENCE_TICKS = 150;
 
+  /** More reads than this are left to the apply thread. */
+  private static final int MAX_QUICK_READS = 64;
+
   /** Reads committed entries, as {@link SoundEntries} does. Any thread. */
   interface Source {
     List<LogEntry> entries(long fromIndex, long toIndex, int maxBytes);
@@ -149,23 +152,45 @@ final class Applier {
 
   /** Answers reads in order, once the state has applied the index that they need. */
   void serve(List<ReadRequest> requests, long index) {
-    boolean isQuick = requests.size() == 1 && requests.get(0).isQuick();
+
     runApplying(
-        isQuick,
+        areQuick(requests),
         () -> {
           waitingReads.addLast(new Reads(requests, index));
           serveWaitingReads();
         });
   }
 
+  private static boolean areQuick(List<ReadRequest> requests) {
+    int count = 0;
+    for (ReadRequest request : requests) {
+      count += request.count();
+      if (count > MAX_QUICK_READS || !request.isQuick()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /**
-   * Runs a task on the apply thread, or at once if it is quick and that thread is idle. A single
-   * client waits for two changes of threads less then.
+   * Runs a task on the apply thread, or at once if it is quick and that thread is idle. That saves
+   * the client two thread switches.
    */
   private void runApplying(boolean isQuick, Runnable task) {
     boolean isDone =
-        isQuick && executors.apply() instanceof StandInExecutor thread && thread.tryStandIn(task);
+        isQuick
+            && executors.apply() instanceof StandInExecutor thread
+            && thread.tryStandIn(() -> runUnlessBurdened(task));
     if (!isDone) {
+      executors.apply().execute(task);
+    }
+  }
+
+  /** In place of the apply thread. Work that waits may be long, and must not run on the loop. */
+  private void runUnlessBurdened(Runnable task) {
+    if (waitingReads.isEmpty() && stateMachine.isUnburdened()) {
+      task.run();
+    } else {
       executors.apply().execute(task);
     }
   }
@@ -240,8 +265,7 @@ final class Applier {
   private boolean isQuick(Range range) {
     return range.fromIndex == range.toIndex
         && range.own.size() == 1
-        && range.own.firstEntry().getValue().isQuick()
-        && stateMachine.hasRoom();
+        && range.own.firstEntry().getValue().isQuick();
   }
 
   private void run(Range range) {

@@ -33,11 +33,10 @@ final class LogWriter {
   private static final Logger logger = LoggerFactory.getLogger(LogWriter.class);
 
   /**
-   * A follower writes so few bytes itself if the log thread is idle: the leader waits for two
-   * changes of threads less then. A leader or candidate never does, since heartbeats must not wait
-   * for its disk.
+   * A follower writes up to this many bytes itself if the log thread is idle, which saves two
+   * thread switches. A leader or candidate never does, since heartbeats must not wait for its disk.
    */
-  private static final int MAX_QUICK_BYTES = 1024;
+  private static final int MAX_QUICK_BYTES = 32 << 10;
 
   private final RaftNode node;
   private final LogStore log;

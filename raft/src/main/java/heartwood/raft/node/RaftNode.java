@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode {
   private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
 
+  /** Behind an entry of this size the next one need not wait: larger batches would save little. */
+  private static final int LARGE_ENTRY_BYTES = 128 << 10;
+
   private final NodeId self;
   private final LogStore log;
   private final Transport transport;
@@ -62,6 +65,7 @@ public final class RaftNode {
   private boolean isPerforming;
   private long ticks;
   private long lastProposalTick;
+  private boolean wasLastProposalLarge;
   private boolean hasFailed;
 
   private volatile NodeStatus status;
@@ -249,14 +253,17 @@ public final class RaftNode {
    * Whether to propose an entry now. If not, let more commands join it; {@link
    * NodeListener#onProposalSlot} reports the next chance. Normally there is only one uncommitted
    * entry. Commands that arrive in the meantime form the next one, so a busy node writes larger
-   * entries. If a round trip takes long, one more entry per tick is allowed. During a leadership
-   * transfer nothing is proposed, because waiting commands may still have to go to the new leader.
+   * entries. If a round trip takes long, one more entry per tick is allowed, and so is one behind a
+   * large entry. During a leadership transfer nothing is proposed, because waiting commands may
+   * still have to go to the new leader.
    */
   public boolean hasProposalSlot() {
     return !hasFailed
         && !core.isTransferring()
         && !writer.hasWaiting()
-        && (core.lastIndex() == core.commitIndex() || lastProposalTick != ticks);
+        && (core.lastIndex() == core.commitIndex()
+            || lastProposalTick != ticks
+            || wasLastProposalLarge);
   }
 
   public void propose(Proposal proposal) {
@@ -265,6 +272,7 @@ public final class RaftNode {
       return;
     }
     lastProposalTick = ticks;
+    wasLastProposalLarge = proposal.payload().length >= LARGE_ENTRY_BYTES;
     for (Effect effect : stepCore(new Input.Propose(EntryKind.COMMANDS, proposal.payload()))) {
       if (effect instanceof Effect.Proposed proposed) {
         proposals.add(proposed, proposal);
@@ -286,6 +294,11 @@ public final class RaftNode {
       return;
     }
     reads.add(request);
+  }
+
+  /** Sends all followers the entries that the leader would hold back until the next tick. */
+  public void replicateNow() {
+    step(new Input.ReplicateNow());
   }
 
   public ReadCounters readCounters() {

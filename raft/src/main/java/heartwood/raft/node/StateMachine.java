@@ -35,9 +35,12 @@ public interface StateMachine {
    */
   void requestDurable();
 
-  /** Whether it has room for another entry, so that {@link #apply} will not wait. Any thread. */
-  default boolean hasRoom() {
-    return true;
+  /**
+   * Whether an entry would take only its own time now: {@link #apply} would neither wait for room
+   * nor run other work that waits for an entry. Apply thread.
+   */
+  default boolean isUnburdened() {
+    return false;
   }
 
   /**

@@ -28,11 +28,27 @@ class ApplierTest {
       new Applier(
           state,
           this::entries,
-          new NodeExecutors(loop::addLast, Runnable::run, apply::addLast, Runnable::run),
+          new NodeExecutors(loop::addLast, Runnable::run, new ApplyThread(), Runnable::run),
           damage -> met.add(damage.index()),
           failure -> {
             throw new AssertionError(failure);
           });
+
+  private final class ApplyThread implements StandInExecutor {
+    @Override
+    public void execute(Runnable task) {
+      apply.addLast(task);
+    }
+
+    @Override
+    public boolean tryStandIn(Runnable task) {
+      boolean isIdle = apply.isEmpty();
+      if (isIdle) {
+        task.run();
+      }
+      return isIdle;
+    }
+  }
 
   private List<LogEntry> entries(long fromIndex, long toIndex, int maxBytes) {
     if (damaged.contains(NO_ENTRY)) {
@@ -162,8 +178,24 @@ class ApplierTest {
     assertThat(last.outcomes).containsExactly("executed");
   }
 
+  @Test
+  void theLoopStandsInOnlyWhileNoOtherWorkWaitsForTheState() {
+    applier.serve(List.of(read("quick 1")), 0);
+    state.isUnburdened = false;
+    applier.serve(List.of(read("quick 2")), 0);
+
+    assertThat(reads).containsExactly("quick 1 ready");
+    runAll(apply);
+    assertThat(reads).containsExactly("quick 1 ready", "quick 2 ready");
+  }
+
   private ReadRequest read(String name) {
     return new ReadRequest() {
+      @Override
+      public boolean isQuick() {
+        return name.startsWith("quick");
+      }
+
       @Override
       public void ready() {
         reads.add(name + " ready");

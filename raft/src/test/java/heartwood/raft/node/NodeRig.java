@@ -34,6 +34,8 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   /** The applied entries, as index/term. */
   final List<String> applied = new ArrayList<>();
 
+  boolean isUnburdened = true;
+
   final DigestRing digests = new DigestRing();
 
   /** The lease for reads without a round. By default there is none. */
@@ -205,6 +207,11 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   // ---- Ports ----
 
   @Override
+  public boolean isUnburdened() {
+    return isUnburdened;
+  }
+
+  @Override
   public long appliedIndex() {
     return appliedIndex;
   }
@@ -326,10 +333,11 @@ final class NodeRig implements StateMachine, SnapshotStore, NodeListener {
   /** Records its outcomes. */
   static final class TestProposal implements Proposal {
     final List<String> outcomes = new ArrayList<>();
+    int bytes = 100;
 
     @Override
     public byte[] payload() {
-      return new byte[100];
+      return new byte[bytes];
     }
 
     @Override

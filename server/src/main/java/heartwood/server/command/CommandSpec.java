@@ -37,6 +37,13 @@ public final class CommandSpec {
           "quit",
           "reset");
 
+  /**
+   * Writes whose work grows only with their own bytes. Redis' flag "fast" does not say that: LPOP
+   * has it, and may remove millions of elements. Reads need no list, since long ones move aside.
+   */
+  private static final Set<String> QUICK_WRITES =
+      Set.of("set", "setex", "psetex", "setnx", "incr", "incrby", "decr", "decrby", "expire", "pexpire", "hset", "hmset", "hsetnx", "hincrby", "lpush", "rpush", "sadd", "zadd", "zincrby");
+
   private final CommandFacts facts;
   private final CommandAction action;
   private final int onlyKey;
@@ -77,7 +84,7 @@ public final class CommandSpec {
         action instanceof OnKeyspace
             && carried == null
             && !mayCallOthers
-            && (facts.flags().contains(CommandFlag.FAST) || facts.name().equals("set"));
+            && (action instanceof Write ? QUICK_WRITES.contains(facts.name()) : facts.flags().contains(CommandFlag.FAST));
     this.isOfCluster = facts.group().equals("cluster");
     this.isAudited =
         action instanceof ChangeMembers
@@ -180,8 +187,7 @@ public final class CommandSpec {
   }
 
   /**
-   * Whether the command works on one small thing, whatever its arguments are: what Redis calls
-   * fast, and SET.
+   * Whether a short request of this command is quick enough to run on the raft loop.
    */
   public boolean isQuick() {
     return isQuick;

@@ -386,6 +386,15 @@ public final class Directives {
           NODE,
           "Bytes of log that the node keeps for slow followers. A follower that lacks more needs"
               + " a snapshot.");
+  public static final Directive<Long> REPLICATION_HOLD_BYTES =
+      add(
+          "replication-hold-bytes",
+          ValueType.memory(0, 8 << 20),
+          "256kb",
+          AT_START,
+          NODE,
+          "Bytes of entries that a busy leader collects, for up to 10 ms, for followers that its"
+              + " majority does not need; 0: all followers get each entry at once.");
   public static final Directive<Long> SNAPSHOT_MAX_RATE =
       add(
           "snapshot-max-rate",

@@ -26,7 +26,7 @@ final class ReadPath {
   private final ArrayDeque<Asked> parked = new ArrayDeque<>();
 
   /** More reads than this are left to the apply thread. */
-  private static final int MAX_QUICK_READS = 4;
+  private static final int MAX_QUICK_READS = 64;
 
   private record Asked(CommandBatch batch, long sinceNanos) {}
 

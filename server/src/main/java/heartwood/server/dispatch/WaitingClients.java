@@ -57,6 +57,7 @@ final class WaitingClients {
   void add(Wait wait) {
     waiting.put(wait.client(), new Waiting(wait, node.core().lastIndex()));
     if (node.isLeader()) {
+      node.replicateNow();
       check();
     } else {
       onLeadershipLost();

@@ -185,7 +185,9 @@ final class BatchReads {
     lateReads.runAllOf(client);
   }
 
-  private void readLate(LateReads.Late late) {
+  boolean hasLateReads() {return !lateReads.isEmpty();}
+
+private void readLate(LateReads.Late late) {
     CommandBatch batch = late.batch();
     int operation = late.operation();
     DeferredReply reply = late.reply();

@@ -38,10 +38,10 @@ public final class EntryProposal implements Proposal {
   public record Tries(int afterWrites, List<BlockedTry> clients) {}
 
   /** A larger entry is left to the apply thread. */
-  private static final int MAX_QUICK_BYTES = 4096;
+  private static final int MAX_QUICK_BYTES = 16 << 10;
 
   /** An entry with more operations is left to the apply thread. */
-  private static final int MAX_QUICK_OPERATIONS = 4;
+  private static final int MAX_QUICK_OPERATIONS = 64;
 
   private final byte[] payload;
   private final List<Tries> tries;
@@ -196,11 +196,15 @@ public final class EntryProposal implements Proposal {
 
   @Override
   public boolean isQuick() {
-    return payload.length <= MAX_QUICK_BYTES
-        && tries.isEmpty()
-        && followUps.isEmpty()
-        && batches.size() == 1
-        && batches.get(0).isQuick(MAX_QUICK_OPERATIONS);
+    int room = MAX_QUICK_OPERATIONS;
+    for (CommandBatch batch : batches) {
+      if (!batch.isQuick(room)) {
+        return false;
+      }
+      room -= batch.count();
+    }
+    // An entry without batches may sweep, which takes longer.
+    return !batches.isEmpty() && payload.length <= MAX_QUICK_BYTES && tries.isEmpty() && followUps.isEmpty();
   }
 
   @Override

@@ -52,9 +52,8 @@ final class LateReads {
     if (mayRun(client)) {
       return false;
     }
-    replies
-        .awaitRoom(); // Register before the second check, or a reply received in between would be
-    // missed.
+    // Register before the second check, or a reply received in between would be missed.
+ replies.awaitRoom();
     return !mayRun(client);
   }
 
@@ -66,7 +65,9 @@ final class LateReads {
     return replies.hasRoom(client) && !longReads.isReading(client);
   }
 
-  void add(CommandBatch batch, int operation, boolean isStale) {
+  boolean isEmpty() {return waiting.isEmpty();}
+
+void add(CommandBatch batch, int operation, boolean isStale) {
     Client client = batch.client(operation);
     DeferredReply reply = replies.defer(client, batch.version(operation));
     waiting

@@ -371,8 +371,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   @Override
-  public boolean hasRoom() {
-    return !state.store().isFull();
+  public boolean isUnburdened() {
+    return !state.store().isFull() && !waitingReads.isTimeWanted() && !reads.hasLateReads();
   }
 
   /** Blocks until the running checkpoint has made room. */

@@ -153,7 +153,10 @@ public final class NodeProbe {
       }
 
       @Override
-      public void requestDurable() {
+      public boolean isUnburdened() {return state.isUnburdened();}
+
+@Override
+public void requestDurable() {
         state.requestDurable();
       }
     };

@@ -30,6 +30,15 @@ class CommandTableTest {
   }
 
   @Test
+  void aWriteThatMayRemoveMillionsOfElementsIsNotQuick() {
+    table.write("lpop", (args, keyspace, reply) -> reply.ok());
+
+    assertThat(spec("lpop").isQuick()).isFalse();
+    assertThat(spec("set").isQuick()).isTrue();
+    assertThat(spec("get").isQuick()).isTrue();
+  }
+
+  @Test
   void aCommandIsFoundByItsId() {
     CommandSpec set = spec("set");
 

@@ -56,7 +56,7 @@ public final class Journal implements AutoCloseable {
   private final long owner;
 
   /** The file that is being written; null before the first {@link #turn}. */
-  private @Nullable FileChannel file;
+  private @Nullable JournalWriter file;
 
   private int number = -1;
   private int position;
@@ -122,6 +122,15 @@ public final class Journal implements AutoCloseable {
     position = BLOCK_BYTES;
   }
 
+  /** The same for a caller that keeps no files. */
+  public void turn() {
+    try {
+      turn(Set.of());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /**
    * Makes sure that there is a file for the next turn. Any thread, but not during a turn.
    *
@@ -150,6 +159,18 @@ public final class Journal implements AutoCloseable {
    * @return the sequence number of the record
    */
   public long append(ByteBuffer record) throws IOException {
+    return append(room -> room.put(record.position(0)).flip());
+  }
+
+  /**
+   * The same without a copy.
+   *
+   * @param encoder puts such a record into the buffer from which it is written, and sets the limit
+   */
+  public long append(Consumer<ByteBuffer> encoder) throws IOException {
+    JournalWriter writer = Objects.requireNonNull(file);
+    ByteBuffer record = writer.room();
+    encoder.accept(record);
     int bodyBytes = record.limit() - HEADER_BYTES;
     long sequence = lastSequence + 1;
     record
@@ -158,7 +179,7 @@ public final class Journal implements AutoCloseable {
         .putLong(8, sequence)
         .putInt(16, crc(sequence, bodyBytes, record.duplicate().position(HEADER_BYTES)))
         .putInt(20, 0);
-    JournalFiles.writeFully(Objects.requireNonNull(file), record.position(0), position);
+    writer.append(record.limit());
     bodyPosition = position + HEADER_BYTES;
     position += sizeOf(bodyBytes);
     lastSequence = sequence;
@@ -218,6 +239,13 @@ public final class Journal implements AutoCloseable {
     return lastSequence;
   }
 
+  /** The same for a caller that keeps no files. It may write without a {@link #turn}. */
+  public long recover(long safeSequence, Consumer<ByteBuffer> bodies) {
+    long sequence = recover(safeSequence, Set.of(), bodies);
+    turn();
+    return sequence;
+  }
+
   private record Found(long sequence, ByteBuffer body) {}
 
   /** Finds every complete record of a file whose number is above the safe one. */
@@ -269,7 +297,7 @@ public final class Journal implements AutoCloseable {
 
   @Override
   public void close() {
-    FileChannel last = file;
+    JournalWriter last = file;
     file = null;
     if (last != null) {
       try {

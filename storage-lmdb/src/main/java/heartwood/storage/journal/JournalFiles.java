@@ -8,12 +8,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a journal, {@code journal-0} and up, all of one size. The first two always exist.
@@ -27,12 +29,14 @@ final class JournalFiles {
   private static final String UNFINISHED = ".new";
   private static final int ALWAYS_THERE = 2;
 
-  /** Files that may be overwritten, but for these, are deleted. */
-  private static final int MAX_FREE = 2;
+  /** This many free files always stay. */
+  private static final int MIN_FREE = 2;
 
   private final Path directory;
   private final long owner;
   private final int fileBytes;
+  private final ByteBuffer writeBuffer;
+  private final @Nullable OpenOption direct;
   private final Set<Integer> numbers = new ConcurrentSkipListSet<>();
 
   /**
@@ -56,6 +60,8 @@ final class JournalFiles {
       }
     }
     this.fileBytes = Math.toIntExact(path(directory, 0).toFile().length());
+    this.writeBuffer = JournalWriter.newBuffer(fileBytes);
+    this.direct = JournalWriter.directOption(path(directory, 0));
   }
 
   private void requireOwned(Path path) {
@@ -90,13 +96,16 @@ final class JournalFiles {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      writeFully(file, ByteBuffer.allocate(BLOCK_BYTES).putLong(0, owner), 0);
-      ByteBuffer zeros = ByteBuffer.allocateDirect(1 << 16);
+      writeFully(file, firstBlock(owner), 0);
+      ByteBuffer zeros = ByteBuffer.allocate(1 << 16);
       for (long at = BLOCK_BYTES; at < fileBytes; at += zeros.limit()) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), fileBytes - at));
         writeFully(file, zeros, at);
       }
       file.force(true);
+    } catch (IOException e) {
+      Files.deleteIfExists(unfinished); // A full disk needs the room.
+      throw e;
     }
     Directories.rename(unfinished, path(directory, number));
   }
@@ -137,10 +146,13 @@ final class JournalFiles {
     return number;
   }
 
-  /** Deletes files that may be overwritten, if there are more than a few. */
+  /**
+   * Deletes free files, but keeps half as many as are in use. The log is compacted in steps, and a
+   * new file must be filled with zeros first, which doubles the bytes written.
+   */
   void deleteSpare(Set<Integer> inUse) throws IOException {
     Set<Integer> free = except(inUse);
-    int spare = free.size() - MAX_FREE;
+    int spare = free.size() - Math.max(MIN_FREE, inUse.size() / 2);
     for (int number : free) {
       if (spare > 0 && number >= ALWAYS_THERE) {
         numbers.remove(number);
@@ -150,9 +162,14 @@ final class JournalFiles {
     }
   }
 
-  FileChannel openForWriting(int number) throws IOException {
-    return FileChannel.open(
-        path(directory, number), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+  /** Opens a file to be overwritten. The writer before must be closed. */
+  JournalWriter openForWriting(int number) throws IOException {
+    return new JournalWriter(
+        path(directory, number), writeBuffer.clear().put(firstBlock(owner)), direct);
+  }
+
+  private static ByteBuffer firstBlock(long owner) {
+    return ByteBuffer.allocate(BLOCK_BYTES).putLong(0, owner);
   }
 
   FileChannel openForReading(int number) throws IOException {

@@ -4,15 +4,18 @@
  * commit.
  *
  * <pre>
- *   write ──► Journal (two files, in turn) ──► durable, acknowledged
+ *   write ──► Journal (file after file) ──► durable, acknowledged
  *                 │ a file is full
  *                 └──► LMDB, in the background ──► the file can be overwritten
  * </pre>
  *
+ * <p>Large payloads are not copied: LMDB points to them, and their file stays until the log is
+ * compacted.
+ *
  * <p>Why there is a journal: a commit of LMDB writes some seven pages in seven places and waits for
  * two flushes. A journal writes once and waits for one flush. {@code LogBenchmark} measures both.
- * The two files get their full size when they are created. A write never changes that size, so the
- * file system has no metadata of its own to write.
+ * The files get their full size when they are created. A write never changes that size, so the file
+ * system has no metadata of its own to write.
  *
  * <p>Knows files and bytes; must never know LMDB, Raft or Redis.
  */

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 record KeptFiles(Map<Integer, Long> lastIndexes) {
   static final KeptFiles NONE = new KeptFiles(Map.of());
 
-  KeptFiles with(int file, long index) {
+  KeptFiles with(Map<Integer, Long> added) {
     Map<Integer, Long> more = new TreeMap<>(lastIndexes);
-    more.merge(file, index, Math::max);
+    added.forEach((file, index) -> more.merge(file, index, Math::max));
     return new KeptFiles(more);
   }
 

@@ -14,7 +14,6 @@ import heartwood.storage.FileRoom;
 import heartwood.storage.journal.Journal;
 import heartwood.storage.journal.JournalReader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +42,6 @@ import java.util.function.Consumer;
  * compact the log or bind a peer. Readers never wait for a write to the disk.
  */
 public final class LmdbLogStore implements LogStore, PeerBindings {
-  private static final int SMALLEST_RECORD_BYTES = 64 * 1024;
 
   private final LogTable table;
   private final Journal journal;
@@ -66,13 +64,11 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /** Whether anything was written since the journal last switched files; guarded by this. */
   private boolean isDirty;
 
-  /** Whether the entries of the other file are being moved to LMDB; guarded by this. */
+  /** Whether the entries of a full file are being moved to LMDB; guarded by this. */
   private boolean isMoving;
 
   /** Held by the running compaction. A write never waits for it. */
   private final Object compaction = new Object();
-
-  private ByteBuffer record = ByteBuffer.allocateDirect(SMALLEST_RECORD_BYTES);
 
   private LmdbLogStore(LogTable table, Journal journal) {
     this.table = table;
@@ -340,17 +336,13 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     if (!journal.hasRoom((int) bytes)) {
       turn();
     }
-    append(batch, (int) bytes);
+    append(batch);
     remember(batch, LogRecord.places(batch, journal.number(), journal.bodyPosition(), keepRule));
   }
 
-  private void append(LogBatch batch, int bytes) {
-    if (record.capacity() < Journal.HEADER_BYTES + bytes) {
-      record = ByteBuffer.allocateDirect(2 * (Journal.HEADER_BYTES + bytes));
-    }
-    LogRecord.encode(batch, record);
+  private void append(LogBatch batch) {
     try {
-      journal.append(record);
+      journal.append(room -> LogRecord.encode(batch, room));
     } catch (IOException | RuntimeException e) {
       throw table.poisoned(e);
     }

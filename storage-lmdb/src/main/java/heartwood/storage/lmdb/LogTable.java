@@ -14,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -276,12 +278,14 @@ final class LogTable implements AutoCloseable {
 
   private Change append(Txn<ByteBuffer> txn, Change cut, List<JournaledEntry> entries) {
     long chain = cut.lastChain;
-    KeptFiles kept = cut.files;
+    Map<Integer, Long> lastIndexes = new HashMap<>();
     try (Cursor<ByteBuffer> cursor = log.openCursor(txn)) {
       for (JournaledEntry each : entries) {
         LogEntry entry = each.entry();
         JournalPlace place = each.place();
-        kept = place == null ? kept : kept.with(place.file(), entry.index());
+        if (place != null) {
+          lastIndexes.put(place.file(), entry.index());
+        }
         chain = LogRow.chain(chain, entry);
         ByteBuffer key = keyOf(writeKey, entry.index());
         // Reserved space lies in LMDB's own page, so the payload is copied only once.
@@ -290,7 +294,7 @@ final class LogTable implements AutoCloseable {
       }
     }
     List<LogEntry> added = entries.stream().map(JournaledEntry::entry).toList();
-    return new Change(cut.view.append(added), chain, kept);
+    return new Change(cut.view.append(added), chain, cut.files.with(lastIndexes));
   }
 
   /** Deletes the entries from an index on. The caller limits how many one transaction deletes. */

@@ -15,8 +15,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalTest {
   private static final long OWNER = 0x1234_5678_9ABC_DEF0L;
@@ -41,6 +44,21 @@ class JournalTest {
     assertThat(recovered(1)).containsExactly("a", "b", "c");
     assertThat(recovered(3)).containsExactly("c");
     assertThat(recovered(4)).isEmpty();
+  }
+
+  /** The first size allows direct writes, in whole pages; the second does not. */
+  @ParameterizedTest
+  @ValueSource(ints = {64 * 4096, 64 * 4096 + 512})
+  void recordsThatShareAPageAllStay(int fileBytes) throws IOException {
+    Journal.create(directory, OWNER, fileBytes);
+    String[] bodies =
+        IntStream.range(0, 40)
+            .mapToObj(i -> i + "x".repeat(i * i * 37 % 9000))
+            .toArray(String[]::new);
+
+    write(0, bodies);
+
+    assertThat(recovered(1)).containsExactly(bodies);
   }
 
   @Test

@@ -90,8 +90,9 @@ class SmallJournalTest extends LogStoreContract {
 
         log.write(batch(new HardState(term, null, base), added));
 
-        Path unmoved = image("unmoved", before, directory());
         log.awaitMover();
+        // The mover deletes files only after its commit, so those of before are still there.
+        Path unmoved = image("unmoved", before, before, directory());
         Path moved = image("moved", directory(), directory());
         Path torn = image("torn", directory(), directory());
         boolean isTorn = tear(torn, before);
@@ -107,13 +108,15 @@ class SmallJournalTest extends LogStoreContract {
     }
   }
 
-  /** Combines LMDB's file of one moment with the journal of another. */
-  private Path image(String name, Path table, Path journal) throws IOException {
+  /** Combines LMDB's file of one moment with the journal of others; later files win. */
+  private Path image(String name, Path table, Path... journals) throws IOException {
     Path image = Files.createDirectories(temp.resolve(name));
     Directories.list(image).forEach(Directories::delete);
     copy(table, image, "data.mdb");
-    for (String file : journalNames(journal)) {
-      copy(journal, image, file);
+    for (Path journal : journals) {
+      for (String file : journalNames(journal)) {
+        copy(journal, image, file);
+      }
     }
     return image;
   }
@@ -132,6 +135,9 @@ class SmallJournalTest extends LogStoreContract {
   /** Reverts the last block that the last write has changed; false if there is none. */
   private static boolean tear(Path image, Path before) throws IOException {
     for (String name : journalNames(before)) {
+      if (!Files.exists(image.resolve(name))) {
+        continue; // A spare file was deleted.
+      }
       byte[] bytes = Files.readAllBytes(image.resolve(name));
       byte[] old = Files.readAllBytes(before.resolve(name));
       for (int block = bytes.length - 512; block > 0; block -= 512) {

@@ -42,8 +42,8 @@ class BenchCommandTest {
           "--out=" + out);
     }
     List<String> lines = table.toString().lines().toList();
-    assertThat(lines).hasSize(1 + ALL_LOADS.split(",").length);
-    assertThat(lines.get(0)).contains("heartwood/s", "redis/s", "heartwood / redis");
+    assertThat(lines).hasSize(1 + 2 * ALL_LOADS.split(",").length);
+    assertThat(lines.get(0)).contains("replies/s", "p99 ms");
     assertThat(lines.get(0)).as("a column for errors:%n%s", progress).doesNotContain("errors");
     assertThat(Files.readString(out.resolve("get-3x4.svg"))).contains("heartwood", "redis");
     assertThat(Files.readString(out.resolve("redis-get-3x4.hlog"))).contains("Tag=round1");
@@ -65,9 +65,18 @@ class BenchCommandTest {
           "--for=100ms",
           "--rounds=1");
     }
-    assertThat(table.toString()).contains("etcd/s").hasLineCount(3);
+    assertThat(table.toString()).contains("etcd").hasLineCount(5);
     assertThat(table.toString()).as("%s", progress).doesNotContain("errors");
     assertThat(run("--against=etcd", "--loads=set,incr")).isNotZero();
+  }
+
+  @Test
+  void severalSizesMakeACurveAndNothingIsLeftBehind(@TempDir Path out, @TempDir Path data) {
+    run("--nodes=1", "--dir=" + data, "--loads=set", "--clients=2", "--size=10,1000", "--keys=50", "--warm-up=1ms", "--for=100ms", "--rounds=1", "--markdown", "--out=" + out);
+
+    assertThat(table.toString()).contains("| set | 2 | 10 | heartwood |", "| set | 2 | 1000 | heartwood |");
+    assertThat(out.resolve("set.svg")).content().contains("2 / 1000", "<polyline").doesNotContain("NaN");
+    assertThat(data).isEmptyDirectory();
   }
 
   @Test

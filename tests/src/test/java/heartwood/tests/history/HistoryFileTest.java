@@ -54,8 +54,8 @@ class HistoryFileTest {
     Files.writeString(file, "heartwood-history 1\n# fine\n1 k SET a maybe - 0 1\n");
     assertThatThrownBy(() -> HistoryFile.read(file))
         .hasMessage("line 3: outcome: maybe (expected: ok, no or unknown)");
-    Files.writeString(file, "heartwood-history 1\n1 k POP a ok - 0 1\n");
-    assertThatThrownBy(() -> HistoryFile.read(file)).hasMessage("line 2: no such operation: POP");
+    Files.writeString(file, "heartwood-history 1\n1 k FLY a ok - 0 1\n");
+    assertThatThrownBy(() -> HistoryFile.read(file)).hasMessage("line 2: no such operation: FLY");
     Files.writeString(file, "hello\n");
     assertThatThrownBy(() -> HistoryFile.read(file)).hasMessageStartingWith("not a history");
   }

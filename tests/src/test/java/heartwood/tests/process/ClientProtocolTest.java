@@ -33,7 +33,7 @@ class ClientProtocolTest {
           "quit",
           "reset",
           "client",
-          "wait",
+          "wait", "blpop", "brpop", "blmove", "brpoplpush", "blmpop", "bzpopmin", "bzpopmax", "bzmpop",
           "hello",
           "auth",
           "raft",
@@ -152,7 +152,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void whoClosesItsSideIsStillAnswered() throws IOException {
+  void aClientThatClosesItsSideIsStillAnswered() throws IOException {
     String large = "x".repeat(3 << 20);
     for (boolean isLeader : new boolean[] {true, false}) {
       try (RawConnection connection = isLeader ? connect() : connectToFollower()) {
@@ -172,7 +172,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void whoClosesItsSideAndHasNothingToHearIsClosed() throws IOException {
+  void aClientThatClosesItsSideAndAwaitsNoReplyIsClosed() throws IOException {
     try (RawConnection idle = connect();
         RawConnection waiting = connect()) {
       idle.call("PING");
@@ -188,7 +188,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void whoSpeaksHttpIsClosed() throws IOException {
+  void aClientThatSpeaksHttpIsClosed() throws IOException {
     for (String line : List.of("host: example\r\n", "Host: example\r\n", "post / HTTP/1.1\r\n")) {
       try (RawConnection connection = connect()) {
         connection.sendBytes(line + "SET http 1\r\n");

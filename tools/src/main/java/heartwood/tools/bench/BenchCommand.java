@@ -47,6 +47,11 @@ public final class BenchCommand implements Callable<Integer> {
     etcd
   }
 
+  private static final long USUAL_KEYS = 100_000;
+
+  /** Without --keys, the values of all keys take no more than this. */
+  private static final long USUAL_DATA_BYTES = 100_000_000;
+
   @Spec private @Nullable CommandSpec spec;
 
   @Option(names = "--host", description = "The server to measure. Default: 127.0.0.1.")
@@ -93,14 +98,12 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--size"},
       paramLabel = "BYTES",
-      description = "The size of values: 100.")
-  private int valueBytes = 100;
+      split = ",", description = "The size of values, or several sizes: 100.") private List<Integer> sizes = List.of(100);
 
   @Option(
       names = {"-r", "--keys"},
       paramLabel = "N",
-      description = "How many different keys: 100000.")
-  private long keys = 100_000;
+      split = ",", description = "How many different keys, or several numbers: 100000; fewer for large values.") private List<Long> keyCounts = List.of();
 
   @Option(names = "--zipf", description = "Ask for a few keys much more often than for others.")
   private boolean isZipf;
@@ -144,20 +147,18 @@ public final class BenchCommand implements Callable<Integer> {
     if (peer == Peer.etcd && !List.of("set", "get").containsAll(loads)) {
       throw Failure.usage("--against etcd has only --loads set,get");
     }
-    require(valueBytes >= 0 && valueBytes <= 1 << 28, "--size " + valueBytes);
-    require(keys >= 1 && keys <= 1_000_000_000, "--keys " + keys);
+    sizes.forEach(size -> require(size >= 0 && size <= 1 << 28, "--size " + size));
+    keyCounts.forEach(keys -> require(keys >= 1 && keys <= 1_000_000_000, "--keys " + keys));
+    require(!chosen.isEmpty() && !shapes.isEmpty() && !sizes.isEmpty(), "an empty list");
     require(rounds >= 1, "--rounds " + rounds);
     require(rate >= 0, "--rate " + rate);
     require(duration.toMillis() > 0, "--for " + duration.toMillis() + "ms");
-    BenchSettings settings =
-        new BenchSettings(keys, isZipf, valueBytes, warmUp, duration, rounds, rate);
-
-    Path scratch = scratch();
-    List<AutoCloseable> started = new ArrayList<>();
-    try {
-      List<Target> targets = targets(scratch, started);
-      List<Row> rows =
-          new Comparison(targets, settings, line -> to(true).println(line)).run(chosen, shapes);
+    try (StartedServers started = new StartedServers(directory)) {
+      List<Target> targets = targets(started);
+      List<Row> rows = new ArrayList<>();
+      for (BenchSettings each : settings()) {
+        rows.addAll(new Comparison(targets, each, to(true)::println).run(chosen, shapes));
+      }
       ResultTable table = new ResultTable(targets, rows);
       to(false).print(isMarkdown ? table.markdown() : table.text());
       to(false).flush();
@@ -165,9 +166,6 @@ public final class BenchCommand implements Callable<Integer> {
         ResultFiles.write(out, targets, rows);
       }
       return hasResults(rows) ? ExitCode.OK : ExitCode.FAILED;
-    } finally {
-      started.forEach(BenchCommand::close);
-      delete(scratch);
     }
   }
 
@@ -182,29 +180,28 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  private Path scratch() throws IOException {
-    if (directory == null) {
-      return Files.createTempDirectory("heartwood-bench");
+  /** Every size with every number of keys. */
+  private List<BenchSettings> settings() {
+    List<BenchSettings> all = new ArrayList<>();
+    for (int size : sizes) {
+      long usual = Math.max(1, Math.min(USUAL_KEYS, USUAL_DATA_BYTES / Math.max(1, size)));
+      for (long keys : keyCounts.isEmpty() ? List.of(usual) : keyCounts) {
+        all.add(new BenchSettings(keys, isZipf, size, warmUp, duration, rounds, rate));
+      }
     }
-    Files.createDirectories(directory);
-    return Files.createTempDirectory(directory, "heartwood-bench");
+    return all;
   }
 
-  private List<Target> targets(Path scratch, List<AutoCloseable> started) {
+  private List<Target> targets(StartedServers started) {
     List<Target> targets = new ArrayList<>();
     if (port != null) {
       targets.add(Target.redis("heartwood", host, port, password));
     } else {
       to(true).println("starting " + nodes + " nodes…");
-      ScratchCluster cluster = new ScratchCluster(scratch.resolve("heartwood"), nodes);
-      started.add(cluster);
-      targets.add(Target.redis("heartwood", "127.0.0.1", cluster.start(), ""));
+      targets.add(started.startCluster(nodes));
     }
     if (peer != null) {
-      Path files = scratch.resolve("peer");
-      PeerServer other = peer == Peer.etcd ? PeerServer.etcd(files) : PeerServer.redis(files);
-      started.add(other);
-      targets.add(other.start(nodes));
+      targets.add(started.startPeer(peer == Peer.etcd ? PeerServer::etcd : PeerServer::redis, nodes));
     }
     return targets;
   }
@@ -216,21 +213,5 @@ public final class BenchCommand implements Callable<Integer> {
         .allMatch(measured -> measured.perSecond() > 0);
   }
 
-  private static void close(AutoCloseable server) {
-    try {
-      server.close();
-    } catch (Exception e) {
-      System.err.println("a server could not be stopped: " + e.getMessage());
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (IOException e) {
-      throw Failure.failed("cannot delete " + directory + ": " + FileFault.told(e));
-    }
-  }
+  
 }

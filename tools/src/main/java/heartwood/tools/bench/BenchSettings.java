@@ -20,7 +20,8 @@ record BenchSettings(
     Duration duration,
     int rounds,
     double requestsPerSecond) {
-  KeyChoice keyChoice() {
+  KeyChoice keyChoice(Load load) {
+if (load.name().startsWith("ycsb-")) {return KeyChoice.ycsb(keys);}
     return isZipf ? KeyChoice.zipf(keys) : KeyChoice.uniform(keys);
   }
 }

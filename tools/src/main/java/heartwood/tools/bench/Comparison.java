@@ -28,28 +28,37 @@ final class Comparison {
    *
    * @param rounds for each server, its measurements
    */
-  record Row(Load load, Shape shape, List<List<Measurement>> rounds) {}
+  record Row(Load load, Shape shape, BenchSettings settings, List<List<Measurement>> rounds) {
+    /** The median of a server's replies a second. */
+    double perSecond(int server) {
+      return new Rounds(rounds.get(server)).median(Measurement::perSecond);
+    }
+  }
 
   List<Row> run(List<Load> loads, List<Shape> shapes) {
-    KeyChoice keys = settings.keyChoice();
+    
     List<Row> rows = new ArrayList<>();
     for (Load load : loads) {
-      targets.forEach(target -> LoadRun.fill(target, load, settings));
-      for (Shape shape : shapes) {
+      if (load.fill() != null) {
+        progress.accept("writing " + settings.keys() + " keys for " + load.name() + "…");
+        targets.forEach(target -> LoadRun.fill(target, load, settings));
+      }
+      List<KeyChoice> keys = targets.stream().map(target -> settings.keyChoice(load)).toList();
+for (Shape shape : shapes) {
         rows.add(row(load, shape, keys));
       }
     }
     return rows;
   }
 
-  private Row row(Load load, Shape shape, KeyChoice keys) {
+  private Row row(Load load, Shape shape, List<KeyChoice> keys) {
     List<List<Measurement>> rounds = new ArrayList<>();
     targets.forEach(target -> rounds.add(new ArrayList<>()));
     for (int round = 0; round < settings.rounds(); round++) {
       for (int i = 0; i < targets.size(); i++) {
-        int turn = (i + round) % targets.size(); // Nobody is always the first.
+        int turn = (i + round) % targets.size(); // No server is always the first.
         Target target = targets.get(turn);
-        Measurement measured = new LoadRun(target, load, shape, settings, keys).run(round);
+        Measurement measured = new LoadRun(target, load, shape, settings, keys.get(turn)).run(round);
         rounds.get(turn).add(measured);
         progress.accept(
             String.format(
@@ -65,6 +74,6 @@ final class Comparison {
                 measured.problem().isEmpty() ? "" : ", " + measured.problem()));
       }
     }
-    return new Row(load, shape, rounds);
+    return new Row(load, shape, settings, rounds);
   }
 }

@@ -30,7 +30,11 @@ final class Draw {
     return keys.next(random);
   }
 
-  int below(int bound) {
+  long addedKey() {return keys.added(random);}
+
+long recentKey() {return keys.recent(random);}
+
+int below(int bound) {
     return random.nextInt(bound);
   }
 

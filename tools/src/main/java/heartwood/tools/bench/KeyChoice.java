@@ -2,10 +2,20 @@ package heartwood.tools.bench;
 
 import java.util.SplittableRandom;
 
-/** Which keys are asked for how often. Immutable. */
+/** Which keys are asked for how often. Not thread-safe. */
 interface KeyChoice {
   /** The number of a key, from 0 on. */
   long next(SplittableRandom random);
+
+  /** The number of a key to insert; any key where their number is fixed. */
+  default long added(SplittableRandom random) {
+    return next(random);
+  }
+
+  /** The number of a key, most often a recently inserted one. */
+  default long recent(SplittableRandom random) {
+    return next(random);
+  }
 
   /** Each key as often as any other. */
   static KeyChoice uniform(long keys) {
@@ -20,6 +30,29 @@ interface KeyChoice {
    * SIGMOD 1994.
    */
   static KeyChoice zipf(long keys) {
+    KeyChoice ranks = ranks(keys);
+    return random -> Long.remainderUnsigned(scattered(ranks.next(random)), keys);
+  }
+
+  /** As YCSB chooses its records: by {@link #zipf}, and inserts add new ones. */
+  static KeyChoice ycsb(long keys) {
+    KeyChoice popular = zipf(keys);
+    KeyChoice ages = ranks(keys);
+    return new KeyChoice() {
+      private long count = keys;
+
+      @Override
+      public long next(SplittableRandom random) {return popular.next(random);}
+
+      @Override
+      public long added(SplittableRandom random) {return count++;}
+
+      @Override
+      public long recent(SplittableRandom random) {return count - 1 - ages.next(random);}
+    };
+  }
+
+  private static KeyChoice ranks(long keys) {
     double skew = 0.99;
     double sum = 0;
     for (long rank = 1; rank <= keys; rank++) {
@@ -36,7 +69,7 @@ interface KeyChoice {
           share < 1
               ? 0
               : share < ofTwo ? 1 : (long) (keys * Math.pow(eta * drawn - eta + 1, power));
-      return Long.remainderUnsigned(scattered(Math.min(rank, keys - 1)), keys);
+      return Math.min(rank, keys - 1);
     };
   }
 

@@ -19,8 +19,14 @@ import java.util.concurrent.TimeUnit;
  */
 final class LoadRun {
   private static final long CONNECT_MILLIS = 10_000;
-  private static final Shape FILLING = new Shape(4, 64);
-  private static final long FILL_SECONDS = 3600;
+  private static final int FILLING_CLIENTS = 4;
+
+  /** A client that fills sends about this many bytes of values together. */
+  private static final int FILLING_BYTES = 32 << 10;
+
+  private static final int MAX_FILLING_PIPELINE = 256;
+  private static final long LAST_REPLY_SECONDS = 30;
+private static final long FILL_SECONDS = 3600;
 
   private final Target target;
   private final Load load;
@@ -52,7 +58,9 @@ final class LoadRun {
     long[] next = {0}; // Confined to the event loop.
     KeyChoice inTurn = random -> next[0]++ % settings.keys();
     Tally tally = new Tally(() -> next[0] >= settings.keys());
-    LoadRun filling = new LoadRun(target, fill, FILLING, settings, inTurn, tally);
+    int pipeline = Math.min(MAX_FILLING_PIPELINE, 1 + FILLING_BYTES / (1 + settings.valueBytes()));
+    Shape shape = new Shape(FILLING_CLIENTS, pipeline);
+    LoadRun filling = new LoadRun(target, fill, shape, settings, inTurn, tally);
     Measurement filled = filling.run(0, 0, TimeUnit.SECONDS.toNanos(FILL_SECONDS), 0);
     if (!filled.problem().isEmpty()) {
       throw Failure.failed(target.name() + " cannot be filled with keys: " + filled.problem());
@@ -70,14 +78,17 @@ final class LoadRun {
   private Measurement run(long seed, long warmUpNanos, long nanos, double requestsPerSecond) {
     EventLoopGroup group = Sockets.ofThisMachine().group("bench", 1);
     try {
-      long from = System.nanoTime() + warmUpNanos;
+      List<Channel> channels = connect(group, seed, requestsPerSecond);
+long from = System.nanoTime() + warmUpNanos;
       long until = from + nanos;
       group.execute(() -> tally.measure(from, until));
-      for (Channel channel : connect(group, seed, requestsPerSecond)) {
-        long patience = until - System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+      TimeUnit.NANOSECONDS.sleep(warmUpNanos);
+      Usage before = Usage.of(target.processes());
+      for (Channel channel : channels) {
+        long patience = until - System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_REPLY_SECONDS);
         channel.closeFuture().await(patience, TimeUnit.NANOSECONDS);
       }
-      return group.submit(() -> result(nanos)).get();
+      return group.submit(() -> result(nanos, before)).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Failure.failed("interrupted");
@@ -121,14 +132,15 @@ final class LoadRun {
     return new EtcdClient(isPut, draw, tally, pace, shape.pipeline()).withProtocol();
   }
 
-  private Measurement result(long nanos) {
+  private Measurement result(long nanos, Usage before) {
     String error = tally.firstError();
     String problem =
         error != null
             ? error
             : tally.lostConnections() > 0 ? tally.lostConnections() + " connections lost" : "";
     double seconds = nanos / 1e9;
-    return new Measurement(
-        tally.latencies().getTotalCount() / seconds, tally.latencies(), tally.errors(), problem);
+    long replies = tally.latencies().getTotalCount();
+    Usage usage = Usage.of(target.processes()).perRequest(before, replies);
+    return new Measurement(replies / seconds, tally.latencies(), tally.errors(), problem, usage);
   }
 }

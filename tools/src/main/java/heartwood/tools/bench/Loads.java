@@ -76,9 +76,9 @@ final class Loads {
     ycsb("ycsb-a", 0.5, Loads::read, Loads::update);
     ycsb("ycsb-b", 0.95, Loads::read, Loads::update);
     ycsb("ycsb-c", 1, Loads::read, Loads::update);
-    ycsb("ycsb-d", 0.95, Loads::read, Loads::insert);
+    ycsb("ycsb-d", 0.95, Loads::readRecent, Loads::insert);
     ycsb("ycsb-e", 0.95, Loads::scan, Loads::insert);
-    ycsb("ycsb-f", 0.5, Loads::read, (out, draw) -> read(out, draw) + update(out, draw));
+    ycsb("ycsb-f", 0.5, Loads::read, Loads::readAndUpdate);
   }
 
   private Loads() {}
@@ -153,14 +153,21 @@ final class Loads {
     return request(out, bytes("HGETALL"), numbered(RECORD, draw.key()));
   }
 
-  private static int update(ByteBuf out, Draw draw) {
+  private static int readRecent(ByteBuf out, Draw draw) {return request(out, bytes("HGETALL"), numbered(RECORD, draw.recentKey()));}
+
+private static int update(ByteBuf out, Draw draw) {
     byte[] field = FIELDS[draw.below(FIELDS.length)];
     return request(out, bytes("HSET"), numbered(RECORD, draw.key()), field, draw.value());
   }
 
-  private static int insert(ByteBuf out, Draw draw) {
+  private static int readAndUpdate(ByteBuf out, Draw draw) {
     byte[] record = numbered(RECORD, draw.key());
-    byte[][] words = new byte[2 + 2 * FIELDS.length][];
+    byte[] field = FIELDS[draw.below(FIELDS.length)];
+    return request(out, bytes("HGETALL"), record) + request(out, bytes("HSET"), record, field, draw.value());
+  }
+
+  private static int insert(ByteBuf out, Draw draw) {
+    byte[] record = numbered(RECORD, draw.addedKey()); byte[][] words = new byte[2 + 2 * FIELDS.length][];
     words[0] = bytes("HSET");
     words[1] = record;
     for (int i = 0; i < FIELDS.length; i++) {

@@ -1,5 +1,6 @@
 package heartwood.tools.bench;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import heartwood.resp.Reply;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Another server, started to be measured beside ours. It syncs every write to its disk before it
- * replies, as Heartwood does. Confined to one thread.
+ * replies, as Heartwood does. Not thread-safe.
  */
 final class PeerServer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -59,7 +60,8 @@ final class PeerServer implements AutoCloseable {
   Target start(int nodes) {
     try {
       Files.createDirectories(directory);
-      return program.equals("etcd") ? startEtcd(nodes) : startRedis();
+      Target target = program.equals("etcd") ? startEtcd(nodes) : startRedis();
+return target.withProcesses(processes.stream().map(Process::toHandle).toList());
     } catch (IOException e) {
       throw Failure.failed(
           "cannot start "
@@ -118,7 +120,7 @@ final class PeerServer implements AutoCloseable {
         () -> {
           for (int port : ports.subList(0, nodes)) {
             if (leads(port)) {
-              return new Target("etcd", HOST, port, "", true);
+              return new Target("etcd", HOST, port, "", true, List.of());
             }
           }
           return null;

@@ -5,67 +5,67 @@ import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.LinkedHashMap;
 
-/** The results as a table, for a terminal or for a page in Markdown. Immutable. */
+/**
+ * The results as a table, for a terminal or for a page in Markdown: a line for each load and server.
+ * Columns without contents are left out. Immutable.
+ */
 record ResultTable(List<Target> targets, List<Row> rows) {
-  private List<String> heads() {
-    List<String> heads = new ArrayList<>(List.of("load", "clients"));
-    for (Target target : targets) {
-      String name = target.name();
-      heads.addAll(
-          List.of(
-              name + "/s", "±%", name + " p50 ms", name + " p99 ms", name + " p99.9 ms", "errors"));
-    }
-    if (isComparison()) {
-      heads.add(targets.get(0).name() + " / " + targets.get(1).name());
-    }
-    return heads;
-  }
-
-  private boolean isComparison() {
-    return targets.size() > 1;
-  }
-
-  private List<String> cells(Row row) {
-    List<String> cells = new ArrayList<>(List.of(row.load().name(), row.shape().toString()));
-    List<Rounds> all = row.rounds().stream().map(Rounds::new).toList();
-    for (Rounds rounds : all) {
-      cells.add(number("%.0f", rounds.median(Measurement::perSecond)));
-      cells.add(number("%.0f", rounds.spreadPercent() / 2));
-      for (double percentile : new double[] {50, 99, 99.9}) {
-        cells.add(number("%.2f", rounds.median(measured -> measured.millisAt(percentile))));
-      }
-      cells.add(rounds.errors() == 0 ? "" : Long.toString(rounds.errors()));
-    }
-    if (isComparison()) {
-      double theirs = all.get(1).median(Measurement::perSecond);
-      double ours = all.get(0).median(Measurement::perSecond);
-      cells.add(theirs == 0 ? "" : number("%.2f", ours / theirs));
-    }
-    return cells;
-  }
-
-  private static String number(String format, double value) {
-    return String.format(Locale.ROOT, format, value);
-  }
-
   /** For a terminal. */
   String text() {
-    TextTable table = new TextTable(heads().toArray(String[]::new));
-    rows.forEach(row -> table.row(cells(row).toArray(String[]::new)));
+    List<List<String>> lines = lines();
+    TextTable table = new TextTable(lines.get(0).toArray(String[]::new));
+    lines.stream().skip(1).forEach(cells -> table.row(cells.toArray(String[]::new)));
     return table.toString();
   }
 
   /** For a page of the docs. */
   String markdown() {
+    List<List<String>> lines = lines();
+    lines.add(1, lines.get(0).stream().map(head -> "---").toList());
     StringBuilder page = new StringBuilder();
-    line(page, heads());
-    line(page, heads().stream().map(head -> "---").toList());
-    rows.forEach(row -> line(page, cells(row)));
+    lines.forEach(cells -> page.append("| ").append(String.join(" | ", cells)).append(" |\n"));
     return page.toString();
   }
 
-  private static void line(StringBuilder page, List<String> cells) {
-    page.append("| ").append(String.join(" | ", cells)).append(" |\n");
+  /** The heads, then the cells of each line. */
+  private List<List<String>> lines() {
+    List<Map<String, String>> all = new ArrayList<>();
+    for (Row row : rows) {
+      for (int server = 0; server < targets.size(); server++) {
+        all.add(cells(row, server));
+      }
+    }
+    List<String> heads = new ArrayList<>(all.get(0).keySet());
+    heads.removeIf(head -> all.stream().allMatch(cells -> "".equals(cells.get(head))));
+    List<List<String>> lines = new ArrayList<>(List.of(heads));
+    all.forEach(cells -> lines.add(heads.stream().map(head -> cells.getOrDefault(head, "")).toList()));
+    return lines;
+  }
+
+  private Map<String, String> cells(Row row, int server) {
+    Rounds rounds = new Rounds(row.rounds().get(server));
+    Map<String, String> cells = new LinkedHashMap<>();
+    cells.put("load", row.load().name());
+    Dimension.shownFor(rows).forEach(each -> cells.put(each.label(), each.of(row)));
+    cells.put("server", targets.get(server).name());
+    cells.put("replies/s", number("%.0f", row.perSecond(server)));
+    cells.put("±%", number("%.0f", rounds.spreadPercent() / 2));
+    boolean isCompared = server == 0 && targets.size() > 1;
+    cells.put("ratio", isCompared ? number("%.2f", row.perSecond(0) / row.perSecond(1)) : "");
+    cells.put("p50 ms", number("%.2f", rounds.median(each -> each.millisAt(50))));
+    cells.put("p99 ms", number("%.2f", rounds.median(each -> each.millisAt(99))));
+    cells.put("max ms", number("%.0f", rounds.highest(each -> each.millisAt(100))));
+    cells.put("CPU µs", number("%.1f", rounds.median(each -> each.usage().processorMicros())));
+    cells.put("switches", number("%.2f", rounds.median(each -> each.usage().switches())));
+    cells.put("disk bytes", number("%.0f", rounds.median(each -> each.usage().diskBytes())));
+    cells.put("errors", rounds.errors() == 0 ? "" : Long.toString(rounds.errors()));
+    return cells;
+  }
+
+  private static String number(String format, double value) {
+    return Double.isFinite(value) ? String.format(Locale.ROOT, format, value) : "";
   }
 }

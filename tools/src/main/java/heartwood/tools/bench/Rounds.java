@@ -12,9 +12,13 @@ record Rounds(List<Measurement> all) {
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
   }
 
+  double highest(ToDoubleFunction<Measurement> figure) {
+    return all.stream().mapToDouble(figure).max().orElse(0);
+  }
+
   /** How far the fastest round is from the slowest, in percent of the median. */
   double spreadPercent() {
-    double highest = all.stream().mapToDouble(Measurement::perSecond).max().orElse(0);
+    double highest = highest(Measurement::perSecond);
     double lowest = all.stream().mapToDouble(Measurement::perSecond).min().orElse(0);
     double median = median(Measurement::perSecond);
     return median == 0 ? 0 : 100 * (highest - lowest) / median;

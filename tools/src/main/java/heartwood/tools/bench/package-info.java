@@ -10,7 +10,7 @@
  *   <li>Many, by turns: {@link heartwood.tools.bench.Comparison}, over {@link
  *       heartwood.tools.bench.Target}s.
  *   <li>What is shown: {@link heartwood.tools.bench.ResultTable}, {@link
- *       heartwood.tools.bench.ResultFiles}, {@link heartwood.tools.bench.PercentileSvg}.
+ *       heartwood.tools.bench.ResultFiles}, {@link heartwood.tools.bench.LogChart}.
  * </ul>
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package heartwood.tools.cluster;
 
+import java.util.List;
 import heartwood.tools.console.Failure;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
@@ -43,8 +44,16 @@ public final class ScratchCluster implements AutoCloseable {
         .proxyPort();
   }
 
+  /** The processes of the nodes that run. */
+  public List<ProcessHandle> processes() {
+    return files.nodes().stream().flatMap(node -> NodeProcess.of(node).stream()).toList();
+  }
+
+  /** Kills the nodes: their data is not needed any more. Any thread. */
   @Override
   public void close() {
-    new LocalCluster(files).stop();
+    List<ProcessHandle> running = processes();
+    running.forEach(ProcessHandle::destroyForcibly);
+    running.forEach(process -> process.onExit().join());
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.tools.bench;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
@@ -39,5 +40,15 @@ class KeyChoiceTest {
     }
     Arrays.sort(counts);
     return counts;
+  }
+
+@Test
+  void ycsbInsertsNewKeysAndReadsTheNewestMostOften() {
+    KeyChoice keys = KeyChoice.ycsb(1000);
+    SplittableRandom seeded = new SplittableRandom(1);
+
+    assertThat(keys.added(seeded)).isEqualTo(1000);
+    assertThat(keys.added(seeded)).isEqualTo(1001);
+    assertThat(LongStream.generate(() -> keys.recent(seeded)).limit(1000).filter(key -> key == 1001)).hasSizeGreaterThan(50);
   }
 }
