@@ -84,7 +84,10 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
       }
       if (System.nanoTime() - begin > slowNanos) {
         tasksToLeave = tasksAfterSlow;
-tasksAfterSlow = Math.min(2 * tasksAfterSlow, MAX_TASKS_AFTER_SLOW);} else {tasksAfterSlow = MIN_TASKS_AFTER_SLOW;}
+        tasksAfterSlow = Math.min(2 * tasksAfterSlow, MAX_TASKS_AFTER_SLOW);
+      } else {
+        tasksAfterSlow = MIN_TASKS_AFTER_SLOW;
+      }
       return true;
     } finally {
       unfinished.decrementAndGet();

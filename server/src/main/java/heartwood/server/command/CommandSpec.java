@@ -42,7 +42,10 @@ public final class CommandSpec {
    * has it, and may remove millions of elements. Reads need no list, since long ones move aside.
    */
   private static final Set<String> QUICK_WRITES =
-      Set.of("set", "setex", "psetex", "setnx", "incr", "incrby", "decr", "decrby", "expire", "pexpire", "hset", "hmset", "hsetnx", "hincrby", "lpush", "rpush", "sadd", "zadd", "zincrby");
+      Set.of(
+          "set", "setex", "psetex", "setnx", "incr", "incrby", "decr", "decrby", "expire",
+          "pexpire", "hset", "hmset", "hsetnx", "hincrby", "lpush", "rpush", "sadd", "zadd",
+          "zincrby");
 
   private final CommandFacts facts;
   private final CommandAction action;
@@ -84,7 +87,9 @@ public final class CommandSpec {
         action instanceof OnKeyspace
             && carried == null
             && !mayCallOthers
-            && (action instanceof Write ? QUICK_WRITES.contains(facts.name()) : facts.flags().contains(CommandFlag.FAST));
+            && (action instanceof Write
+                ? QUICK_WRITES.contains(facts.name())
+                : facts.flags().contains(CommandFlag.FAST));
     this.isOfCluster = facts.group().equals("cluster");
     this.isAudited =
         action instanceof ChangeMembers
@@ -186,9 +191,7 @@ public final class CommandSpec {
     return null;
   }
 
-  /**
-   * Whether a short request of this command is quick enough to run on the raft loop.
-   */
+  /** Whether a short request of this command is quick enough to run on the raft loop. */
   public boolean isQuick() {
     return isQuick;
   }

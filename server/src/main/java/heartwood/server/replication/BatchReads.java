@@ -185,9 +185,11 @@ final class BatchReads {
     lateReads.runAllOf(client);
   }
 
-  boolean hasLateReads() {return !lateReads.isEmpty();}
+  boolean hasLateReads() {
+    return !lateReads.isEmpty();
+  }
 
-private void readLate(LateReads.Late late) {
+  private void readLate(LateReads.Late late) {
     CommandBatch batch = late.batch();
     int operation = late.operation();
     DeferredReply reply = late.reply();

@@ -204,7 +204,10 @@ public final class EntryProposal implements Proposal {
       room -= batch.count();
     }
     // An entry without batches may sweep, which takes longer.
-    return !batches.isEmpty() && payload.length <= MAX_QUICK_BYTES && tries.isEmpty() && followUps.isEmpty();
+    return !batches.isEmpty()
+        && payload.length <= MAX_QUICK_BYTES
+        && tries.isEmpty()
+        && followUps.isEmpty();
   }
 
   @Override

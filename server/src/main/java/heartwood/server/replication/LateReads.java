@@ -53,7 +53,7 @@ final class LateReads {
       return false;
     }
     // Register before the second check, or a reply received in between would be missed.
- replies.awaitRoom();
+    replies.awaitRoom();
     return !mayRun(client);
   }
 
@@ -65,9 +65,11 @@ final class LateReads {
     return replies.hasRoom(client) && !longReads.isReading(client);
   }
 
-  boolean isEmpty() {return waiting.isEmpty();}
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
 
-void add(CommandBatch batch, int operation, boolean isStale) {
+  void add(CommandBatch batch, int operation, boolean isStale) {
     Client client = batch.client(operation);
     DeferredReply reply = replies.defer(client, batch.version(operation));
     waiting

@@ -153,10 +153,12 @@ public final class NodeProbe {
       }
 
       @Override
-      public boolean isUnburdened() {return state.isUnburdened();}
+      public boolean isUnburdened() {
+        return state.isUnburdened();
+      }
 
-@Override
-public void requestDurable() {
+      @Override
+      public void requestDurable() {
         state.requestDurable();
       }
     };

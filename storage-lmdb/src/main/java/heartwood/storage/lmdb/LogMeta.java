@@ -126,7 +126,7 @@ final class LogMeta {
     ByteBuffer row = get(txn, "files-" + group);
     KeptFiles files = KeptFiles.NONE;
     while (row != null && row.hasRemaining()) {
-      files = files.with(row.getInt(), row.getLong());
+      files = files.with(Map.of(row.getInt(), row.getLong()));
     }
     return files;
   }

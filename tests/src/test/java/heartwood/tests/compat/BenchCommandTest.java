@@ -72,10 +72,25 @@ class BenchCommandTest {
 
   @Test
   void severalSizesMakeACurveAndNothingIsLeftBehind(@TempDir Path out, @TempDir Path data) {
-    run("--nodes=1", "--dir=" + data, "--loads=set", "--clients=2", "--size=10,1000", "--keys=50", "--warm-up=1ms", "--for=100ms", "--rounds=1", "--markdown", "--out=" + out);
+    run(
+        "--nodes=1",
+        "--dir=" + data,
+        "--loads=set",
+        "--clients=2",
+        "--size=10,1000",
+        "--keys=50",
+        "--warm-up=1ms",
+        "--for=100ms",
+        "--rounds=1",
+        "--markdown",
+        "--out=" + out);
 
-    assertThat(table.toString()).contains("| set | 2 | 10 | heartwood |", "| set | 2 | 1000 | heartwood |");
-    assertThat(out.resolve("set.svg")).content().contains("2 / 1000", "<polyline").doesNotContain("NaN");
+    assertThat(table.toString())
+        .contains("| set | 2 | 10 | heartwood |", "| set | 2 | 1000 | heartwood |");
+    assertThat(out.resolve("set.svg"))
+        .content()
+        .contains("2 / 1000", "<polyline")
+        .doesNotContain("NaN");
     assertThat(data).isEmptyDirectory();
   }
 

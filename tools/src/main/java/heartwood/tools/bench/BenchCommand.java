@@ -1,23 +1,18 @@
 package heartwood.tools.bench;
 
-import heartwood.storage.FileFault;
 import heartwood.tools.bench.Comparison.Row;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.cluster.ScratchCluster;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -98,12 +93,16 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--size"},
       paramLabel = "BYTES",
-      split = ",", description = "The size of values, or several sizes: 100.") private List<Integer> sizes = List.of(100);
+      split = ",",
+      description = "The size of values, or several sizes: 100.")
+  private List<Integer> sizes = List.of(100);
 
   @Option(
       names = {"-r", "--keys"},
       paramLabel = "N",
-      split = ",", description = "How many different keys, or several numbers: 100000; fewer for large values.") private List<Long> keyCounts = List.of();
+      split = ",",
+      description = "How many different keys, or several numbers: 100000; fewer for large values.")
+  private List<Long> keyCounts = List.of();
 
   @Option(names = "--zipf", description = "Ask for a few keys much more often than for others.")
   private boolean isZipf;
@@ -201,7 +200,8 @@ public final class BenchCommand implements Callable<Integer> {
       targets.add(started.startCluster(nodes));
     }
     if (peer != null) {
-      targets.add(started.startPeer(peer == Peer.etcd ? PeerServer::etcd : PeerServer::redis, nodes));
+      targets.add(
+          started.startPeer(peer == Peer.etcd ? PeerServer::etcd : PeerServer::redis, nodes));
     }
     return targets;
   }
@@ -212,6 +212,4 @@ public final class BenchCommand implements Callable<Integer> {
         .flatMap(List::stream)
         .allMatch(measured -> measured.perSecond() > 0);
   }
-
-  
 }

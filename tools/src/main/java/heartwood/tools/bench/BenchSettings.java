@@ -21,7 +21,9 @@ record BenchSettings(
     int rounds,
     double requestsPerSecond) {
   KeyChoice keyChoice(Load load) {
-if (load.name().startsWith("ycsb-")) {return KeyChoice.ycsb(keys);}
+    if (load.name().startsWith("ycsb-")) {
+      return KeyChoice.ycsb(keys);
+    }
     return isZipf ? KeyChoice.zipf(keys) : KeyChoice.uniform(keys);
   }
 }

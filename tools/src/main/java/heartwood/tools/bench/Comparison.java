@@ -36,7 +36,7 @@ final class Comparison {
   }
 
   List<Row> run(List<Load> loads, List<Shape> shapes) {
-    
+
     List<Row> rows = new ArrayList<>();
     for (Load load : loads) {
       if (load.fill() != null) {
@@ -44,7 +44,7 @@ final class Comparison {
         targets.forEach(target -> LoadRun.fill(target, load, settings));
       }
       List<KeyChoice> keys = targets.stream().map(target -> settings.keyChoice(load)).toList();
-for (Shape shape : shapes) {
+      for (Shape shape : shapes) {
         rows.add(row(load, shape, keys));
       }
     }
@@ -58,7 +58,8 @@ for (Shape shape : shapes) {
       for (int i = 0; i < targets.size(); i++) {
         int turn = (i + round) % targets.size(); // No server is always the first.
         Target target = targets.get(turn);
-        Measurement measured = new LoadRun(target, load, shape, settings, keys.get(turn)).run(round);
+        Measurement measured =
+            new LoadRun(target, load, shape, settings, keys.get(turn)).run(round);
         rounds.get(turn).add(measured);
         progress.accept(
             String.format(

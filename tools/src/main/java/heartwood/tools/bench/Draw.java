@@ -30,11 +30,15 @@ final class Draw {
     return keys.next(random);
   }
 
-  long addedKey() {return keys.added(random);}
+  long addedKey() {
+    return keys.added(random);
+  }
 
-long recentKey() {return keys.recent(random);}
+  long recentKey() {
+    return keys.recent(random);
+  }
 
-int below(int bound) {
+  int below(int bound) {
     return random.nextInt(bound);
   }
 

@@ -42,13 +42,19 @@ interface KeyChoice {
       private long count = keys;
 
       @Override
-      public long next(SplittableRandom random) {return popular.next(random);}
+      public long next(SplittableRandom random) {
+        return popular.next(random);
+      }
 
       @Override
-      public long added(SplittableRandom random) {return count++;}
+      public long added(SplittableRandom random) {
+        return count++;
+      }
 
       @Override
-      public long recent(SplittableRandom random) {return count - 1 - ages.next(random);}
+      public long recent(SplittableRandom random) {
+        return count - 1 - ages.next(random);
+      }
     };
   }
 

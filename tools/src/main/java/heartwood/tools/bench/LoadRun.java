@@ -26,7 +26,7 @@ final class LoadRun {
 
   private static final int MAX_FILLING_PIPELINE = 256;
   private static final long LAST_REPLY_SECONDS = 30;
-private static final long FILL_SECONDS = 3600;
+  private static final long FILL_SECONDS = 3600;
 
   private final Target target;
   private final Load load;
@@ -79,7 +79,7 @@ private static final long FILL_SECONDS = 3600;
     EventLoopGroup group = Sockets.ofThisMachine().group("bench", 1);
     try {
       List<Channel> channels = connect(group, seed, requestsPerSecond);
-long from = System.nanoTime() + warmUpNanos;
+      long from = System.nanoTime() + warmUpNanos;
       long until = from + nanos;
       group.execute(() -> tally.measure(from, until));
       TimeUnit.NANOSECONDS.sleep(warmUpNanos);

@@ -153,9 +153,11 @@ final class Loads {
     return request(out, bytes("HGETALL"), numbered(RECORD, draw.key()));
   }
 
-  private static int readRecent(ByteBuf out, Draw draw) {return request(out, bytes("HGETALL"), numbered(RECORD, draw.recentKey()));}
+  private static int readRecent(ByteBuf out, Draw draw) {
+    return request(out, bytes("HGETALL"), numbered(RECORD, draw.recentKey()));
+  }
 
-private static int update(ByteBuf out, Draw draw) {
+  private static int update(ByteBuf out, Draw draw) {
     byte[] field = FIELDS[draw.below(FIELDS.length)];
     return request(out, bytes("HSET"), numbered(RECORD, draw.key()), field, draw.value());
   }
@@ -163,11 +165,13 @@ private static int update(ByteBuf out, Draw draw) {
   private static int readAndUpdate(ByteBuf out, Draw draw) {
     byte[] record = numbered(RECORD, draw.key());
     byte[] field = FIELDS[draw.below(FIELDS.length)];
-    return request(out, bytes("HGETALL"), record) + request(out, bytes("HSET"), record, field, draw.value());
+    return request(out, bytes("HGETALL"), record)
+        + request(out, bytes("HSET"), record, field, draw.value());
   }
 
   private static int insert(ByteBuf out, Draw draw) {
-    byte[] record = numbered(RECORD, draw.addedKey()); byte[][] words = new byte[2 + 2 * FIELDS.length][];
+    byte[] record = numbered(RECORD, draw.addedKey());
+    byte[][] words = new byte[2 + 2 * FIELDS.length][];
     words[0] = bytes("HSET");
     words[1] = record;
     for (int i = 0; i < FIELDS.length; i++) {

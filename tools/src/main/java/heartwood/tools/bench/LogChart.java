@@ -24,7 +24,10 @@ final class LogChart {
 
   private LogChart(List<double[]> curves) {
     DoubleSummaryStatistics values =
-        curves.stream().flatMapToDouble(Arrays::stream).filter(value -> value > 0).summaryStatistics();
+        curves.stream()
+            .flatMapToDouble(Arrays::stream)
+            .filter(value -> value > 0)
+            .summaryStatistics();
     boolean isEmpty = values.getCount() == 0;
     lowestPower = isEmpty ? 0 : (int) Math.floor(Math.log10(values.getMin()));
     highestPower = isEmpty ? 1 : (int) Math.floor(Math.log10(values.getMax())) + 1;
@@ -66,7 +69,8 @@ final class LogChart {
   private void curve(String name, double[] values, int number) {
     StringJoiner points = new StringJoiner(" ");
     for (int i = 0; i < values.length; i++) {
-      points.add(String.format(Locale.ROOT, "%.1f,%.1f", x(i, values.length), y(Math.log10(values[i]))));
+      points.add(
+          String.format(Locale.ROOT, "%.1f,%.1f", x(i, values.length), y(Math.log10(values[i]))));
     }
     String colour = COLOURS.get(number % COLOURS.size());
     add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", points, colour);
@@ -78,7 +82,8 @@ final class LogChart {
   }
 
   private double y(double power) {
-    return BOTTOM - Math.max(0, power - lowestPower) / (highestPower - lowestPower) * (BOTTOM - TOP);
+    return BOTTOM
+        - Math.max(0, power - lowestPower) / (highestPower - lowestPower) * (BOTTOM - TOP);
   }
 
   private void add(String format, Object... values) {

@@ -11,7 +11,8 @@ import org.HdrHistogram.Histogram;
  * @param problem what the first error said, or that connections were lost; empty if all went well
  * @param usage what the server used for each request
  */
-record Measurement(double perSecond, Histogram latencies, long errors, String problem, Usage usage) {
+record Measurement(
+    double perSecond, Histogram latencies, long errors, String problem, Usage usage) {
   private static final double NANOS_IN_MILLI = 1e6;
 
   double millisAt(double percentile) {

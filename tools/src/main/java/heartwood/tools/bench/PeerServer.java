@@ -1,6 +1,5 @@
 package heartwood.tools.bench;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import heartwood.resp.Reply;
@@ -61,7 +60,7 @@ final class PeerServer implements AutoCloseable {
     try {
       Files.createDirectories(directory);
       Target target = program.equals("etcd") ? startEtcd(nodes) : startRedis();
-return target.withProcesses(processes.stream().map(Process::toHandle).toList());
+      return target.withProcesses(processes.stream().map(Process::toHandle).toList());
     } catch (IOException e) {
       throw Failure.failed(
           "cannot start "

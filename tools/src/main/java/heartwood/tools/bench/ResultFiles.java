@@ -2,25 +2,27 @@ package heartwood.tools.bench;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
-import java.util.stream.IntStream;
+
 import heartwood.tools.bench.Comparison.Row;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
 /**
  * Writes what was measured into a directory: the latencies of every round as a histogram log, which
- * the tools of HdrHistogram read, a chart of latencies for each line of the table, and a chart of throughput for each load with several lines. Stateless.
+ * the tools of HdrHistogram read, a chart of latencies for each line of the table, and a chart of
+ * throughput for each load with several lines. Stateless.
  */
 final class ResultFiles {
   /** Each step to the right is ten times rarer. */
-  private static final List<String> PERCENTILES = List.of("0 %", "90 %", "99 %", "99.9 %", "99.99 %", "99.999 %");
+  private static final List<String> PERCENTILES =
+      List.of("0 %", "90 %", "99 %", "99.9 %", "99.99 %", "99.999 %");
 
   private static final int POINTS_PER_STEP = 40;
 
@@ -37,11 +39,13 @@ final class ResultFiles {
       }
       List<double[]> curves = row.rounds().stream().map(ResultFiles::millisByPercentile).toList();
       Files.writeString(
-          directory.resolve(file + ".svg"), LogChart.draw(file + ": latency in ms", PERCENTILES, names, curves));
+          directory.resolve(file + ".svg"),
+          LogChart.draw(file + ": latency in ms", PERCENTILES, names, curves));
     }
     for (List<Row> ofLoad : rows.stream().collect(groupingBy(Row::load)).values()) {
       if (ofLoad.size() > 1) {
-        Files.writeString(directory.resolve(ofLoad.get(0).load().name() + ".svg"), throughput(ofLoad, names));
+        Files.writeString(
+            directory.resolve(ofLoad.get(0).load().name() + ".svg"), throughput(ofLoad, names));
       }
     }
   }

@@ -3,14 +3,14 @@ package heartwood.tools.bench;
 import heartwood.tools.bench.Comparison.Row;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.LinkedHashMap;
 
 /**
- * The results as a table, for a terminal or for a page in Markdown: a line for each load and server.
- * Columns without contents are left out. Immutable.
+ * The results as a table, for a terminal or for a page in Markdown: a line for each load and
+ * server. Columns without contents are left out. Immutable.
  */
 record ResultTable(List<Target> targets, List<Row> rows) {
   /** For a terminal. */
@@ -41,7 +41,8 @@ record ResultTable(List<Target> targets, List<Row> rows) {
     List<String> heads = new ArrayList<>(all.get(0).keySet());
     heads.removeIf(head -> all.stream().allMatch(cells -> "".equals(cells.get(head))));
     List<List<String>> lines = new ArrayList<>(List.of(heads));
-    all.forEach(cells -> lines.add(heads.stream().map(head -> cells.getOrDefault(head, "")).toList()));
+    all.forEach(
+        cells -> lines.add(heads.stream().map(head -> cells.getOrDefault(head, "")).toList()));
     return lines;
   }
 

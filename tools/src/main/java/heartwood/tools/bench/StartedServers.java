@@ -24,7 +24,9 @@ final class StartedServers implements AutoCloseable {
   StartedServers(@Nullable Path parent) throws IOException {
     String prefix = "heartwood-bench";
     directory =
-        parent == null ? Files.createTempDirectory(prefix) : Files.createTempDirectory(Files.createDirectories(parent), prefix);
+        parent == null
+            ? Files.createTempDirectory(prefix)
+            : Files.createTempDirectory(Files.createDirectories(parent), prefix);
     Runtime.getRuntime().addShutdownHook(new Thread(this::close, "bench-stop"));
   }
 

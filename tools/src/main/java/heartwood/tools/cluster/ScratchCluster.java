@@ -1,8 +1,8 @@
 package heartwood.tools.cluster;
 
-import java.util.List;
 import heartwood.tools.console.Failure;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,10 +1,10 @@
 package heartwood.tools.bench;
 
-import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class KeyChoiceTest {
@@ -42,13 +42,15 @@ class KeyChoiceTest {
     return counts;
   }
 
-@Test
+  @Test
   void ycsbInsertsNewKeysAndReadsTheNewestMostOften() {
     KeyChoice keys = KeyChoice.ycsb(1000);
     SplittableRandom seeded = new SplittableRandom(1);
 
     assertThat(keys.added(seeded)).isEqualTo(1000);
     assertThat(keys.added(seeded)).isEqualTo(1001);
-    assertThat(LongStream.generate(() -> keys.recent(seeded)).limit(1000).filter(key -> key == 1001)).hasSizeGreaterThan(50);
+    assertThat(
+            LongStream.generate(() -> keys.recent(seeded)).limit(1000).filter(key -> key == 1001))
+        .hasSizeGreaterThan(50);
   }
 }
