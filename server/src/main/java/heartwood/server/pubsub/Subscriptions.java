@@ -39,7 +39,8 @@ public final class Subscriptions {
   }
 
   boolean remove(ChannelKind kind, ByteBuffer name) {
-    boolean wasThere = names.getOrDefault(kind, Set.of()).remove(name);
+    Set<ByteBuffer> ofKind = names.get(kind);
+    boolean wasThere = ofKind != null && ofKind.remove(name);
     count();
     return wasThere;
   }
