@@ -53,8 +53,10 @@ public interface ReplySink {
 
   void doubleValue(double value);
 
-  /** The same, with decimal digits that are not the shortest. */
-  void doubleValue(double value, String digits);
+  /** The same, with decimal digits that are not the shortest. A sink may ignore them. */
+  default void doubleValue(double value, String digits) {
+    doubleValue(value);
+  }
 
   void bool(boolean value);
 

@@ -203,6 +203,17 @@ public final class CommandTable {
     byId[id] = new CommandSpec(facts, action, carried);
   }
 
+  /** Registers an internal command of cluster version 1. */
+  public void internal(int id, String name, Set<CommandFlag> flags, CommandAction action) {
+    internal(id, 1, name, flags, action);
+  }
+
+  /** The same for a command that carries others. */
+  public void internal(
+      int id, String name, Set<CommandFlag> flags, CommandAction action, CarriedCommands carried) {
+    internal(id, 1, name, flags, action, carried);
+  }
+
   /** Registers a command that changes the members. */
   public void membership(String name, MembershipRequest.Reader reader) {
     add(new CommandSpec(described(name), new ChangeMembers(reader)));

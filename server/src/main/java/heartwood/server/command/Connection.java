@@ -54,7 +54,9 @@ public interface Connection extends Caller {
   void leaveModes();
 
   /** Whether it is in a command that waits, such as BLPOP. Any thread. */
-  boolean isBlocked();
+  default boolean isBlocked() {
+    return false;
+  }
 
   /**
    * Ends the wait of a blocking command. Returns false if the connection is not waiting. Any

@@ -63,6 +63,15 @@ public record News(
   private static final int HASH_BYTES = 32;
   private static final int MASTER_BYTES = Long.BYTES + Integer.BYTES;
 
+  /** The news of a node that does not answer like Redis Sentinel. */
+  public News(
+      long clockMillis,
+      @Nullable PasswordChange password,
+      int clusterVersion,
+      @Nullable FailedMembers failed) {
+    this(clockMillis, password, clusterVersion, failed, 0, null);
+  }
+
   ByteBuffer encode() {
     int failedBytes = failed == null ? 0 : Long.BYTES + Integer.BYTES * failed.nodes().size();
     ByteBuffer body =

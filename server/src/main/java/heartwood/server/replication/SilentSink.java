@@ -54,9 +54,6 @@ final class SilentSink implements ReplySink {
   public void doubleValue(double value) {}
 
   @Override
-  public void doubleValue(double value, String digits) {}
-
-  @Override
   public void bool(boolean value) {}
 
   @Override

@@ -129,10 +129,7 @@ public final class ClusterFiles {
   public static void requireFreePorts(int nodeCount, int basePort) {
     int other = basePort < MAX_PORT / 2 ? basePort + 10_000 : 7000;
     String advice = ". Choose other ports, for example with --base-port " + other + ".";
-    for (MemberAddress member : members(nodeCount, basePort)) {
-      FreePorts.require(member, advice);
-      FreePorts.require(member, sentinelPort(member), advice);
-    }
+    members(nodeCount, basePort).forEach(member -> FreePorts.require(member, advice));
   }
 
   private static List<MemberAddress> members(int nodeCount, int basePort) {
@@ -159,9 +156,10 @@ public final class ClusterFiles {
         adminPort <= MAX_PORT ? adminPort : 0);
   }
 
+  /** 0 if the port is in use: a cluster works without it. */
   private static int sentinelPort(MemberAddress member) {
     int port = member.redirectPort() + SENTINEL_OFFSET;
-    return port <= MAX_PORT ? port : 0;
+    return port <= MAX_PORT && FreePorts.isFree(member, port) ? port : 0;
   }
 
   /** Writes the files of a new node that will join the cluster. Does not start it. */
@@ -178,7 +176,6 @@ public final class ClusterFiles {
     MemberAddress known = first.get(Directives.CLUSTER_MEMBERS).get(0);
     MemberAddress member = member(number, known.redirectPort() - known.id());
     FreePorts.require(member, ".");
-    FreePorts.require(member, sentinelPort(member), ".");
     NodeFiles node = new NodeFiles(number, directory.resolve("node-" + number));
     List<String> lines = lines(node, first.get(Directives.CLUSTER_ID), member, List.of(member));
     lines.add("cluster-join yes");

@@ -21,17 +21,20 @@ final class FreePorts {
       member.redirectPort(), member.proxyPort(), member.peerPort(), member.adminPort()
     };
     for (int port : ports) {
-      require(member, port, advice);
+      if (!isFree(member, port)) {
+        throw Failure.failed("port " + port + ", for node " + member.id() + ", is in use" + advice);
+      }
     }
   }
 
-  /** The same for one port on the address of the member. */
-  static void require(MemberAddress member, int port, String advice) {
+  /** Whether the member could listen on a port. */
+  static boolean isFree(MemberAddress member, int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getByName(member.host()), port));
+      return true;
     } catch (IOException e) {
-      throw Failure.failed("port " + port + ", for node " + member.id() + ", is in use" + advice);
+      return false;
     }
   }
 }

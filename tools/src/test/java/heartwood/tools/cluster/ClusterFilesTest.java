@@ -9,6 +9,7 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -99,6 +100,15 @@ class ClusterFilesTest {
       assertThatThrownBy(() -> ClusterFiles.requireFreePorts(1, basePort))
           .hasMessageContaining("port " + taken.getLocalPort() + ", for node 1, is in use")
           .hasMessageContaining("--base-port ");
+    }
+  }
+
+  @Test
+  void aNodeDoesWithoutASentinelPortThatIsInUse() throws IOException {
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      ClusterFiles files = ClusterFiles.create(directory, 1, other.getLocalPort() - 401);
+
+      assertThat(files.config(files.node(1)).get(Directives.SENTINEL_PORT)).isZero();
     }
   }
 }
