@@ -8,6 +8,12 @@ public interface SentinelView {
    */
   int master();
 
+  /**
+   * Whether this node has been without a leader for so long that the others may have another
+   * master.
+   */
+  boolean isCutOff();
+
   /** The port on which a member answers like Redis Sentinel; 0 if none is known. */
   int port(int member);
 }

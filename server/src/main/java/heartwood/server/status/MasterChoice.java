@@ -114,6 +114,12 @@ public final class MasterChoice implements SentinelView {
   }
 
   @Override
+  public boolean isCutOff() {
+    Leadership now = leadership.present();
+    return !now.isKnown() && System.nanoTime() - now.sinceNanos() > patienceNanos;
+  }
+
+  @Override
   public int port(int member) {
     return member == self.number() ? ownPort.getAsInt() : ports.getOrDefault(member, 0);
   }

@@ -11,6 +11,7 @@ import heartwood.server.report.NamedMaster;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class MasterChoiceTest {
@@ -85,5 +86,15 @@ class MasterChoiceTest {
 
     assertThat(choice.master()).isEqualTo(3);
     assertThat(choice.told()).isNull();
+  }
+
+  @Test
+  void aNodeIsCutOffWhenItHasNoLeaderForLongerThanAnElection() {
+    assertThat(choice.isCutOff()).isFalse();
+
+    leadership.set(
+        new Leadership(false, 1, null, null, System.nanoTime() - TimeUnit.DAYS.toNanos(1)));
+
+    assertThat(choice.isCutOff()).isTrue();
   }
 }

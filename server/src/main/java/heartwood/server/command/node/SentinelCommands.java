@@ -70,7 +70,7 @@ final class SentinelCommands {
           "name="
               + masterName
               + ",status="
-              + (isReached(master) ? "ok" : "sdown")
+              + (isReached(master) && !sentinel.isCutOff() ? "ok" : "sdown")
               + ",address="
               + SentinelFacts.address(master)
               + ",slaves="
@@ -86,7 +86,7 @@ final class SentinelCommands {
    */
   private void masterAddress(Arguments args, Connection connection, ReplySink reply) {
     ClusterMember master = findMaster(node.cluster().topology(connection));
-    if (master == null || !args.text(2).equals(masterName)) {
+    if (master == null || sentinel.isCutOff() || !args.text(2).equals(masterName)) {
       reply.nullArray();
       return;
     }
@@ -155,12 +155,13 @@ final class SentinelCommands {
   }
 
   private SentinelFacts facts(String kind, String name, ClusterMember member, int port) {
+    boolean isUp = isReached(member) && (kind.equals("sentinel") || !sentinel.isCutOff());
     return new SentinelFacts()
         .with("name", name)
         .with("ip", member.host())
         .with("port", port)
         .with("runid", member.id())
-        .with("flags", isReached(member) ? kind : "s_down," + kind + ",disconnected")
+        .with("flags", isUp ? kind : "s_down," + kind + ",disconnected")
         .with("link-pending-commands", 0)
         .with("link-refcount", 1)
         .with("last-ping-sent", 0)

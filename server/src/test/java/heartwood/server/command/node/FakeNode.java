@@ -58,6 +58,7 @@ public final class FakeNode
   final List<CommandStatistics> commandStatistics = new ArrayList<>();
   final List<DatabaseStatistics> databases = new ArrayList<>();
   Topology topology = topology(FIRST, FIRST);
+  boolean isCutOff;
   String raftRole = "leader";
   int master = 1;
   int resets;
@@ -152,6 +153,11 @@ public final class FakeNode
     } catch (CommandException e) {
       reply.error(e.reply());
     }
+  }
+
+  @Override
+  public boolean isCutOff() {
+    return isCutOff;
   }
 
   @Override

@@ -116,4 +116,12 @@ class SentinelCommandsTest {
     assertThat(guarded.send(stranger, "AUTH secret")).isEqualTo("+OK\r\n");
     assertThat(guarded.send(stranger, "SENTINEL MASTER orders")).contains("127.0.0.1");
   }
+
+  @Test
+  void aNodeThatIsCutOffSendsClientsToAnotherSentinel() {
+    node.isCutOff = true;
+
+    assertThat(node.send(client, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).isEqualTo("*-1\r\n");
+    assertThat(node.send(client, "SENTINEL MASTERS")).contains("s_down,master");
+  }
 }
