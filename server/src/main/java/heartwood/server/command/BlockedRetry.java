@@ -18,15 +18,17 @@ import java.util.EnumSet;
  *
  * <pre>
  *   argument 0   "blocked"
- *   argument 1   client(4) first(1) id(2) database(2) arguments       big endian
+ *   argument 1   ticket(8) client(4) first(1) id(2) database(2) arguments       big endian
  * </pre>
  *
  * {@code client} is the client's number within the entry. {@code first} is 1 if the client has just
- * sent the command, see {@link BlockingRequest.Readiness}.
+ * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that has
+ * forwarded the command find its try; 0 if none has. A ticket alone is a fence: it does nothing,
+ * and no try with that ticket follows it.
  */
 public final class BlockedRetry {
   private static final int ID = 640;
-  private static final int HEAD_BYTES = 9;
+  private static final int HEAD_BYTES = 17;
   private static final byte[] NAME = "blocked".getBytes(StandardCharsets.US_ASCII);
 
   private final CommandTable table;
@@ -58,9 +60,10 @@ public final class BlockedRetry {
 
   /** Makes the request that tries a command again. */
   public static Arguments request(
-      int client, CommandSpec spec, Arguments args, int database, boolean isFirst) {
+      long ticket, int client, CommandSpec spec, Arguments args, int database, boolean isFirst) {
     byte[] target = new byte[HEAD_BYTES + (int) Arguments.encodedBytes(args)];
     ByteBuffer.wrap(target)
+        .putLong(ticket)
         .putInt(client)
         .put((byte) (isFirst ? 1 : 0))
         .putShort((short) spec.id())
@@ -69,14 +72,34 @@ public final class BlockedRetry {
     return Arguments.of(NAME, target);
   }
 
+  /** Makes the request that no try with this ticket follows in the log. */
+  public static Arguments fence(long ticket) {
+    return Arguments.of(NAME, ByteBuffer.allocate(Long.BYTES).putLong(ticket).array());
+  }
+
+  public static boolean isFence(Arguments request) {
+    return request.length(1) == Long.BYTES;
+  }
+
+  /** The ticket of a try or a fence. */
+  public static long ticket(Arguments request) {
+    return request.slice(1).getLong();
+  }
+
   /** An entry begins. */
   public void beginEntry() {
     served.clear();
   }
 
-  /** Tries the command. There is a reply only if {@link #isDone}. */
+  /** Tries the command. A try has a reply only if {@link #isDone}. */
   public void run(Arguments request, Keyspace keyspace, ReplySink reply) {
+    if (isFence(request)) {
+      isDone = false;
+      reply.simpleString("OK");
+      return;
+    }
     ByteBuffer head = request.slice(1);
+    head.position(head.position() + Long.BYTES);
     int client = head.getInt();
     boolean isFirst = head.get() == 1;
     CommandSpec spec = table.requireId(Short.toUnsignedInt(head.getShort()));

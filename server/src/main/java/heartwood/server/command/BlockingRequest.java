@@ -103,16 +103,18 @@ public record BlockingRequest(
     if (millis.compareTo(MAX_MILLIS) > 0) {
       throw new CommandException("ERR timeout is out of range");
     }
+    if (millis.compareTo(BigDecimal.ONE) < 0) {
+      return millis.signum(); // Rounding 1e-99999999 would compute a number of as many digits.
+    }
     return millis.setScale(0, RoundingMode.CEILING).longValue();
   }
 
-  /** The same request for a client that has waited for some time already. */
-  public Arguments afterWaiting(Arguments args, long waitedMillis) {
+  /** The same request with another timeout, unless that is 0. */
+  public Arguments withTimeout(Arguments args, long millis) {
     byte[][] changed = new byte[args.count()][];
     Arrays.setAll(changed, args::bytes);
-    if (timeoutMillis > 0) {
-      long rest = Math.max(1, timeoutMillis - waitedMillis);
-      String text = BigDecimal.valueOf(rest, isInSeconds ? 3 : 0).toPlainString();
+    if (millis > 0) {
+      String text = BigDecimal.valueOf(millis, isInSeconds ? 3 : 0).toPlainString();
       changed[timeoutArgument] = text.getBytes(StandardCharsets.ISO_8859_1);
     }
     return Arguments.of(changed);

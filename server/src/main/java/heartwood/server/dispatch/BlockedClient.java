@@ -7,6 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.replication.BlockedTry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.WaitTicket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ final class BlockedClient implements BlockedTry {
   private final int database;
   private final long untilNanos;
   private final ByteBuffer group;
+  private final WaitTicket ticket;
   private final List<WaitedKey> keys = new ArrayList<>();
 
   /** Whether the command was never tried. Such a client gets errors about keys of other types. */
@@ -51,7 +53,13 @@ final class BlockedClient implements BlockedTry {
    * @param batch has only the client's command
    * @param untilNanos when the wait ends, by the monotonic clock, or {@link #FOR_EVER}
    */
-  BlockedClient(BlockedClients owner, CommandBatch batch, BlockingRequest asked, long untilNanos) {
+  BlockedClient(
+      BlockedClients owner,
+      CommandBatch batch,
+      BlockingRequest asked,
+      WaitTicket ticket,
+      long untilNanos) {
+    this.ticket = ticket;
     this.owner = owner;
     this.batch = batch;
     this.untilNanos = untilNanos;
@@ -114,7 +122,8 @@ final class BlockedClient implements BlockedTry {
 
   @Override
   public byte[] logCommand() {
-    Arguments request = BlockedRetry.request(number, spec(), args, database, isFirst);
+    Arguments request =
+        BlockedRetry.request(ticket.number(), number, spec(), args, database, isFirst);
     int bytes = EntryFormat.COMMAND_HEADER_BYTES + (int) Arguments.encodedBytes(request);
     byte[] command = new byte[bytes];
     CommandBatch.encode(owner.retrySpec(), database, request, command, 0);

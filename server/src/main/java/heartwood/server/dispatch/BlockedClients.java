@@ -12,6 +12,7 @@ import heartwood.server.dispatch.BlockedClient.Ending;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.WaitTicket;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -47,8 +48,10 @@ import java.util.function.Consumer;
  *       is.
  *   <li>No client waits beside an element for long. A client is checked on the apply thread after
  *       all entries that were open when it began to wait, since these do not have it; and again
- *       when it comes back from an entry. When a client was served, the next one for the same key
- *       is checked.
+ *       when it comes back from an entry. When a client was served, or leaves an element behind,
+ *       the next one for the same key is checked.
+ *   <li>No entry tries a client that is known to have disconnected, and only entries of one term
+ *       try a client. Its node relies on both: see {@code WaitOutcomes}.
  * </ol>
  */
 final class BlockedClients {
@@ -122,7 +125,7 @@ final class BlockedClients {
    * @param batch has only the client's command
    * @param beginNanos when the wait began, by the monotonic clock
    */
-  void add(CommandBatch batch, BlockingRequest asked, long beginNanos) {
+  void add(CommandBatch batch, BlockingRequest asked, WaitTicket ticket, long beginNanos) {
     long untilNanos =
         asked.timeoutMillis() == 0
             ? BlockedClient.FOR_EVER
@@ -131,7 +134,7 @@ final class BlockedClients {
       readers.add(batch, asked, untilNanos);
       return;
     }
-    BlockedClient blocked = new BlockedClient(this, batch, asked, untilNanos);
+    BlockedClient blocked = new BlockedClient(this, batch, asked, ticket, untilNanos);
     longestTryBytes = Math.max(clients.isEmpty() ? 0 : longestTryBytes, blocked.tryBytes());
     clients.put(blocked.client(), blocked);
     groupClientCount += blocked.isOfGroup() ? 1 : 0;
@@ -145,7 +148,7 @@ final class BlockedClients {
     if (!node.isLeader() || node.core().currentTerm() != blocked.batch().term()) {
       giveBack(blocked);
     } else if (blocked.client().isGone()) {
-      remove(blocked);
+      drop(blocked);
     } else if (ending != null) {
       end(List.of(blocked), ending);
     } else {
@@ -193,7 +196,9 @@ final class BlockedClients {
       if (wasFirst && blocked.ending != null && clients.get(blocked.client()) == blocked) {
         goOn(blocked);
       }
-    } else if (clients.get(blocked.client()) == blocked && !blocked.isInEntry && due.add(blocked)) {
+    } else if (clients.get(blocked.client()) != blocked) {
+      blocked.keys().forEach(this::checkNext); // It has left, and the element is still there.
+    } else if (!blocked.isInEntry && due.add(blocked)) {
       writes.maybePropose();
     }
   }
@@ -244,6 +249,16 @@ final class BlockedClients {
     lines.remove(blocked);
   }
 
+  /** The client has disconnected. An element that was found for it goes to the next one. */
+  private void drop(BlockedClient blocked) {
+    boolean wasDue = due.contains(blocked);
+    remove(blocked);
+    blocked.client().loop().execute(blocked.client()::discharge);
+    if (wasDue) {
+      blocked.keys().forEach(this::checkNext);
+    }
+  }
+
   private void giveBack(BlockedClient blocked) {
     remove(blocked);
     apply.execute(() -> ends.giveBack(List.of(blocked.batch())));
@@ -271,7 +286,9 @@ final class BlockedClients {
     }
     WakeUp wakeUp = new WakeUp(lines, readers, added, groupClientCount > 0);
     for (BlockedClient next : List.copyOf(due)) {
-      if (!next.isInEntry && !wakeUp.tryAdd(next)) {
+      if (!next.isInEntry && next.client().isGone()) {
+        drop(next);
+      } else if (!next.isInEntry && !wakeUp.tryAdd(next)) {
         break;
       }
       due.remove(next);
@@ -311,7 +328,7 @@ final class BlockedClients {
     for (BlockedClient blocked : List.copyOf(clients.values())) {
       boolean isOver = blocked.isOver(now);
       if (!blocked.isInEntry && blocked.client().isGone()) {
-        remove(blocked);
+        drop(blocked);
       } else if (isOver && isBusy(blocked)) {
         blocked.ending = blocked.ending == null ? Ending.TIMEOUT : blocked.ending;
       } else if (isOver) {

@@ -11,6 +11,7 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.ReplicatedKeyspace;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -112,6 +113,7 @@ final class BlockedReaders {
       byKey.computeIfAbsent(key, each -> new LinkedHashSet<>()).add(reader);
     }
     reader.isReading = true;
+    reader.isWoken = writes.hasOpenEntries(); // The first read may run before they are applied.
     node.readIndex(
         new ReadRequest() {
           @Override
@@ -141,12 +143,16 @@ final class BlockedReaders {
       remove(reader);
       return;
     }
+    if (rest != reader.batch) {
+      byte[] command = Arrays.copyOf(rest.sideBytes(), rest.sideEnd(0));
+      reader.client.loop().execute(() -> reader.client.onWaitResolved(command));
+    }
     reader.batch = rest;
     Ending ending = reader.ending;
     if (!node.isLeader() || node.core().currentTerm() != rest.term()) {
       giveBack(reader);
     } else if (reader.client.isGone()) {
-      remove(reader);
+      drop(reader);
     } else if (ending != null) {
       end(List.of(reader), ending);
     } else if (reader.isWoken) {
@@ -193,6 +199,12 @@ final class BlockedReaders {
     }
   }
 
+  /** The client has disconnected. */
+  private void drop(Reader reader) {
+    remove(reader);
+    reader.client.loop().execute(reader.client::discharge);
+  }
+
   private void giveBack(Reader reader) {
     remove(reader);
     apply.execute(() -> ends.giveBack(List.of(reader.batch)));
@@ -212,7 +224,7 @@ final class BlockedReaders {
       if (reader.isReading) {
         reader.ending = isOver && reader.ending == null ? Ending.TIMEOUT : reader.ending;
       } else if (reader.client.isGone()) {
-        remove(reader);
+        drop(reader);
       } else if (isOver) {
         over.add(reader);
       }

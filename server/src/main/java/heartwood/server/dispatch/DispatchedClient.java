@@ -6,6 +6,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.replication.Client;
+import heartwood.server.replication.WaitTicket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ public abstract class DispatchedClient implements Client {
     BOUNDED,
     /** To the leader, over a peer link. */
     FORWARD,
-    /** A single WAIT or WAITAOF. */
+    /** A single command that waits on this leader, such as WAIT or BLPOP. */
     WAIT
   }
 
@@ -53,8 +54,8 @@ public abstract class DispatchedClient implements Client {
 
   private long lastWait;
 
-  /** When the command that waits began, by the monotonic clock; null if none does. */
-  private @Nullable Long blockedSinceNanos;
+  /** The blocking command that the client is in, even between two leaders; null if none. */
+  private @Nullable ElementWait elementWait;
 
   private int unansweredCount;
 
@@ -211,7 +212,7 @@ public abstract class DispatchedClient implements Client {
   /** The same, with the size of the replies. */
   public final void onAnswered(int count, int bytes) {
     unansweredCount -= count;
-    blockedSinceNanos = null;
+    elementWait = null;
     pace.onAnswered(count, bytes);
     if (unansweredCount == 0) {
       leaveLane();
@@ -233,7 +234,7 @@ public abstract class DispatchedClient implements Client {
   /** No command is unanswered, so the next one may go any way. */
   final void leaveLane() {
     unansweredCount = 0;
-    if (wait != 0) { // Writing a volatile field costs more than reading it.
+    if (wait != 0 && elementWait == null) { // Writing a volatile field costs more than reading it.
       wait = 0;
     }
     pace.onNothingOnItsWay();
@@ -283,19 +284,43 @@ public abstract class DispatchedClient implements Client {
     return term;
   }
 
-  /** The client begins a command that waits. If that comes back, it keeps its beginning. */
-  final void block(long nowNanos) {
+  /** The client begins a command that waits. */
+  final void block() {
     wait = ++lastWait;
-    if (blockedSinceNanos == null) {
-      blockedSinceNanos = nowNanos;
-    }
   }
 
-  /** How long the client has been in a command that waits. */
-  final long blockedNanos(long nowNanos) {
-    Long since = blockedSinceNanos;
-    return since == null ? 0 : nowNanos - since;
+  /** The same for a command that waits for elements. */
+  final void block(ElementWait forElements) {
+    elementWait = forElements;
+    block();
   }
+
+  /** A command that came back was answered by this node itself. */
+  final void endWait() {
+    elementWait = null;
+    wait = 0;
+  }
+
+  final @Nullable ElementWait elementWait() {
+    return elementWait;
+  }
+
+  /** Whether the client is in a blocking command such as BLPOP, its only unanswered one. */
+  public final boolean isWaitingForElements() {
+    return elementWait != null;
+  }
+
+  /** The ticket with which another node has forwarded the next command. */
+  protected WaitTicket ticket() {
+    return WaitTicket.NONE;
+  }
+
+  /**
+   * The leader has put ids in the place of {@code $} in the client's blocking read.
+   *
+   * @param command what another leader must go on with, in the format of an entry
+   */
+  protected void onWaitResolved(byte[] command) {}
 
   /**
    * Whether the client is in a command that waits. Redis drops such a client when it closes its

@@ -22,7 +22,7 @@ public final class ErrorReplies {
       "UNCERTAIN The leader was lost before it could answer: the write may or may not take effect";
   static final String UNCERTAIN_CHANGE =
       "UNCERTAIN The leader was lost before it could answer: RAFT MEMBERS shows the result";
-  static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
+  public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
   static final String NO_MASTER_ANY_MORE =
       "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"
           + " replica?)";

@@ -1,12 +1,9 @@
 package heartwood.server.dispatch;
 
-import static java.util.Objects.requireNonNull;
-
 import heartwood.raft.message.Member;
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.AwaitNodes;
@@ -31,7 +28,6 @@ import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandMeter;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,9 +47,6 @@ public final class LoopDispatcher {
 
   /** A client with this many unanswered bytes is not read from until all are answered. */
   private static final int MAX_UNANSWERED_BYTES = 1 << 20;
-
-  /** A blocking command up to this size may wait although the node stops. */
-  private static final int MAX_FREE_BYTES = 1024;
 
   /** These run at once, and drop the transaction that their client has begun. */
   private static final Set<String> ENDS_OF_TRANSACTIONS = Set.of("reset", "quit");
@@ -82,6 +75,7 @@ public final class LoopDispatcher {
   private final PastPath past;
   private final TrackingPath tracking;
   private final TransactionPath transactions;
+  private final BlockingPath blocking;
 
   private final Arguments arguments = new Arguments();
   private byte[] argumentBytes = new byte[512];
@@ -111,6 +105,7 @@ public final class LoopDispatcher {
     answers = new LoopAnswers(scratch, gathering, backlog, meter);
     past = new PastPath(engine, slots, answers, gathering, held, forwarding, backlog);
     tracking = new TrackingPath(table, engine.copies(), leadership);
+    blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
     transactions =
         new TransactionPath(
             table, ways, leadership, slots, answers, held, tracking, backlog, this::route);
@@ -124,6 +119,7 @@ public final class LoopDispatcher {
         || (isStopping && !client.isForwarded() && !client.hasBegunCommand())
         || client.hasReturned()
         || client.isAsking()
+        || client.isWaitingForElements()
         || !client.mayGoUnder(leadership.present().term(), this)) {
       return Outcome.HELD;
     }
@@ -249,7 +245,7 @@ public final class LoopDispatcher {
     if (client.isForwarded()) {
       return reject(client, spec, ErrorReplies.NOT_EXECUTED);
     }
-    boolean isWaiting = mayWait(spec, request);
+    boolean isWaiting = BlockingPath.mayWait(spec, request);
     boolean mayBeStale = !client.isAsking() && !client.transaction().hasWatched() && !isWaiting;
     if (client.isReadOnly() && spec.isRead() && mayBeStale) {
       return stale(client, spec, request);
@@ -263,20 +259,25 @@ public final class LoopDispatcher {
           ? Outcome.HELD
           : reject(client, spec, ErrorReplies.NO_LEADER);
     }
-    if (client.followsRedirects() && spec.hasKeys() && !(spec.action() instanceof AskNodes)) {
+    boolean isForAnyNode =
+        spec.action() instanceof AskNodes || (isWaiting && spec.isRead() && client.isReadOnly());
+    if (client.followsRedirects() && spec.hasKeys() && !isForAnyNode) {
       int movedSlot = slot >= 0 ? slot : slots.firstSlot(spec, request);
       if (movedSlot >= 0) {
         return reject(client, spec, ErrorReplies.moved(movedSlot, leader));
       }
     }
-    if (!isWaiting && mayReadHere(client, spec)) {
+    if (isWaiting) {
+      return blocking.take(client, spec, request, false);
+    }
+    if (mayReadHere(client, spec)) {
       return read(client, spec, request);
     }
     if (!enterPaced(client, Lane.FORWARD, spec, request)) {
       return Outcome.HELD;
     }
-    if (spec.action() instanceof AwaitNodes || isWaiting) {
-      client.block(leaderWait.nowNanos());
+    if (spec.action() instanceof AwaitNodes) {
+      client.block();
     }
     if (tracking.mustSign(client, spec)) {
       forwarding.forward(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));
@@ -291,8 +292,8 @@ public final class LoopDispatcher {
     CommandAction action = spec.action();
     if (action instanceof Write) {
       return write(client, spec, request);
-    } else if (action instanceof Read && mayWait(spec, request)) {
-      return block(client, spec, request);
+    } else if (action instanceof Read && BlockingPath.mayWait(spec, request)) {
+      return blocking.take(client, spec, request, true);
     } else if (action instanceof Read || action instanceof AskNodes) {
       return read(client, spec, request);
     } else if (action instanceof AwaitNodes wait) {
@@ -316,8 +317,8 @@ public final class LoopDispatcher {
     if (refusal != null) {
       return reject(client, spec, refusal);
     }
-    if (mayWait(spec, request)) {
-      return block(client, spec, request);
+    if (BlockingPath.mayWait(spec, request)) {
+      return blocking.take(client, spec, request, true);
     }
     if (!enterPaced(client, Lane.LOG, spec, request)) {
       return Outcome.HELD;
@@ -328,49 +329,6 @@ public final class LoopDispatcher {
     } else {
       batch.addWrite(client, spec, request);
     }
-    return Outcome.TAKEN;
-  }
-
-  /** Whether a request may wait for elements. One with wrong arguments counts as such. */
-  private boolean mayWait(CommandSpec spec, Request request) {
-    BlockingRequest.Reader reader = spec.blocking();
-    if (reader == null) {
-      return false;
-    }
-    decode(request);
-    try {
-      return reader.read(arguments) != null;
-    } catch (CommandException e) {
-      return true;
-    }
-  }
-
-  /** A blocking command begins when every earlier command is answered. */
-  private Outcome block(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.lane() != Lane.NONE || held.tryHoldForFirstEntry(client, leadership.present())) {
-      return Outcome.HELD;
-    }
-    decode(request);
-    BlockingRequest asked;
-    try {
-      asked = requireNonNull(requireNonNull(spec.blocking()).read(arguments));
-    } catch (CommandException e) {
-      return reject(client, spec, e.reply());
-    }
-    long now = leaderWait.nowNanos();
-    CommandBatch batch = new CommandBatch();
-    batch.term(client.term());
-    if (spec.isWrite()) {
-      batch.addWrite(client, spec, request);
-    } else {
-      batch.addRead(client, spec, request);
-    }
-    client.enter(Lane.WAIT, chargedBytes(spec, request), backlog);
-    client.block(now);
-    if (spec.isWrite()) { // A read is counted when it runs.
-      meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
-    }
-    threads.raftLoop().execute(() -> ways.blocked().add(batch, asked, now));
     return Outcome.TAKEN;
   }
 
@@ -422,7 +380,7 @@ public final class LoopDispatcher {
       return reject(client, spec, e.reply());
     }
     client.enter(Lane.WAIT, 0, backlog);
-    client.block(leaderWait.nowNanos());
+    client.block();
     meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
     threads.raftLoop().execute(() -> ways.waits().add(wait));
     return Outcome.TAKEN;
@@ -456,34 +414,7 @@ public final class LoopDispatcher {
    * not waiting. If a reply is on its way to the client, the client still gets that. Any thread.
    */
   public boolean tryUnblock(DispatchedClient client, boolean withError) {
-    long wait = client.presentWait();
-    if (wait == 0) {
-      return false;
-    }
-    client
-        .loop()
-        .execute(
-            () -> {
-              if (client.presentWait() == wait) {
-                unblock(client, withError);
-              }
-            });
-    return true;
-  }
-
-  private void unblock(DispatchedClient client, boolean withError) {
-    if (client.lane() == Lane.FORWARD) {
-      forwarding.unblock(client, withError);
-      return;
-    }
-    threads
-        .raftLoop() // The client began to wait there, perhaps just now.
-        .execute(
-            () -> {
-              if (!ways.waits().tryUnblock(client, withError)) {
-                ways.blocked().unblock(client, withError);
-              }
-            });
+    return blocking.tryUnblock(client, withError);
   }
 
   /** Enters a lane in which a command can no longer be delayed because of the size of its reply. */
@@ -493,20 +424,11 @@ public final class LoopDispatcher {
     if ((hasData && !client.pace().allowsAnother()) || !client.canEnter(lane)) {
       return false;
     }
-    client.enter(lane, chargedBytes(spec, request), backlog);
+    client.enter(lane, CommandBatch.commandBytes(request), backlog);
     if (hasData) {
       client.pace().onSent();
     }
     return true;
-  }
-
-  /**
-   * What a command counts in the backlog. A short one that waits counts nothing, because a node
-   * that stops must not wait for it.
-   */
-  private long chargedBytes(CommandSpec spec, Request request) {
-    long bytes = CommandBatch.commandBytes(request);
-    return bytes <= MAX_FREE_BYTES && mayWait(spec, request) ? 0 : bytes;
   }
 
   private boolean enter(DispatchedClient client, Lane lane, Request request) {
@@ -617,7 +539,6 @@ public final class LoopDispatcher {
       }
       return Outcome.TAKEN;
     }
-    Request present = afterWaiting(client, spec, request);
     PastRead asked = command.past();
     return client
         .connection()
@@ -630,31 +551,16 @@ public final class LoopDispatcher {
               if (isTooLate) {
                 return reject(client, spec, ErrorReplies.NOT_EXECUTED);
               }
+              if (client.isWaitingForElements()) {
+                return blocking.takeAgain(client, spec, request, this::route);
+              }
               if (asked != null) {
                 return past.read(client, asked);
               }
               return spec.action() instanceof ReadPast
                   ? past.at(client, spec, request)
-                  : route(client, spec, present);
+                  : route(client, spec, request);
             });
-  }
-
-  /** A blocking command that comes back goes on for the rest of its time. */
-  private Request afterWaiting(DispatchedClient client, CommandSpec spec, Request request) {
-    BlockingRequest.Reader blocking = spec.blocking();
-    if (blocking == null) {
-      return request;
-    }
-    long waitedNanos = client.blockedNanos(leaderWait.nowNanos());
-    decode(request);
-    try {
-      BlockingRequest asked = blocking.read(arguments);
-      return asked == null
-          ? request
-          : asked.afterWaiting(arguments, TimeUnit.NANOSECONDS.toMillis(waitedNanos));
-    } catch (CommandException e) {
-      return request; // It gets this error where it runs.
-    }
   }
 
   void holdForRetry(DispatchedClient client) {

@@ -30,7 +30,10 @@ final class ReplyPace {
           "lmpop",
           "lmove",
           "rpoplpush",
-          "spop");
+          "spop",
+          "xreadgroup",
+          "xclaim",
+          "xautoclaim");
 
   private int allowed = FIRST_ALLOWED;
   private int onTheirWay;

@@ -35,6 +35,12 @@ final class ReturnedCommands {
 
   private long sinceNanos;
 
+  /** The term of the leader from which commands came back last. */
+  private long lastTerm;
+
+  /** When they were sent again. */
+  private long lastSentNanos;
+
   ReturnedCommands(DispatchedClient client, LoopDispatcher dispatcher) {
     this.client = client;
     this.dispatcher = dispatcher;
@@ -77,6 +83,11 @@ final class ReturnedCommands {
     while (!arrived.isEmpty()) {
       waiting.addFirst(arrived.removeLast());
     }
+    if (client.isWaitingForElements()
+        && (client.term() != lastTerm || dispatcher.leaderWait().isOver(lastSentNanos))) {
+      rounds = 0; // A blocking command may outlast many leaders without a reply.
+    }
+    lastTerm = client.term();
     if (++rounds == 1) {
       sinceNanos = dispatcher.leaderWait().nowNanos();
       client.loop().execute(this::goOn);
@@ -105,7 +116,9 @@ final class ReturnedCommands {
       }
       waiting.removeFirst();
     }
+    lastSentNanos = dispatcher.leaderWait().nowNanos();
     if (client.onItsWayCount() == 0) {
+      client.endWait();
       client.endReturn();
     }
     client.onRetried();

@@ -3,33 +3,42 @@ package heartwood.server.dispatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The clients that wait for each key, the oldest first. Those of different consumer groups do not
- * take elements from each other, so each group has a line of its own. Confined to the raft loop.
+ * The clients that wait for each key, the oldest first. Those of different consumer groups, or that
+ * wait for different types, do not take elements from each other, so each has a line of its own.
+ * Confined to the raft loop.
  */
 final class WaitingLines {
-  private final Map<WaitedKey, Map<ByteBuffer, Set<BlockedClient>>> byKey = new HashMap<>();
+  private final Map<WaitedKey, Map<Rivals, Set<BlockedClient>>> byKey = new HashMap<>();
+
+  /** The clients of a key that want the same elements. */
+  private record Rivals(String type, ByteBuffer group) {
+    static Rivals of(BlockedClient client) {
+      return new Rivals(client.spec().facts().group(), client.group());
+    }
+  }
 
   void add(BlockedClient client) {
     for (WaitedKey key : client.keys()) {
       byKey
-          .computeIfAbsent(key, each -> new HashMap<>())
-          .computeIfAbsent(client.group(), each -> new LinkedHashSet<>())
+          .computeIfAbsent(key, each -> new LinkedHashMap<>())
+          .computeIfAbsent(Rivals.of(client), each -> new LinkedHashSet<>())
           .add(client);
     }
   }
 
   void remove(BlockedClient client) {
     for (WaitedKey key : client.keys()) {
-      Map<ByteBuffer, Set<BlockedClient>> groups = byKey.getOrDefault(key, Map.of());
-      Set<BlockedClient> line = groups.get(client.group());
+      Map<Rivals, Set<BlockedClient>> groups = byKey.getOrDefault(key, Map.of());
+      Set<BlockedClient> line = groups.get(Rivals.of(client));
       if (line != null && line.remove(client) && line.isEmpty()) {
-        groups.remove(client.group());
+        groups.remove(Rivals.of(client));
         if (groups.isEmpty()) {
           byKey.remove(key);
         }

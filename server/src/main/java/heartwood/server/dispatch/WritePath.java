@@ -248,6 +248,11 @@ final class WritePath {
     return proposal;
   }
 
+  /** Whether the end of a proposed entry is not known yet. */
+  boolean hasOpenEntries() {
+    return !proposed.isEmpty();
+  }
+
   /**
    * Runs something on the apply thread when all entries are applied or have failed that are open
    * now.

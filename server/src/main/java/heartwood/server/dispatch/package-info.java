@@ -47,6 +47,7 @@
  *   ReplyPace      how many large replies a client may have on their way
  *   RefusedMulti   keeps parts of a refused transaction from running
  *   WaitingClients clients in WAIT
+ *   BlockingPath   the way of a blocking command to the leader, and to the next one
  *   BlockedClients clients in BLPOP and other commands that wait for elements
  *   MembershipDesk requests for other members
  * </pre>

@@ -82,6 +82,15 @@ final class ClientServer implements ClientRegistry {
     this.lastClientId = lastClientId;
   }
 
+  /** The node stops: ends the waits for elements. */
+  void stopWaiting() {
+    for (SocketClient client : clients.values()) {
+      if (!client.context().loop().isShuttingDown()) {
+        client.loop().execute(client::stopWaiting);
+      }
+    }
+  }
+
   /** Binds and returns the listening channel, or throws what the socket throws. */
   Channel listen(String host, int port, Personality personality) throws InterruptedException {
     return new ServerBootstrap()

@@ -7,13 +7,17 @@ import io.netty.buffer.ByteBuf;
  * The format of forwarded commands and their replies in frame bodies. Big endian.
  *
  * <pre>
- *   command = length(4) client(8) flags(1) command id(2) 0(1) database(2) arguments
+ *   command = length(4) client(8) flags(1) [ticket(8) term(8)] command id(2) 0(1) database(2) arguments
  *   gone    = length(4) client(8) flags(1)                       the client has left
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
  *   reply   = length(4) client(8) operations(4) bytes            the length counts what follows it
+ *   resolved = length(4) client(8) 0(4) command id(2) …          its blocking read, with ids for $
  *
- *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error
+ *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket
  * </pre>
+ *
+ * Only blocking commands have a ticket or are resolved, so only peers with cluster version 2 see
+ * that.
  */
 final class ForwardFormat {
   static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;
@@ -21,6 +25,11 @@ final class ForwardFormat {
   static final int GONE = 2;
   static final int UNBLOCK = 4;
   static final int WITH_ERROR = 8;
+  static final int WITH_TICKET = 16;
+  static final int TICKET_BYTES = 8 + 8;
+
+  /** Stands for the forwarding node itself. No client has this id. */
+  static final long NO_CLIENT = 0;
 
   /** Peers with an older protocol close the connection when they are asked to unblock a client. */
   static final int UNBLOCK_PROTOCOL = 3;

@@ -4,6 +4,7 @@ import heartwood.raft.message.MalformedException;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.WaitTicket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -37,6 +38,7 @@ final class ForwardServer {
   private final Map<ForwardedClient, Integer> replyBytes = new HashMap<>();
 
   private boolean isFlushDue;
+  private volatile boolean isReplaced;
 
   ForwardServer(PeerNetwork network, Channel channel, LoopContext context, CommandTable table) {
     this.network = network;
@@ -52,18 +54,26 @@ final class ForwardServer {
         if (length < MIN_COMMAND_BYTES || length > body.remaining()) {
           throw new MalformedException("forwarded command length: " + length);
         }
+        int end = body.position() + length;
         long clientId = body.getLong();
         int flags = body.get();
-        byte[] command = new byte[length - MIN_COMMAND_BYTES];
+        WaitTicket ticket =
+            (flags & ForwardFormat.WITH_TICKET) == 0
+                ? WaitTicket.NONE
+                : new WaitTicket(body.getLong(), body.getLong());
+        if (body.position() > end) {
+          throw new MalformedException("forwarded command length with a ticket: " + length);
+        }
+        byte[] command = new byte[end - body.position()];
         body.get(command);
-        onCommand(clientId, flags, command);
+        onCommand(clientId, flags, ticket, command);
       }
     } catch (BufferUnderflowException e) {
       throw new MalformedException("forwarded commands are too short");
     }
   }
 
-  private void onCommand(long clientId, int flags, byte[] command) {
+  private void onCommand(long clientId, int flags, WaitTicket ticket, byte[] command) {
     if ((flags & ForwardFormat.GONE) != 0) {
       ForwardedClient gone = clients.remove(clientId);
       if (gone != null) {
@@ -81,7 +91,7 @@ final class ForwardServer {
     requireWhole(command);
     clients
         .computeIfAbsent(clientId, id -> new ForwardedClient(id, this, context))
-        .receive(flags, command);
+        .receive(flags, ticket, command);
   }
 
   private void requireWhole(byte[] command) {
@@ -104,9 +114,15 @@ final class ForwardServer {
     channel.close();
   }
 
+  /** A newer link has replaced this one, so the clients that wait on it must not be served. */
+  void close() {
+    isReplaced = true;
+    channel.close();
+  }
+
   /** Whether replies can still be sent. Any thread. */
   boolean isOpen() {
-    return channel.isActive();
+    return !isReplaced && channel.isActive();
   }
 
   /** The other end, {@code host:port}. Any thread. */
@@ -114,11 +130,20 @@ final class ForwardServer {
     return SocketClient.text(channel.remoteAddress());
   }
 
+  /** Tells the client's node in which form its blocking read must go to another leader. */
+  void resolved(ForwardedClient client, byte[] command) {
+    write(client, 0, command, 0, command.length);
+  }
+
   void reply(ForwardedClient client, int count, byte[] bytes, int offset, int length) {
     replyBytes.merge(
         client,
         length,
         Integer::sum); // This comes first, so that the bytes are accounted for in any case.
+    write(client, count, bytes, offset, length);
+  }
+
+  private void write(ForwardedClient client, int count, byte[] bytes, int offset, int length) {
     replies
         .writeInt(length + ForwardFormat.REPLY_HEAD_BYTES - 4)
         .writeLong(client.id())

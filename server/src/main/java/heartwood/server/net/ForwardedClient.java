@@ -9,6 +9,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.WaitTicket;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,10 @@ final class ForwardedClient extends NettyClient {
   private RespVersion version = RespVersion.RESP2;
   private int database;
   private int commandId;
+  private WaitTicket ticket = WaitTicket.NONE;
   private volatile boolean isGone;
 
-  private record Held(int flags, byte[] command) {}
+  private record Held(int flags, WaitTicket ticket, byte[] command) {}
 
   ForwardedClient(long id, ForwardServer server, LoopContext context) {
     this.id = id;
@@ -39,26 +41,27 @@ final class ForwardedClient extends NettyClient {
   }
 
   /** Takes the next command, in {@link EntryFormat}. */
-  void receive(int flags, byte[] command) {
-    if (!held.isEmpty() || !dispatch(flags, command)) {
-      held.addLast(new Held(flags, command));
+  void receive(int flags, WaitTicket ticket, byte[] command) {
+    if (!held.isEmpty() || !dispatch(flags, ticket, command)) {
+      held.addLast(new Held(flags, ticket, command));
     }
   }
 
   /** Ends the wait that it is in, or that of the commands that are held. */
   void unblock(int flags) {
     if (isBlocked() || held.isEmpty()) {
-      dispatch(flags, NO_COMMAND);
+      dispatch(flags, WaitTicket.NONE, NO_COMMAND);
     } else {
-      held.addLast(new Held(flags, NO_COMMAND));
+      held.addLast(new Held(flags, WaitTicket.NONE, NO_COMMAND));
     }
   }
 
-  private boolean dispatch(int flags, byte[] command) {
+  private boolean dispatch(int flags, WaitTicket ticket, byte[] command) {
     if ((flags & ForwardFormat.UNBLOCK) != 0) {
       context.dispatcher().tryUnblock(this, (flags & ForwardFormat.WITH_ERROR) != 0);
       return true;
     }
+    this.ticket = ticket;
     version = ForwardFormat.version(flags);
     database = EntryFormat.database(command, 0);
     commandId = EntryFormat.commandId(command, 0);
@@ -73,9 +76,21 @@ final class ForwardedClient extends NettyClient {
   }
 
   @Override
+  protected WaitTicket ticket() {
+    return ticket;
+  }
+
+  @Override
+  protected void onWaitResolved(byte[] command) {
+    server.resolved(this, command);
+  }
+
+  @Override
   public void resume() {
     try {
-      while (!held.isEmpty() && dispatch(held.getFirst().flags(), held.getFirst().command())) {
+      while (!held.isEmpty()
+          && dispatch(
+              held.getFirst().flags(), held.getFirst().ticket(), held.getFirst().command())) {
         held.removeFirst();
       }
     } catch (RuntimeException | Error failure) {

@@ -1,11 +1,15 @@
 package heartwood.server.net;
 
+import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.Unexecuted;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.WaitTicket;
 import io.netty.buffer.ByteBuf;
+import java.util.Arrays;
 
 /** A client's command that is forwarded to the leader. Confined to the client's event loop. */
 final class ForwardedCommand {
@@ -19,10 +23,10 @@ final class ForwardedCommand {
   }
 
   private final CommandSpec spec;
-  private final RespVersion version;
+  final RespVersion version;
 
   /** The command in the format of a log entry, kept so that it can be sent again. */
-  private final byte[] bytes;
+  private byte[] bytes;
 
   final boolean isSilent;
   State state = State.UNSENT;
@@ -30,10 +34,13 @@ final class ForwardedCommand {
   /** See {@link ForwardFormat}; 0 if the client may wait in it. */
   int unblockFlags;
 
-  ForwardedCommand(CommandSpec spec, RespVersion version, byte[] bytes, boolean isSilent) {
+  ForwardedCommand(
+      CommandSpec spec, int database, Request request, RespVersion version, boolean isSilent) {
+    byte[] room = new byte[Math.toIntExact(CommandBatch.commandBytes(request))];
+    int end = CommandBatch.encode(spec, database, request, room, 0);
     this.spec = spec;
     this.version = version;
-    this.bytes = bytes;
+    this.bytes = end == room.length ? room : Arrays.copyOf(room, end);
     this.isSilent = isSilent;
   }
 
@@ -52,6 +59,22 @@ final class ForwardedCommand {
         .writeLong(clientId)
         .writeByte(ForwardFormat.flags(version))
         .writeBytes(bytes);
+  }
+
+  /** The same for a blocking write. */
+  void writeTo(ByteBuf frame, long clientId, WaitTicket ticket) {
+    frame
+        .writeInt(ForwardFormat.COMMAND_HEAD_BYTES - 4 + ForwardFormat.TICKET_BYTES + bytes.length)
+        .writeLong(clientId)
+        .writeByte(ForwardFormat.flags(version) | ForwardFormat.WITH_TICKET)
+        .writeLong(ticket.number())
+        .writeLong(ticket.term())
+        .writeBytes(bytes);
+  }
+
+  /** If the command must be sent again, it is sent in this form. */
+  void resolve(byte[] resolved) {
+    bytes = resolved;
   }
 
   int frameBytes() {

@@ -4,23 +4,26 @@ import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
+import heartwood.resp.RespVersion;
+import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.Forwarding;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.net.ForwardedCommand.State;
-import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.WaitOutcomes;
+import heartwood.server.replication.WaitTicket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * does not answer for as long as a command may wait for a leader. See {@link ForwardingClient}.
  *
  * <p>When a newer link of the same stream connects, the leader discards whatever it has not read
- * from the older one.
+ * from the older one, and serves none of the clients that waited on it.
  */
 final class Forwarder implements Forwarding {
   private static final Logger logger = LoggerFactory.getLogger(Forwarder.class);
@@ -53,7 +56,15 @@ final class Forwarder implements Forwarding {
   private final int stream;
   private final LeadershipView leadership;
   private final LongSupplier leaderWaitMillis;
-  private final Map<Long, ForwardingClient> clients = new HashMap<>();
+  private final WaitOutcomes outcomes;
+  private final CommandSpec fenceSpec;
+
+  /** In the order of their arrival, in which waiting clients go to the next leader. */
+  private final Map<Long, ForwardingClient> clients = new LinkedHashMap<>();
+
+  /** Begins at random, so that no other loop, node or start of this node has the same tickets. */
+  private long lastTicket = new SecureRandom().nextLong() >>> 1;
+
   private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
   private long unsentBytes;
   private final ByteBuf frame = Unpooled.buffer(4096);
@@ -76,12 +87,16 @@ final class Forwarder implements Forwarding {
       EventLoop loop,
       int stream,
       LeadershipView leadership,
-      LongSupplier leaderWaitMillis) {
+      LongSupplier leaderWaitMillis,
+      WaitOutcomes outcomes,
+      CommandSpec fenceSpec) {
     this.network = network;
     this.loop = loop;
     this.stream = stream;
     this.leadership = leadership;
     this.leaderWaitMillis = leaderWaitMillis;
+    this.outcomes = outcomes;
+    this.fenceSpec = fenceSpec;
     leadership.onChange(() -> loop.execute(this::onLeadership));
     this.context = null;
   }
@@ -94,11 +109,9 @@ final class Forwarder implements Forwarding {
   public void forward(DispatchedClient client, CommandSpec spec, Request request) {
     followLeader();
     NettyClient from = (NettyClient) client;
-    byte[] room = new byte[Math.toIntExact(CommandBatch.commandBytes(request))];
-    int end = CommandBatch.encode(spec, client.database(), request, room, 0);
-    byte[] bytes = end == room.length ? room : Arrays.copyOf(room, end);
+    from.hasForwarded = true;
     ForwardedCommand command =
-        new ForwardedCommand(spec, client.version(), bytes, client.isSilent());
+        new ForwardedCommand(spec, client.database(), request, client.version(), client.isSilent());
     ForwardingClient forwarding =
         clients.computeIfAbsent(from.id(), id -> new ForwardingClient(from));
     if (!forwarding.add(command, link)) {
@@ -119,7 +132,6 @@ final class Forwarder implements Forwarding {
     }
   }
 
-  /** A command that comes back meanwhile goes on waiting at the next leader. */
   @Override
   public void unblock(DispatchedClient client, boolean withError) {
     int flags = ForwardFormat.UNBLOCK | (withError ? ForwardFormat.WITH_ERROR : 0);
@@ -143,19 +155,22 @@ final class Forwarder implements Forwarding {
     }
   }
 
-  /** The client has left, and waits for no replies. */
+  /** The client has left. The leader keeps a record of it until it hears that. */
   void forget(NettyClient client) {
-    ForwardingClient gone = clients.remove(client.id());
-    if (gone == null) {
+    if (!client.hasForwarded) {
       return;
     }
-    unsent.removeIf(each -> each.from() == gone);
+    ForwardingClient gone = clients.remove(client.id());
+    if (gone != null) {
+      gone.endWait();
+      unsent.removeIf(each -> each.from() == gone);
+    }
     List<Link> links = new ArrayList<>(formerLinks);
     if (link != null) {
       links.add(link);
     }
     for (Link open : links) {
-      Channel channel = gone.isOn(open) ? open.ready() : null;
+      Channel channel = open.ready();
       if (channel != null) {
         ForwardFormat.writeFlags(frame, client.id(), ForwardFormat.GONE);
         writeFrame(open, channel);
@@ -178,12 +193,19 @@ final class Forwarder implements Forwarding {
         lose(former);
       }
     }
+    if (isAnyInDoubt()) {
+      forEachClient(client -> client.maybeEndDoubt(leaderWaitNanos));
+    }
     boolean isWaiting = !unsent.isEmpty() && (link == null || link.ready() == null);
     if (isWaiting && now - notReadySinceNanos >= leaderWaitNanos) {
       unsent.clear();
       unsentBytes = 0;
       forEachClient(ForwardingClient::failUnsent);
     }
+  }
+
+  private boolean isAnyInDoubt() {
+    return clients.values().stream().anyMatch(client -> client.ticketInDoubt() != null);
   }
 
   private void onLeadership() {
@@ -242,7 +264,8 @@ final class Forwarder implements Forwarding {
   }
 
   private void send() {
-    if (unsent.isEmpty()) {
+    boolean needsLinkForFences = link == null && !leadership.present().isSelf() && isAnyInDoubt();
+    if (unsent.isEmpty() && !needsLinkForFences) {
       return;
     }
     Link open = link;
@@ -267,13 +290,46 @@ final class Forwarder implements Forwarding {
       if (next.command().state != State.UNSENT) {
         continue; // Its command was given back.
       }
-      next.command().writeTo(frame, next.from().id());
+      write(next.from(), next.command());
       if (next.command().unblockFlags != 0 && open.speaks(ForwardFormat.UNBLOCK_PROTOCOL)) {
         ForwardFormat.writeFlags(frame, next.from().id(), next.command().unblockFlags);
       }
       next.from().onSent(next.command(), open);
       if (frame.readableBytes() >= MAX_FRAME_COMMANDS_BYTES) {
         writeFrame(open, channel);
+      }
+    }
+    if (frame.isReadable()) {
+      writeFrame(open, channel);
+    }
+  }
+
+  private void write(ForwardingClient from, ForwardedCommand command) {
+    if (from.isWaitingForElements() && command.isWrite()) {
+      WaitTicket ticket = new WaitTicket(++lastTicket, leadership.present().term());
+      from.beginWait(new ForwardedWait(outcomes, ticket, command.version));
+      command.writeTo(frame, from.id(), ticket);
+    } else {
+      command.writeTo(frame, from.id());
+    }
+  }
+
+  /**
+   * The link broke and the leader stayed, so no new term will end the doubt about blocking writes.
+   * A fence in the log does: the leader has dropped their clients before it accepted this link.
+   */
+  private void sendFences(Link open) {
+    Leadership present = leadership.present();
+    Channel channel = open.ready();
+    if (channel == null) {
+      return;
+    }
+    for (ForwardingClient client : clients.values()) {
+      WaitTicket ticket = client.ticketInDoubt();
+      if (ticket != null && ticket.term() == present.term()) {
+        Request fence = BlockedRetry.fence(ticket.number());
+        new ForwardedCommand(fenceSpec, 0, fence, RespVersion.RESP2, false)
+            .writeTo(frame, ForwardFormat.NO_CLIENT);
       }
     }
     if (frame.isReadable()) {
@@ -355,6 +411,7 @@ final class Forwarder implements Forwarding {
     void onReady() {
       wasReady = true;
       if (link == this) {
+        sendFences(this);
         Forwarder.this.send();
       }
     }

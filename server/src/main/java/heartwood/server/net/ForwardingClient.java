@@ -5,6 +5,8 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.net.ForwardedCommand.State;
+import heartwood.server.replication.WaitOutcomes.Outcome;
+import heartwood.server.replication.WaitTicket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * client is unanswered. Then it is given back and dispatched again. If the leader has executed a
  * later command by then, that would change their order, so the client is told that the earlier one
  * was not executed.
+ *
+ * <p>A blocking write is its only unanswered command. If the leader cannot answer that, it is in
+ * doubt until the log shows what became of it.
  */
 final class ForwardingClient {
   private static final byte[] NOT_EXECUTED = error(ErrorReplies.NOT_EXECUTED);
@@ -36,6 +41,9 @@ final class ForwardingClient {
 
   /** The link on which commands were sent. */
   private @Nullable PeerLink link;
+
+  /** The blocking write that was sent; null if there is none. */
+  private @Nullable ForwardedWait wait;
 
   ForwardingClient(NettyClient client) {
     this.client = client;
@@ -93,12 +101,51 @@ final class ForwardingClient {
     link = over;
   }
 
+  boolean isWaitingForElements() {
+    return client.isWaitingForElements();
+  }
+
+  /** Its blocking write is about to be sent. */
+  void beginWait(ForwardedWait sent) {
+    wait = sent;
+  }
+
+  /** Stops watching the log for its blocking write, if it has one. */
+  void endWait() {
+    if (wait != null) {
+      wait.close();
+      wait = null;
+    }
+  }
+
+  /** The ticket of its blocking write if that is in doubt, else null. */
+  @Nullable WaitTicket ticketInDoubt() {
+    return wait != null && wait.isInDoubt() ? wait.ticket() : null;
+  }
+
+  /** Answers a blocking write in doubt, or gives it back, as soon as its outcome is known. */
+  void maybeEndDoubt(long maxDoubtNanos) {
+    ForwardedWait sent = wait;
+    if (sent == null || !sent.isInDoubt()) {
+      return;
+    }
+    Outcome outcome = sent.outcome(maxDoubtNanos);
+    if (outcome == Outcome.NOT_SERVED) {
+      refuse(commands.getFirst());
+      maybeGiveBack();
+    } else if (outcome != Outcome.OPEN) {
+      answer(takeFirst(), outcome == Outcome.SERVED ? sent.reply() : UNCERTAIN);
+    }
+  }
+
   private void refuse(ForwardedCommand command) {
+    endWait();
     count(command.state, -1);
     command.state = State.REFUSED;
   }
 
   private ForwardedCommand takeFirst() {
+    endWait();
     ForwardedCommand first = commands.removeFirst();
     count(first.state, -1);
     silentCount -= first.isSilent ? 1 : 0;
@@ -123,8 +170,16 @@ final class ForwardingClient {
     maybeGiveBack();
   }
 
-  /** The leader has answered this number of commands. */
+  /** The leader has answered this number of commands, or has resolved a blocking read. */
   void onReplies(int count, byte[] replies) {
+    if (count == 0 && isWaitingForElements()) {
+      commands.getFirst().resolve(replies);
+      return;
+    }
+    if (wait != null && Arrays.equals(replies, UNCERTAIN)) {
+      onLinkLost(); // A deposed leader may know less of the log than this node.
+      return;
+    }
     if (!endsWith(replies, NOT_EXECUTED) && silentCount == 0) {
       for (int i = 0; i < count; i++) {
         takeSent();
@@ -194,6 +249,11 @@ final class ForwardingClient {
    * last write change nothing and are sent again, like commands that were never sent.
    */
   void onLinkLost() {
+    if (wait != null) {
+      wait.beginDoubt();
+      link = null;
+      return;
+    }
     ForwardedCommand lastWrite = null;
     for (ForwardedCommand command : commands) {
       if (command.state == State.SENT && command.isWrite()) {

@@ -1,6 +1,9 @@
 package heartwood.server.net;
 
 import heartwood.server.dispatch.DispatchedClient;
+import heartwood.server.dispatch.ErrorReplies;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #deferred}.
  */
 abstract class NettyClient extends DispatchedClient {
+  private static final byte[] UNBLOCKED =
+      ("-" + ErrorReplies.UNBLOCKED + "\r\n").getBytes(StandardCharsets.UTF_8);
+
   /**
    * Replies that another thread still makes, each with the replies that wait behind it; null if
    * there are none. Belongs to the apply thread.
@@ -24,8 +30,22 @@ abstract class NettyClient extends DispatchedClient {
    */
   private volatile long takenBytes;
 
+  /** Whether any of its commands went to another node. */
+  boolean hasForwarded;
+
+  /** Whether its wait was ended because the node stops. */
+  private boolean isWaitStopped;
+
   /** The context that the client shares with all others of its loop. */
   abstract LoopContext context();
+
+  /**
+   * Ends its wait for elements, on a node that takes no more commands. It still gets an element
+   * that is on its way. Otherwise it only sees the connection close, as with Redis.
+   */
+  final void stopWaiting() {
+    isWaitStopped = isWaitingForElements() && context().dispatcher().tryUnblock(this, true);
+  }
 
   /** Delivers the replies to the next {@code count} unanswered operations. */
   final void deliver(byte[] bytes, int offset, int length, int count) {
@@ -70,6 +90,11 @@ abstract class NettyClient extends DispatchedClient {
    * next one.
    */
   private void sendOrFail(byte[] bytes, int offset, int length, int count) {
+    if (isWaitStopped
+        && Arrays.equals(bytes, offset, offset + length, UNBLOCKED, 0, UNBLOCKED.length)) {
+      onTaken(length);
+      return;
+    }
     try {
       send(bytes, offset, length, count);
     } catch (RuntimeException | Error failure) {

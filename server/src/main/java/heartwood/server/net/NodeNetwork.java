@@ -1,11 +1,13 @@
 package heartwood.server.net;
 
+import heartwood.server.pubsub.Hub;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.log.PeerBindings;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Personality;
@@ -166,7 +168,14 @@ public final class NodeNetwork {
     for (EventExecutor executor : loops) {
       EventLoop loop = (EventLoop) executor;
       Forwarder forwarder =
-          new Forwarder(peers, loop, contexts.size(), engine.leadership(), leaderWaitMillis);
+          new Forwarder(
+              peers,
+              loop,
+              contexts.size(),
+              engine.leadership(),
+              leaderWaitMillis,
+              engine.state().waitOutcomes(),
+              BlockedRetry.of(table));
       Backlog backlog = new Backlog(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
       LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new Scratch(), backlog);
       LoopContext context = new LoopContext(loop, dispatcher, forwarder, replies.room());
@@ -211,6 +220,12 @@ public final class NodeNetwork {
     if (links != null) {
       engine.exchange().attachTo(links.questions());
     }
+  }
+
+  /** The same for a node without a sentinel port. */
+  public void prepare(CommandEngine engine, CommandTable table, LongSupplier leaderWaitMillis, Clock clock, TrafficCounters traffic, Outboxes replies, Predicate<NodeId> isMember, Consumer<NodeId> onPart, BiConsumer<NodeId, Message> onMessage, BiConsumer<NodeId, News> onNews) {
+    ClientService none = new ClientService(CommandTable.ofSentinel(), new Hub());
+    prepare(engine, table, none, leaderWaitMillis, clock, traffic, replies, isMember, onPart, onMessage, onNews);
   }
 
   private LoopContext contextOf(EventExecutor loop) {
@@ -320,6 +335,7 @@ public final class NodeNetwork {
   public void finish(long maxMillis) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxMillis);
     contexts.values().forEach(context -> context.dispatcher().stopTaking());
+    clients.stopWaiting();
     while (!isIdle() && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }

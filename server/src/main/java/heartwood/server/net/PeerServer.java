@@ -60,6 +60,9 @@ final class PeerServer {
    */
   private final Map<String, Long> newestEpoch = new HashMap<>();
 
+  /** The same for the connections that forward commands. */
+  private final Map<String, ForwardServer> newestForwards = new HashMap<>();
+
   private long lastEpoch;
   private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
@@ -242,6 +245,12 @@ final class PeerServer {
       newestEpoch.put(key(said), epoch);
       if (said.purpose() == PeerFrames.Purpose.FORWARD) {
         forwards = new ForwardServer(network, ctx.channel(), context, table);
+        ForwardServer older = newestForwards.put(key(said), forwards);
+        if (older != null) {
+          older.close();
+        }
+        ForwardServer newest = forwards;
+        ctx.channel().closeFuture().addListener(closed -> newestForwards.remove(key(said), newest));
       } else {
         onMet.accept(said.sender());
       }

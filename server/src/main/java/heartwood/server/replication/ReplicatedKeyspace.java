@@ -85,6 +85,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final AppliedView applied = new AppliedView();
 
   private final BlockedRetry retry;
+  private final WaitOutcomes waitOutcomes = new WaitOutcomes();
 
   /** How many writes of clients the present entry has applied. */
   private int writeCount;
@@ -162,6 +163,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
     applied.set(stored.revision(), stored.stamp());
     reads.onLoaded();
+    waitOutcomes.onSnapshot();
     countKeys();
   }
 
@@ -269,6 +271,11 @@ public final class ReplicatedKeyspace implements StateMachine {
     return applied;
   }
 
+  /** What became of the blocking commands that this node has forwarded. Any thread. */
+  public WaitOutcomes waitOutcomes() {
+    return waitOutcomes;
+  }
+
   /** The number of keys in each database after the last entry. Any thread. */
   public List<KeyspaceSizes> sizes() {
     return sizes;
@@ -301,6 +308,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     countKeys(); // Count before the replies are sent, so INFO shows a client its own writes.
     applied.set(state.revision(), state.stampMillis());
     waitingReads.onApplied();
+    waitOutcomes.onApplied(entry.term());
     replies.flush();
     if (proposal != null) {
       ((EntryProposal) proposal).blocked().forEach(each -> each.tried(served.contains(each)));
@@ -589,16 +597,21 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (spec == null) {
       throw new MalformedException("command id " + id + " is unknown to this version");
     }
+    boolean isRetry = BlockedRetry.is(spec);
+    ReplySink sink = isRetry && reply == nobody ? waitOutcomes.replyTo(arguments, nobody) : reply;
     long revision = state.nextRevision();
     state
         .executor()
         .write(
-            BlockedRetry.is(spec) ? retry::run : spec.keyspaceCommand(),
+            isRetry ? retry::run : spec.keyspaceCommand(),
             arguments,
             EntryFormat.database(payload, offset),
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision),
-            reply);
+            sink);
+    if (isRetry) {
+      waitOutcomes.onTried(arguments, retry.isDone(), sink);
+    }
     followFlags();
     reads.forgetPast();
     return end;

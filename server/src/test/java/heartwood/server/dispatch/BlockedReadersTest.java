@@ -155,4 +155,27 @@ class BlockedReadersTest {
     assertThat(reader.heard).endsWith(noGroup);
     assertThat(third.heard).isEmpty();
   }
+
+  @Test
+  void anEntryThatWasOnItsWayWhenTheWaitBeganIsRead() {
+    rig.isDiskStuck = true;
+    send(other, "XADD s 1 f a");
+    send(reader, "XREAD BLOCK 0 STREAMS s 0");
+    assertThat(reader.heard).isEmpty();
+
+    rig.isDiskStuck = false;
+    rig.settle();
+
+    assertThat(reader.heard).containsExactly(A1);
+  }
+
+  @Test
+  void afterReadonlyAReaderIsNotRedirected() {
+    rig.follow();
+    reader.isReadOnly = true;
+
+    send(reader, "XREAD BLOCK 0 STREAMS s $");
+
+    assertThat(rig.forwardedRequests).containsExactly("XREAD BLOCK 0 STREAMS s $");
+  }
 }

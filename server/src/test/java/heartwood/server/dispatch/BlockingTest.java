@@ -2,9 +2,13 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -314,7 +318,6 @@ class BlockingTest {
     send(proxied, "BLPOP q 0");
     rig.isPeerUp = false;
     send(other, "RPUSH q a");
-    assertThat(rig.dispatcher.tryUnblock(proxied, true)).isTrue();
 
     rig.followEntry(rig.log.lastIndex(), rig.log.lastIndex());
 
@@ -333,4 +336,143 @@ class BlockingTest {
 
     assertThat(worker.heard).containsExactly("-" + ErrorReplies.UNCERTAIN);
   }
+
+  @Test
+  void aThousandWorkersThatPollAnEmptyQueueLogNothing() {
+    send(other, "XGROUP CREATE s g $ MKSTREAM");
+    List<String> polls =
+        List.of("BRPOP q 0.033", "BZPOPMIN z 0.033", "XREADGROUP GROUP g c BLOCK 33 STREAMS s >");
+    List<ScriptedClient> workers = Stream.generate(rig::client).limit(1000).toList();
+    long index = rig.log.lastIndex();
+
+    for (int round = 0; round < 30; round++) {
+      String poll = polls.get(round % polls.size());
+      workers.forEach(each -> each.send(poll));
+      rig.settle();
+      pass(33);
+    }
+
+    assertThat(workers).allMatch(each -> each.heard.equals(Collections.nCopies(30, "*-1")));
+    assertThat(rig.log.lastIndex()).isEqualTo(index);
+  }
+
+  @Test
+  void aClientThatLeavesWhileItsElementIsFoundTakesNothing() {
+    send(other, "RPUSH q a");
+    rig.isApplyStuck = true;
+    send(worker, "BLPOP q 0");
+
+    worker.isGone = true;
+    rig.isApplyStuck = false;
+    rig.settle();
+
+    send(other, "LLEN q");
+    assertThat(other.heard).containsExactly(":1", ":1");
+  }
+
+  @Test
+  void anElementThatWasFoundForAClientThatLeftGoesToTheNext() {
+    ScriptedClient second = rig.client();
+    send(worker, "BLPOP q 0");
+    send(second, "BLPOP q 0");
+    rig.isApplyStuck = true;
+    send(other, "EVAL redis.call('rpush','q','a') 0");
+
+    worker.isGone = true;
+    rig.tick();
+    rig.isApplyStuck = false;
+    rig.settle();
+
+    assertThat(second.heard).containsExactly("*2 $1 q $1 a");
+  }
+
+  @Test
+  void aClientThatWaitsForAnotherTypeHoldsUpNoOther() {
+    ScriptedClient second = rig.client();
+    send(worker, "BZPOPMIN q 0");
+    send(second, "BLPOP q 0");
+
+    send(other, "EVAL redis.call('rpush',KEYS[1],'a') 1 q");
+
+    assertThat(second.heard).containsExactly("*2 $1 q $1 a");
+  }
+
+  @Test
+  void aForwardedClientThatLeavesFreesItsShareOfTheBacklog() {
+    worker.isForwarded = true;
+    send(worker, "BLPOP " + "q".repeat(2000) + " 0");
+
+    worker.isGone = true;
+    rig.tick();
+
+    assertThat(rig.backlog.bytes()).isZero();
+  }
+
+  @Test
+  void aTinyTimeoutIsAMillisecond() {
+    send(worker, "BLPOP q 1e-2000000000");
+
+    pass(1);
+
+    assertThat(worker.heard).containsExactly("*-1");
+  }
+
+  @Test
+  void aBlockingCommandIsForwardedAlone() {
+    ScriptedClient proxied = rig.follow().proxiedClient();
+
+    send(proxied, "SET a 1", "BLPOP q 0", "SET b 2");
+    assertThat(rig.forwardedRequests).containsExactly("SET a 1");
+    proxied.deliver("+OK");
+    rig.settle();
+
+    assertThat(rig.forwardedRequests).containsExactly("SET a 1", "BLPOP q 0");
+  }
+
+  @Test
+  void aWaitOutlastsSeveralLeadersAndKeepsItsEnd() {
+    rig.leaderWaitMillis = 1500;
+    ScriptedClient proxied = rig.proxiedClient();
+    send(proxied, "BLPOP q 60");
+    pass(10_000);
+    rig.follow();
+    pass(10_000);
+
+    rig.follow();
+    Arguments sent = Arguments.of("BLPOP", "q", "50.000");
+    proxied.takeBack(
+        new Unexecuted(
+            rig.engine.table().lookup(sent), sent, null, 0, RespVersion.RESP2, false, null));
+    rig.dispatcher.onTick();
+    rig.settle();
+
+    assertThat(proxied.heard).isEmpty();
+    assertThat(rig.forwardedRequests).containsExactly("BLPOP q 50.000", "BLPOP q 40.000");
+  }
+
+  @Test
+  void clientUnblockIsNotLostWithTheLeader() {
+    ScriptedClient proxied = rig.proxiedClient();
+    send(proxied, "BLPOP q 0", "PING");
+    rig.isPeerUp = false;
+    send(other, "RPUSH q a");
+    assertThat(rig.dispatcher.tryUnblock(proxied, true)).isTrue();
+
+    rig.followCommitOf(rig.log.lastIndex());
+
+    assertThat(proxied.heard).containsExactly("-" + ErrorReplies.UNBLOCKED, "+PONG");
+  }
+
+@Test void aNodeThatStopsWaitsForAnElementThatIsOnItsWay() {
+send(other, "RPUSH q a");
+rig.isPeerUp = false;
+send(worker, "BLPOP q 0");
+
+rig.dispatcher.stopTaking();
+assertThat(rig.dispatcher.isIdle()).isFalse();
+rig.reconnectPeer();
+
+assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
+assertThat(rig.dispatcher.isIdle()).isTrue();
+}
 }

@@ -9,6 +9,7 @@ import heartwood.server.command.Personality;
 import heartwood.server.command.node.FakeConnection;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.RecordedReplies;
+import heartwood.server.replication.WaitTicket;
 import heartwood.server.tracking.Invalidation;
 import heartwood.server.tracking.Tracking;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ final class ScriptedClient extends DispatchedClient {
   boolean isForwarded;
   boolean isSilent;
   boolean isGone;
+  WaitTicket ticket = WaitTicket.NONE;
 
   ScriptedClient(DispatchRig rig, int id, boolean isProxied, boolean isAuthenticated) {
     this.rig = rig;
@@ -170,6 +172,11 @@ final class ScriptedClient extends DispatchedClient {
   @Override
   public boolean isForwarded() {
     return isForwarded;
+  }
+
+  @Override
+  protected WaitTicket ticket() {
+    return ticket;
   }
 
   @Override

@@ -2,10 +2,16 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.RespVersion;
+import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.DataServer;
 import heartwood.server.replication.EntryProposal.Tries;
+import heartwood.server.replication.WaitOutcomes.Outcome;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,7 +41,7 @@ class BlockedRetryTest {
     public byte[] logCommand() {
       Arguments args = new Arguments();
       args.decode(batch.writeBytes(), batch.sideOffset(0) + EntryFormat.COMMAND_HEADER_BYTES);
-      Arguments request = BlockedRetry.request(number, batch.spec(0), args, 0, false);
+      Arguments request = BlockedRetry.request(100 + number, number, batch.spec(0), args, 0, false);
       int bytes = EntryFormat.COMMAND_HEADER_BYTES + (int) Arguments.encodedBytes(request);
       byte[] command = new byte[bytes];
       CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, request, command, 0);
@@ -76,5 +82,39 @@ class BlockedRetryTest {
     assertThat(told).containsExactly("0 done", "1 done", "2 waits");
     assertThat(follower.state.digest()).isEqualTo(leader.state.digest());
     assertThat(follower.state.revision()).isEqualTo(leader.state.revision());
+  }
+
+  @Test
+  void aFollowerLearnsFromTheLogWhichOfItsClientsWereServed() {
+    WaitOutcomes outcomes = follower.state.waitOutcomes();
+    WaitTicket first = new WaitTicket(100, 1);
+    WaitTicket second = new WaitTicket(101, 1);
+    ByteBuf reply = Unpooled.buffer();
+    outcomes.watch(first, new ByteBufReplySink(reply, RespVersion.RESP2));
+    outcomes.watch(second, new SilentSink());
+    Tries both =
+        new Tries(1, List.of(new Waiting(0, "w1 BLPOP q 0"), new Waiting(1, "w2 BLPOP q 0")));
+
+    follower.follow(
+        new EntryProposal(
+            List.of(leader.batch("c LPUSH q a")), List.of(both), 0, 2, 1000, 42, fate -> {}));
+    assertThat(outcomes.of(second)).isEqualTo(Outcome.OPEN);
+    outcomes.onApplied(2);
+
+    assertThat(outcomes.of(first)).isEqualTo(Outcome.SERVED);
+    assertThat(reply.toString(StandardCharsets.UTF_8)).isEqualTo("*2\r\n$1\r\nq\r\n$1\r\na\r\n");
+    assertThat(outcomes.of(second)).isEqualTo(Outcome.NOT_SERVED);
+  }
+
+  @Test
+  void aSnapshotHidesWhetherAClientWasServed() {
+    WaitOutcomes outcomes = follower.state.waitOutcomes();
+    WaitTicket ticket = new WaitTicket(100, 1);
+    outcomes.watch(ticket, new SilentSink());
+
+    follower.state.load(leader.store);
+    outcomes.onApplied(2);
+
+    assertThat(outcomes.of(ticket)).isEqualTo(Outcome.UNKNOWN);
   }
 }

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,9 +35,6 @@ class QueuesOnNodesTest {
   private final Set<String> pushed = new HashSet<>();
   private final Set<String> maybePushed = new HashSet<>();
   private final ConcurrentLinkedQueue<String> done = new ConcurrentLinkedQueue<>();
-
-  /** Pops that may have taken a job without an answer. */
-  private final AtomicInteger uncertainPops = new AtomicInteger();
 
   /** No job comes any more, so a worker that finds none may end. */
   private volatile boolean isOver;
@@ -80,11 +76,48 @@ class QueuesOnNodesTest {
 
     Set<String> received = new HashSet<>(done);
     assertThat(done).doesNotHaveDuplicates();
-    assertThat(pushed.stream().filter(job -> !received.contains(job)).count())
-        .isLessThanOrEqualTo(uncertainPops.get());
+    assertThat(received).containsAll(pushed);
     received.removeAll(pushed);
     received.removeAll(maybePushed);
     assertThat(received).isEmpty();
+  }
+
+  @Test
+  void waitsAtAFollowerOutlastAHandOverAndAKill() throws Exception {
+    ClusterRig rig = cluster.rig();
+    rig.awaitVersion();
+    int first = rig.awaitLeader();
+    int home = first % 3 + 1;
+    int second = home % 3 + 1;
+    try (RawConnection worker = RawConnection.open(rig.address(home).proxyPort(), BOUND);
+        RawConnection reader = RawConnection.open(rig.address(home).redirectPort(), BOUND);
+        RawConnection boss = RawConnection.open(rig.address(home).proxyPort(), BOUND)) {
+      worker.send("BLPOP", "jobs", "0");
+      worker.send("INCR", "done");
+      worker.flush();
+      reader.call("READONLY");
+      reader.send("XREAD", "BLOCK", "0", "STREAMS", "news", "$");
+      reader.flush();
+      awaitBlocked(rig, first, 2);
+
+      boss.call("RAFT", "TRANSFER", "n" + second);
+      awaitBlocked(rig, second, 2);
+      rig.kill(second);
+      awaitBlocked(rig, rig.awaitLeader(), 2);
+      boss.call("RPUSH", "jobs", "a");
+      boss.call("XADD", "news", "1", "f", "v");
+
+      assertThat(Replied.texts(worker.receive())).containsExactly("jobs", "a");
+      assertThat(Replied.number(worker.receive())).isEqualTo(1);
+      assertThat(Replied.elements(reader.receive())).hasSize(1);
+    }
+  }
+
+  private static void awaitBlocked(ClusterRig rig, int node, int count) {
+    Await.until(
+        count + " clients wait",
+        BOUND,
+        () -> Integer.toString(count).equals(rig.info(node, "clients").get("blocked_clients")));
   }
 
   /** Tries a job until it is accepted, or may have been. */
@@ -105,13 +138,12 @@ class QueuesOnNodesTest {
   private Void work(int port, String pop) throws IOException {
     try (RawConnection worker = RawConnection.open(port, BOUND)) {
       while (true) {
+        boolean isLast = isOver;
         Reply reply = worker.call(pop, pop, "0.5");
-        String error = RawConnection.errorOf(reply);
-        if (error != null && error.startsWith("UNCERTAIN")) {
-          uncertainPops.incrementAndGet();
-        } else if (reply instanceof Reply.Array pair) {
+        assertThat(RawConnection.errorOf(reply)).isNull();
+        if (reply instanceof Reply.Array pair) {
           done.add(Replied.text(pair.elements().get(1)));
-        } else if (error == null && isOver) {
+        } else if (isLast) {
           return null;
         }
       }

@@ -1,0 +1,167 @@
+package heartwood.server.dispatch;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.dispatch.BlockedClient.Ending;
+import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.WaitTicket;
+import heartwood.server.report.CommandMeter;
+
+/**
+ * Sends blocking commands such as BLPOP to the leader, where they wait, and ends waits for CLIENT
+ * UNBLOCK. Confined to an event loop, except where a method says any thread.
+ *
+ * <p>A blocking command travels alone: it begins when all earlier commands of its client are
+ * answered, and later ones stay unread until it ends. So it can move to another leader at any time.
+ */
+final class BlockingPath {
+  private final LoopThreads threads;
+  private final CommandWays ways;
+  private final CommandMeter meter;
+  private final LeadershipView leadership;
+  private final LeaderWait leaderWait;
+  private final LoopAnswers answers;
+  private final HeldClients held;
+  private final Forwarding forwarding;
+  private final Backlog backlog;
+
+  BlockingPath(
+      CommandEngine engine,
+      LoopThreads threads,
+      LoopAnswers answers,
+      HeldClients held,
+      Forwarding forwarding,
+      Backlog backlog) {
+    this.threads = threads;
+    this.ways = engine.ways();
+    this.meter = engine.meter();
+    this.leadership = engine.leadership();
+    this.leaderWait = engine.leaderWait();
+    this.answers = answers;
+    this.held = held;
+    this.forwarding = forwarding;
+    this.backlog = backlog;
+  }
+
+  /** Whether a request may wait for elements. One with wrong arguments counts as such. */
+  static boolean mayWait(CommandSpec spec, Request request) {
+    BlockingRequest.Reader reader = spec.blocking();
+    try {
+      return reader != null && reader.read(decode(request)) != null;
+    } catch (CommandException e) {
+      return true;
+    }
+  }
+
+  /**
+   * Takes a request that {@link #mayWait}.
+   *
+   * @param isLeader whether it waits on this node; if not, it is forwarded
+   */
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request, boolean isLeader) {
+    if (client.lane() != Lane.NONE || held.tryHoldForFirstEntry(client, leadership.present())) {
+      return Outcome.HELD;
+    }
+    WaitTicket ticket = client.ticket();
+    if (!ticket.isValidIn(client.term())) {
+      return answers.reject(client, spec, ErrorReplies.NOT_EXECUTED);
+    }
+    Arguments arguments = decode(request);
+    BlockingRequest asked;
+    try {
+      asked = read(spec, arguments);
+    } catch (CommandException e) {
+      return answers.reject(client, spec, e.reply());
+    }
+    long now = leaderWait.nowNanos();
+    client.enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request), backlog);
+    if (!client.isWaitingForElements()) {
+      client.block(new ElementWait(now, asked.timeoutMillis()));
+    }
+    if (isLeader) {
+      CommandBatch batch = batchOf(client, spec, arguments);
+      threads.raftLoop().execute(() -> ways.blocked().add(batch, asked, ticket, now));
+    } else {
+      forwarding.forward(client, spec, request);
+    }
+    return Outcome.TAKEN;
+  }
+
+  private CommandBatch batchOf(DispatchedClient client, CommandSpec spec, Arguments arguments) {
+    CommandBatch batch = new CommandBatch();
+    batch.term(client.term());
+    if (spec.isWrite()) {
+      batch.addWrite(client, spec, arguments);
+      meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
+    } else {
+      batch.addRead(client, spec, arguments); // A read is counted when it runs.
+    }
+    return batch;
+  }
+
+  /** A blocking command has come back from a leader. It goes on for the rest of its time. */
+  Outcome takeAgain(
+      DispatchedClient client, CommandSpec spec, Request request, TransactionPath.Route route) {
+    ElementWait wait = requireNonNull(client.elementWait());
+    if (wait.ending == Ending.ERROR) {
+      return answers.error(client, ErrorReplies.UNBLOCKED);
+    }
+    Arguments arguments = decode(request);
+    long restMillis = wait.restMillis(leaderWait.nowNanos());
+    return route.take(client, spec, read(spec, arguments).withTimeout(arguments, restMillis));
+  }
+
+  /** See {@link LoopDispatcher#tryUnblock}. Any thread. */
+  boolean tryUnblock(DispatchedClient client, boolean withError) {
+    long wait = client.presentWait();
+    if (wait == 0) {
+      return false;
+    }
+    client.loop().execute(() -> unblock(client, wait, withError));
+    return true;
+  }
+
+  private void unblock(DispatchedClient client, long wait, boolean withError) {
+    if (client.presentWait() != wait) {
+      return;
+    }
+    ElementWait forElements = client.elementWait();
+    if (forElements != null) {
+      forElements.ending = withError ? Ending.ERROR : Ending.TIMEOUT;
+    }
+    if (client.lane() == Lane.FORWARD) {
+      forwarding.unblock(client, withError);
+    } else {
+      threads.raftLoop().execute(() -> unblockHere(client, withError));
+    }
+  }
+
+  /** On the raft loop, where the client began to wait, perhaps just now. */
+  private void unblockHere(DispatchedClient client, boolean withError) {
+    if (!ways.waits().tryUnblock(client, withError)) {
+      ways.blocked().unblock(client, withError);
+    }
+  }
+
+  private static BlockingRequest read(CommandSpec spec, Arguments arguments) {
+    return requireNonNull(requireNonNull(spec.blocking()).read(arguments));
+  }
+
+  private static Arguments decode(Request request) {
+    if (request instanceof Arguments decoded) {
+      return decoded;
+    }
+    byte[] bytes = new byte[Math.toIntExact(Arguments.encodedBytes(request))];
+    Arguments.encode(request, bytes, 0);
+    Arguments arguments = new Arguments();
+    arguments.decode(bytes, 0);
+    return arguments;
+  }
+}

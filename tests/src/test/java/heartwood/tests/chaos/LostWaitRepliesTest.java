@@ -1,0 +1,77 @@
+package heartwood.tests.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.config.MemberAddress;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.ClusterLayout;
+import heartwood.tests.process.ClusterRig;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.Replied;
+import heartwood.tests.rig.SteadyFlags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients wait at a follower's proxy port, and the leader's replies to them are lost. */
+@Tag("slow")
+class LostWaitRepliesTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+
+  @ParameterizedTest(name = "the leader is killed: {0}")
+  @ValueSource(booleans = {true, false})
+  void servedClientsGetTheirRepliesAndOthersGoOnWaiting(boolean isKilled, @TempDir Path directory)
+      throws IOException {
+    ClusterLayout layout = ClusterLayout.mapped(directory, 3, SteadyFlags.with());
+    try (FaultProxy proxy = new FaultProxy(1)) {
+      for (MemberAddress member : layout.members()) {
+        proxy.listen(member.id(), member.peerPort(), layout.peerPort(member));
+      }
+      try (ClusterRig rig = ClusterRig.start(layout)) {
+        rig.awaitVersion();
+        loseReplies(rig, proxy, isKilled);
+      }
+    }
+  }
+
+  private static void loseReplies(ClusterRig rig, FaultProxy proxy, boolean isKilled)
+      throws IOException {
+    int leader = rig.awaitLeader();
+    int home = leader % 3 + 1;
+    int port = rig.address(home).proxyPort();
+    try (RawConnection served = begin(port, "BLPOP", "first", "0");
+        RawConnection unserved = begin(port, "BLPOP", "second", "0");
+        RawConnection reader = begin(port, "XREAD", "BLOCK", "0", "STREAMS", "news", "$");
+        RawConnection atHome = RawConnection.open(port, BOUND);
+        RawConnection atLeader = rig.connectProxy(leader)) {
+      Await.until(
+          "all wait", BOUND, () -> "3".equals(rig.info(leader, "clients").get("blocked_clients")));
+      atHome.call("XLEN", "news"); // Runs after the reader's first read, which resolves the $.
+
+      proxy.set(leader, home, Link.CLOGGED);
+      atLeader.call("RPUSH", "first", "a");
+      atLeader.call("XADD", "news", "1", "f", "v");
+      proxy.set(home, leader, Link.CUT);
+      if (isKilled) {
+        rig.kill(leader);
+      }
+      proxy.heal();
+
+      assertThat(Replied.texts(served.receive())).containsExactly("first", "a");
+      assertThat(Replied.elements(reader.receive())).hasSize(1);
+      atHome.call("RPUSH", "second", "b");
+      assertThat(Replied.texts(unserved.receive())).containsExactly("second", "b");
+    }
+  }
+
+  private static RawConnection begin(int port, String... command) throws IOException {
+    RawConnection connection = RawConnection.open(port, BOUND);
+    connection.send(command);
+    connection.flush();
+    return connection;
+  }
+}
