@@ -3,19 +3,22 @@ package heartwood.tests.chaos;
 import heartwood.resp.Reply;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.QueueCall;
+import heartwood.tests.history.StreamQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests for two queues at a time, and for a third one that elements are moved to. Stateless.
+ * Requests for two queues at a time, and for a third one that elements are moved to. A sorted set
+ * and a stream are queues too. Stateless.
  *
  * <p>Some clients wait for an element for ever, and leave when they have heard nothing for a while.
  */
 final class QueueRequests {
   private static final int QUEUES = 2;
   private static final String SORTED = "sorted:";
+  private static final String STREAM = "stream:";
 
   /** In seconds. 0 is for ever. */
   private static final List<String> TIMEOUTS = List.of("0", "0.001", "0.033", "0.2", "1");
@@ -28,6 +31,9 @@ final class QueueRequests {
   static Request any(long epoch, String element, int number, Random random) {
     if (random.nextInt(4) == 0) {
       return anySorted("{" + SORTED + epoch + "}", element, number, random);
+    }
+    if (random.nextInt(4) == 0) {
+      return anyOfStream("{" + STREAM + epoch + "}", element, random);
     }
     String queue = name(epoch, random.nextInt(QUEUES));
     String other = name(epoch, random.nextInt(QUEUES + 1));
@@ -82,6 +88,20 @@ final class QueueRequests {
     };
   }
 
+  private static Request anyOfStream(String queue, String element, Random random) {
+    String timeout = TIMEOUTS.get(random.nextInt(TIMEOUTS.size()));
+    return switch (random.nextInt(8)) {
+      case 0, 1, 2, 3 ->
+          request(
+              QueueCall.push(queue, List.of(LongText.shorten(element))),
+              element,
+              StreamQueue.push(queue, element, random.nextBoolean()));
+      case 4, 5, 6 ->
+          request(QueueCall.pop(List.of(queue), 1), null, StreamQueue.pop(queue, timeout));
+      default -> list(queue);
+    };
+  }
+
   /** Two queues in different slots would not do for clients of redirect ports. */
   private static String name(long epoch, int number) {
     return "{queue:" + epoch + "}:" + number;
@@ -89,6 +109,9 @@ final class QueueRequests {
 
   /** Reads all elements that are left. */
   static Request list(String queue) {
+    if (queue.contains(STREAM)) {
+      return request(QueueCall.list(queue), null, StreamQueue.list(queue));
+    }
     String command = queue.contains(SORTED) ? "ZRANGE" : "LRANGE";
     return request(QueueCall.list(queue), null, List.of(command, queue, "0", "-1"));
   }

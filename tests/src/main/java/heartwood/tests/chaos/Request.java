@@ -39,7 +39,7 @@ record Request(
 
   /** The same command inside a script, which replies alike. Scripts cannot wait. */
   Request inScript() {
-    if (words.get(0).startsWith("B")) {
+    if (words.get(0).matches("B.*|XREADGROUP|EVAL.*")) {
       return this;
     }
     List<String> scripted =

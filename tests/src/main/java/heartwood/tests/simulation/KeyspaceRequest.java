@@ -84,7 +84,11 @@ record KeyspaceRequest(
    * reads of the past, for commands that wait, and for what {@link ExpiryWatch} checks.
    */
   KeyspaceRequest byScript() {
-    if (kind == null || words.get(0).equals("AT") || form == Form.POPPED || form == Form.MOVED) {
+    if (kind == null
+        || isScript()
+        || words.get(0).equals("AT")
+        || form == Form.POPPED
+        || form == Form.MOVED) {
       return this;
     }
     List<String> script = new ArrayList<>();

@@ -37,7 +37,8 @@ final class KeyspaceWorkload implements Workload {
           "EXECABORT",
           "FUTURE",
           "COMPACTED",
-          "UNBLOCKED");
+          "UNBLOCKED",
+          "NOGROUP");
 
   private static final int VERSION_WITH_SCRIPTS = 1;
   private static final int VERSION_WITH_QUEUES = 2;

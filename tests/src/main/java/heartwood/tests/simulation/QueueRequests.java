@@ -3,6 +3,7 @@ package heartwood.tests.simulation;
 import heartwood.simulation.SimRandom;
 import heartwood.tests.history.Operation;
 import heartwood.tests.history.QueueCall;
+import heartwood.tests.history.StreamQueue;
 import heartwood.tests.simulation.KeyspaceRequest.Form;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Requests for two queues, and for a third one that elements are only moved to. Elements are pushed
  * at the right and taken at the left. A fourth queue is a sorted set, where the number of an
- * element is its score. Confined to the simulation.
+ * element is its score. A fifth is a stream. Confined to the simulation.
  */
 final class QueueRequests {
   private static final String PREFIX = "{q}";
   private static final List<String> QUEUES = List.of("{q}0", "{q}1");
   private static final String MOVED_TO = "{q}2";
   private static final String SORTED = "{q}z";
+  private static final String STREAM = "{q}s";
 
   /** In seconds. 0 is for ever: until there is an element, or the client gives up. */
   private static final List<String> TIMEOUTS = List.of("0", "0", "0.001", "0.033", "0.5");
@@ -39,7 +41,7 @@ final class QueueRequests {
 
   KeyspaceRequest any() {
     String queue = any(QUEUES);
-    return switch (random.below(14)) {
+    return switch (random.below(16)) {
       case 0, 1, 2 -> push(queue);
       case 3 -> pushTwo(queue);
       case 4 -> pop(random.chance(0.5) ? queue : MOVED_TO);
@@ -58,6 +60,13 @@ final class QueueRequests {
           request(
               List.of("BZPOPMIN", SORTED, any(TIMEOUTS)),
               QueueCall.pop(List.of(SORTED), 1),
+              null,
+              Form.POPPED);
+      case 12 -> pushToStream();
+      case 13 ->
+          request(
+              StreamQueue.pop(STREAM, any(TIMEOUTS)),
+              QueueCall.pop(List.of(STREAM), 1),
               null,
               Form.POPPED);
       default ->
@@ -85,6 +94,15 @@ final class QueueRequests {
         QueueCall.push(SORTED, List.of(element)),
         element,
         Form.INTEGER);
+  }
+
+  private KeyspaceRequest pushToStream() {
+    String element = newElement.get();
+    return request(
+        StreamQueue.push(STREAM, element, random.chance(0.5)),
+        QueueCall.push(STREAM, List.of(element)),
+        element,
+        Form.BULK);
   }
 
   private KeyspaceRequest pushTwo(String queue) {
@@ -122,6 +140,7 @@ final class QueueRequests {
     last.add(pushSorted());
     last.add(list(MOVED_TO));
     last.add(list(SORTED));
+    last.add(request(StreamQueue.list(STREAM), QueueCall.list(STREAM), null, Form.ELEMENTS));
     return last;
   }
 
@@ -175,6 +194,9 @@ final class QueueRequests {
       return 0;
     }
     List<String> words = request.words();
+    if (words.contains("BLOCK")) {
+      return Long.parseLong(words.get(words.indexOf("BLOCK") + 1)) * 1000;
+    }
     int at = words.get(0).equals("BLMPOP") ? 1 : words.size() - 1;
     return (long) (Double.parseDouble(words.get(at)) * 1_000_000);
   }

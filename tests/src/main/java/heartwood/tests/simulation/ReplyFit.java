@@ -53,7 +53,7 @@ final class ReplyFit {
       case PAIR -> reply.startsWith("*2 ") && !reply.contains("+");
       case HASH -> reply.startsWith("*") && !reply.startsWith("*3 :");
       case WITH_REVISION -> reply.startsWith("*3 :");
-      case POPPED -> reply.equals("*-1") || reply.matches("\\*[23] \\$4 \\{q}.*");
+      case POPPED -> reply.equals("*-1") || reply.matches("(\\*1 )?\\*[23] \\$4 \\{q}.*");
       case MOVED -> reply.equals("*-1") || reply.startsWith("$");
       case ELEMENTS -> reply.equals("*0") || reply.matches("\\*\\d+ \\$.*");
     };
