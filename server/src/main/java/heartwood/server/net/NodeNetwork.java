@@ -1,6 +1,5 @@
 package heartwood.server.net;
 
-import heartwood.server.pubsub.Hub;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.log.PeerBindings;
 import heartwood.raft.message.Configuration;
@@ -19,6 +18,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.Backlog;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
+import heartwood.server.pubsub.Hub;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -223,9 +223,30 @@ public final class NodeNetwork {
   }
 
   /** The same for a node without a sentinel port. */
-  public void prepare(CommandEngine engine, CommandTable table, LongSupplier leaderWaitMillis, Clock clock, TrafficCounters traffic, Outboxes replies, Predicate<NodeId> isMember, Consumer<NodeId> onPart, BiConsumer<NodeId, Message> onMessage, BiConsumer<NodeId, News> onNews) {
+  public void prepare(
+      CommandEngine engine,
+      CommandTable table,
+      LongSupplier leaderWaitMillis,
+      Clock clock,
+      TrafficCounters traffic,
+      Outboxes replies,
+      Predicate<NodeId> isMember,
+      Consumer<NodeId> onPart,
+      BiConsumer<NodeId, Message> onMessage,
+      BiConsumer<NodeId, News> onNews) {
     ClientService none = new ClientService(CommandTable.ofSentinel(), new Hub());
-    prepare(engine, table, none, leaderWaitMillis, clock, traffic, replies, isMember, onPart, onMessage, onNews);
+    prepare(
+        engine,
+        table,
+        none,
+        leaderWaitMillis,
+        clock,
+        traffic,
+        replies,
+        isMember,
+        onPart,
+        onMessage,
+        onNews);
   }
 
   private LoopContext contextOf(EventExecutor loop) {

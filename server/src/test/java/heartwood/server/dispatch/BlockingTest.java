@@ -463,16 +463,17 @@ class BlockingTest {
     assertThat(proxied.heard).containsExactly("-" + ErrorReplies.UNBLOCKED, "+PONG");
   }
 
-@Test void aNodeThatStopsWaitsForAnElementThatIsOnItsWay() {
-send(other, "RPUSH q a");
-rig.isPeerUp = false;
-send(worker, "BLPOP q 0");
+  @Test
+  void aNodeThatStopsWaitsForAnElementThatIsOnItsWay() {
+    send(other, "RPUSH q a");
+    rig.isPeerUp = false;
+    send(worker, "BLPOP q 0");
 
-rig.dispatcher.stopTaking();
-assertThat(rig.dispatcher.isIdle()).isFalse();
-rig.reconnectPeer();
+    rig.dispatcher.stopTaking();
+    assertThat(rig.dispatcher.isIdle()).isFalse();
+    rig.reconnectPeer();
 
-assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
-assertThat(rig.dispatcher.isIdle()).isTrue();
-}
+    assertThat(worker.heard).containsExactly("*2 $1 q $1 a");
+    assertThat(rig.dispatcher.isIdle()).isTrue();
+  }
 }

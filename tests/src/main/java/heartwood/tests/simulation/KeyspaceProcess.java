@@ -194,7 +194,11 @@ final class KeyspaceProcess {
         return connection + " in " + connection.peer().oldest();
       }
     }
-    return dispatcher().isIdle() ? null : "account of clients that are answered or gone";
+    boolean isAnyWaiting =
+        connections.stream().anyMatch(each -> !each.isGone() && each.isWaitingForElements());
+    return isAnyWaiting || dispatcher().isIdle()
+        ? null
+        : "account of clients that are answered or gone";
   }
 
   /** Whether a client is right to wait, because there is no element for it. */
