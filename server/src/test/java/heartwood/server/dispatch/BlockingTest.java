@@ -392,7 +392,7 @@ class BlockingTest {
     send(worker, "BZPOPMIN q 0");
     send(second, "BLPOP q 0");
 
-    send(other, "EVAL redis.call('rpush',KEYS[1],'a') 1 q");
+    send(other, "EVAL redis.call('rpush','q','a') 0");
 
     assertThat(second.heard).containsExactly("*2 $1 q $1 a");
   }
