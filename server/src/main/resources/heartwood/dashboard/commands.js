@@ -42,37 +42,3 @@ export function wordsOf(line) {
 /** A reply as one line. */
 export const lineOf = reply => (reply === null ? 'nil'
   : Array.isArray(reply) ? `[${reply.map(lineOf).join(', ')}]` : String(reply));
-
-/** How a value of each type is read, and how many elements of the reply make a row. */
-const READS = {
-  string: [key => ['GET', key], 1],
-  hash: [key => ['HGETALL', key], 2],
-  list: [key => ['LRANGE', key, '0', '99'], 1],
-  set: [key => ['SMEMBERS', key], 1],
-  zset: [key => ['ZRANGE', key, '0', '99', 'WITHSCORES'], 2],
-  stream: [key => ['XREVRANGE', key, '+', '-', 'COUNT', '100'], 1]
-};
-
-/** The fields of a stream's entry, which come as a flat list. */
-const fieldsOf = parts => parts.flatMap((part, i) => (i % 2 ? [] : `${part}: ${lineOf(parts[i + 1])}`)).join(', ');
-
-/** What a key held at a moment, as a map of names and texts; empty: it did not exist. */
-export async function valueOf(key, at) {
-  const type = await run(['TYPE', key], at);
-  if (!READS[type]) {
-    return new Map();
-  }
-  const [words, size] = READS[type];
-  const reply = await run(words(key), at);
-  if (type === 'string') {
-    return new Map([['value', lineOf(reply)]]);
-  }
-  const rows = new Map();
-  for (let i = 0; i < reply.length; i += size) {
-    const isPair = size === 2;
-    const name = isPair || type === 'set' ? lineOf(reply[i]) : type === 'stream' ? reply[i][0] : String(i);
-    rows.set(name, isPair ? lineOf(reply[i + 1]) : type === 'set' ? 'is in it'
-      : type === 'stream' ? fieldsOf(reply[i][1]) : lineOf(reply[i]));
-  }
-  return rows;
-}

@@ -53,6 +53,7 @@ const events = new Events($('events'), $('moreevents'), second => {
 
 const past = new Past({
   slider: $('slider'), ticks: $('ticks'), hint: $('hint'), begin: $('begin'), moment: $('moment'), then: $('then'),
+  summary: $('value-summary'), heading: $('value-heading'),
   fields: $('fields'), diff: $('diff'), restore: $('restore'), name: $('versions-name'), versions: $('versions')
 }, command => commandBar.offer(command));
 const keys = new Keys($('keys'), $('find'), key => past.open(key));

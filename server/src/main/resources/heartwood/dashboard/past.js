@@ -1,14 +1,15 @@
 // A key at a moment beside what it is now, and its versions.
 
-import { lineOf, run, valueOf } from './commands.js';
+import { lineOf, run } from './commands.js';
 import { html, say, set } from './svg.js';
+import { partsOf, valueOf } from './values.js';
 import { clock } from './words.js';
 
 const STEPS = 1000;
 const MAX_VERSIONS = 50;
 const DAY_MILLIS = 24 * 3600 * 1000;
 
-/** The parts of the page, by their names: slider, ticks, hint, begin, moment, then, fields, diff, restore, name, versions. */
+/** The parts of the page, by their names: slider, ticks, hint, begin, moment, then, summary, heading, fields, diff, restore, name, versions. */
 export class Past {
   #parts;
   #onRestore;
@@ -132,6 +133,7 @@ export class Past {
       this.#drawValues(this.#at === null ? present : await valueOf(this.#key, String(this.#at)), present);
     } catch (error) {
       this.#parts.fields.replaceChildren();
+      say(this.#parts.summary, '');
       say(this.#parts.diff, error.message);
     }
     this.#isReading = false;
@@ -142,30 +144,34 @@ export class Past {
   }
 
   #drawValues(old, present) {
-    const names = [...new Set([...old.keys(), ...present.keys()])];
-    const changed = names.filter(name => old.get(name) !== present.get(name));
-    this.#parts.fields.replaceChildren(...names.map(name =>
+    const { summary, heading, fields, diff, restore } = this.#parts;
+    const names = [...new Set([...old.rows.keys(), ...present.rows.keys()])];
+    // A row that is missing from a part of a value may be in the rest of it.
+    const isKnown = (value, name) => value.isWhole || value.rows.has(name);
+    const cell = (value, name) => html('td', {}, value.rows.get(name) ?? (value.isWhole ? '–' : 'not shown'));
+    const changed = names.filter(name =>
+      isKnown(old, name) && isKnown(present, name) && old.rows.get(name) !== present.rows.get(name));
+    fields.replaceChildren(...names.map(name =>
       html('tr', { class: changed.includes(name) ? 'changed' : '' },
-        html('th', { scope: 'row' }, name),
-        html('td', {}, old.get(name) ?? '–'), html('td', {}, present.get(name) ?? '–'))));
-    say(this.#parts.diff, old.size === 0 ? 'The key did not exist then.'
-      : changed.length ? `${changed.length} of ${names.length} differ from now.`
-        : this.#at === null ? '' : 'Same as now.');
-    this.#parts.restore.disabled = changed.length === 0;
+        html('th', { scope: 'row' }, name), cell(old, name), cell(present, name))));
+    say(summary, old.summary);
+    say(heading, (old.exists ? old : present).heading);
+    const isSame = changed.length === 0 && old.type === present.type && old.isWhole && present.isWhole;
+    say(diff, this.isNow ? (old.exists ? '' : 'The key does not exist.')
+      : !old.exists ? 'The key did not exist then.'
+        : changed.length ? `${changed.length} of ${names.length} differ from now.`
+          : isSame ? 'Same as now.' : 'No difference in the rows that are shown.');
+    restore.disabled = this.isNow || isSame;
   }
 }
 
-/** What the parts of a collection are called. */
-const PARTS = { hash: 'field', list: 'element', set: 'member', zset: 'member', stream: 'entry' };
-
 /** Of a collection the history tells how many parts it had. */
 function versionText(command, type, value) {
-  const name = command.toUpperCase();
+  const name = command.toUpperCase().replace('|', ' ');
   if (value === null || type === 'string') {
     return value === null ? name : `${name} ${lineOf(value)}`;
   }
-  const part = PARTS[type] ?? 'part';
-  return `${name}: ${value} ${Number(value) === 1 ? part : part.replace(/y$/, 'ie') + 's'}`;
+  return `${name}: ${partsOf(type, Number(value))}`;
 }
 
 const quoted = key => (/[\s"']/.test(key) ? JSON.stringify(key) : key);

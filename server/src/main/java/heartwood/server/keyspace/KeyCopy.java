@@ -40,7 +40,7 @@ final class KeyCopy {
     keyspace.writer().save(to);
   }
 
-  private void copyElements(long fromObject, KeyEntry to) {
+  void copyElements(long fromObject, KeyEntry to) {
     copyElements(fromObject, KeyLayout.objectPosition(fromObject), to);
   }
 

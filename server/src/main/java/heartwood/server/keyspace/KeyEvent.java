@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     hash may disappear with its last field, and a field with its key
  * @param value of a field or a short string; null for other types, and if the caller did not
  *     request values
+ * @param isMove whether the revision gave a hash a new object id: see {@link HashChurn}
  */
 public record KeyEvent(
     long revision,
@@ -23,7 +24,8 @@ public record KeyEvent(
     long size,
     long expiry,
     long goneAt,
-    byte @Nullable [] value) {
+    byte @Nullable [] value,
+    boolean isMove) {
 
   /** The event of a revision that deleted the key or field. */
   static KeyEvent absence(long revision) {
@@ -33,7 +35,7 @@ public record KeyEvent(
   /** The event of a revision that wrote a value of this type, without the other details. */
   static KeyEvent ofType(long revision, @Nullable KeyType type) {
     return new KeyEvent(
-        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null);
+        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null, false);
   }
 
   /** The event of a revision that wrote this directory row. */
@@ -52,12 +54,13 @@ public record KeyEvent(
         entry.size(),
         entry.expiry(),
         entry.goneAt(),
-        value);
+        value,
+        entry.type() == KeyType.HASH && HashChurn.movedRevision(entry) == revision);
   }
 
   /** The same event with another revision. */
   KeyEvent in(long laterRevision) {
-    return new KeyEvent(laterRevision, type, objectId, size, expiry, goneAt, value);
+    return new KeyEvent(laterRevision, type, objectId, size, expiry, goneAt, value, false);
   }
 
   /** Whether both events belong to the same object. Its fields or members may differ. */

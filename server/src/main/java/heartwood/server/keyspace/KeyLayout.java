@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *              … │ 09 │ name …                                 stream: a consumer group
  *              … │ 0A │ node 8                                 sorted set: counts
  *              … │ 0B │ group 8 │ name …                       stream: a consumer
- *              … │ 0C │ group 8 │ ms 8 │ sequence 8            stream: a pending entry
+ *              … │ 0C │ number 8 │ ms 8 │ sequence 8           stream: a pending entry
  *   EXPIRY     04 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1, or 1 │ 1
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace

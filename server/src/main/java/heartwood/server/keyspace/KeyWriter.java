@@ -35,6 +35,8 @@ public final class KeyWriter {
   /** Directory rows that may have too many old versions. */
   private final List<byte[]> grown = new ArrayList<>();
 
+  private @Nullable BusiestKeys busiestKeys;
+
   private long writeCount;
   private long writtenBytes;
   private final KeptCount expiredKeys = new KeptCount(0);
@@ -42,6 +44,11 @@ public final class KeyWriter {
 
   KeyWriter(Keyspace keyspace) {
     this.keyspace = keyspace;
+  }
+
+  /** From now on, counts the bytes that each key writes. */
+  public void countIn(BusiestKeys keys) {
+    busiestKeys = keys;
   }
 
   void begin() {
@@ -205,6 +212,14 @@ public final class KeyWriter {
       grown.add(entry.rawKey);
     }
     entry.isStored = row != null;
+    count(entry, entry.rawKey.length + (row == null ? 0 : row.length));
+  }
+
+  private void count(KeyEntry entry, int bytes) {
+    BusiestKeys keys = busiestKeys;
+    if (keys != null && keys.isSampled(bytes)) {
+      keys.sample(keyspace.databases().numberOf(entry.counts), entry.key);
+    }
   }
 
   /**
@@ -318,10 +333,11 @@ public final class KeyWriter {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
+    count(entry, rawKey.length + value.length);
     requireRoom();
   }
 
-  /** To be called by those who delete many elements, which counts like writing. */
+  /** Throws if the revision has changed too much. Deleted elements count too. */
   void requireRoom() {
     if (keyspace.writes().bytes() > MAX_REVISION_BYTES && keyspace.rules() >= 1) {
       throw new LargeChangeException(MAX_REVISION_BYTES);
@@ -331,6 +347,7 @@ public final class KeyWriter {
   void deleteElement(KeyEntry entry, byte[] rawKey) {
     writeCount++;
     keyspace.writes().delete(rawKey, isElementKept(entry, rawKey));
+    count(entry, rawKey.length);
   }
 
   private boolean isElementKept(KeyEntry entry, byte[] rawKey) {

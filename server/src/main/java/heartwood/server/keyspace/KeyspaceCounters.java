@@ -3,8 +3,8 @@ package heartwood.server.keyspace;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the keys that reads found or missed on this node, the expired keys and fields, and the
- * waits for checkpoints. Thread-safe.
+ * Counts the keys that reads found or missed on this node, the expired keys and fields, the bytes
+ * that keys write, and the waits for checkpoints. Thread-safe.
  */
 public final class KeyspaceCounters {
   private final LongAdder hits = new LongAdder();
@@ -13,6 +13,7 @@ public final class KeyspaceCounters {
   private final LongAdder expiredFields = new LongAdder();
   private final LongAdder checkpointWaits = new LongAdder();
   private final LongAdder checkpointWaitNanos = new LongAdder();
+  private final BusiestKeys busiestKeys = new BusiestKeys();
 
   /** Called after a read that looked up keys. */
   public void onRead(int found, int missed) {
@@ -55,7 +56,12 @@ public final class KeyspaceCounters {
     return expiredFields.sum();
   }
 
+  public BusiestKeys busiestKeys() {
+    return busiestKeys;
+  }
+
   public void reset() {
+    busiestKeys.reset();
     hits.reset();
     misses.reset();
     expiredKeys.reset();

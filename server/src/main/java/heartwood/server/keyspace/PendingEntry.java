@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * An entry that a group has delivered and that was not acknowledged. Immutable.
  *
  * <pre>
- *   pending row   03 │ object id 8 │ 0C │ group 8 │ ms 8 │ sequence 8   →
+ *   pending row   03 │ object id 8 │ 0C │ number 8 │ ms 8 │ sequence 8   →
  *
  *   1        format 1 (high four bits)
  *   varint   when it was delivered: milliseconds since 1970

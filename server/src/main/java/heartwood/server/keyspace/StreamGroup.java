@@ -17,15 +17,12 @@ import org.jspecify.annotations.Nullable;
  *   group row   03 │ object id 8 │ 09 │ name …   →
  *
  *   1        format 1 (high four bits)
- *   varint   the group's number in the keys of its other rows
+ *   varint   the group's number in the keys of its consumers
  *   varint   the id that was delivered last: ms │ varint   sequence
  *   varint   entries read, plus one; 0: unknown
- *   varint   an id below all pending entries, or that of the first: ms │ varint   sequence
+ *   varints  see {@link PendingRows}
  *   rest     the full name, when the raw key holds only its hash
  * </pre>
- *
- * <p>Acknowledged entries leave dead keys behind, and scans step over those until the next
- * checkpoint. So a delivery moves the lower end of the pending entries past them.
  */
 public final class StreamGroup {
   /** Receives pending entries in the order of their ids. */
@@ -42,11 +39,9 @@ public final class StreamGroup {
   private final StreamValue stream;
   private final byte[] name;
   private final long number;
+  private final PendingRows pendingRows;
   private StreamId lastDelivered = StreamId.ZERO;
   private long entriesRead = StreamValue.UNKNOWN;
-
-  /** Invariant: no pending entry has a lower id. */
-  private StreamId pendingFrom = StreamId.MAX;
 
   private boolean isChanged;
 
@@ -54,10 +49,16 @@ public final class StreamGroup {
   private final TreeMap<ByteBuffer, StreamConsumer> consumers = new TreeMap<>();
 
   StreamGroup(Keyspace keyspace, StreamValue stream, byte[] name, long number) {
+    this(keyspace, stream, name, number, new PendingRows(keyspace, stream, number));
+  }
+
+  private StreamGroup(
+      Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows) {
     this.keyspace = keyspace;
     this.stream = stream;
     this.name = name;
     this.number = number;
+    this.pendingRows = pendingRows;
   }
 
   static @Nullable StreamGroup find(Keyspace keyspace, StreamValue stream, byte[] name) {
@@ -88,26 +89,26 @@ public final class StreamGroup {
     long number = ListVarint.get(value);
     StreamId last = StreamHead.getId(value);
     long read = ListVarint.get(value) - 1;
-    StreamId from = StreamHead.getId(value);
+    PendingRows pendingRows = PendingRows.decode(keyspace, stream, value);
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.ELEMENT_HEAD);
     byte[] name =
         isHashed ? KeyLayout.bytes(value) : KeyLayout.tail(rawKey, KeyLayout.ELEMENT_HEAD);
-    StreamGroup group = new StreamGroup(keyspace, stream, name, number);
+    StreamGroup group = new StreamGroup(keyspace, stream, name, number, pendingRows);
     group.lastDelivered = last;
     group.entriesRead = read;
-    group.pendingFrom = from;
     return group;
   }
 
   private byte[] encode(byte[] rawKey) {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.ELEMENT_HEAD);
     ByteBuffer row =
-        ByteBuffer.allocate(1 + 6 * ListVarint.MAX_BYTES + (isHashed ? name.length : 0));
+        ByteBuffer.allocate(
+            1 + 4 * ListVarint.MAX_BYTES + PendingRows.MAX_BYTES + (isHashed ? name.length : 0));
     row.put(FORMAT);
     ListVarint.put(row, number);
     StreamHead.putId(row, lastDelivered);
     ListVarint.put(row, entriesRead + 1);
-    StreamHead.putId(row, pendingFrom);
+    pendingRows.encode(row);
     if (isHashed) {
       row.put(name);
     }
@@ -119,47 +120,22 @@ public final class StreamGroup {
     for (StreamConsumer each : consumers.values()) {
       if (each.takeChange()) {
         byte[] rawKey = consumerKey(each.name());
-        put(rawKey, each.encode(rawKey));
+        stream.putRow(rawKey, each.encode(rawKey));
       }
     }
-    if (isChanged) {
+    if (pendingRows.takeChange() || isChanged) {
       isChanged = false;
       byte[] rawKey = KeyLayout.streamGroupKey(objectId(), name);
-      put(rawKey, encode(rawKey));
+      stream.putRow(rawKey, encode(rawKey));
     }
   }
 
   /** Deletes the group with its consumers and pending entries. */
   public void remove() {
     consumers.clear();
-    delete(KeyLayout.streamGroupKey(objectId(), name));
-    deleteAll(KeyLayout.STREAM_CONSUMER);
-    deleteAll(KeyLayout.STREAM_PENDING);
-  }
-
-  private void deleteAll(byte kind) {
-    byte[] begin = KeyLayout.streamGroupPosition(objectId(), kind, number);
-    List<byte[]> page = new ArrayList<>();
-    do {
-      page.clear();
-      try (Cursor cursor = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
-        while (page.size() < PAGE_ROWS && cursor.next()) {
-          page.add(KeyLayout.bytes(cursor.key()));
-        }
-      }
-      page.forEach(this::delete);
-      keyspace.writer().requireRoom();
-    } while (!page.isEmpty());
-  }
-
-  private void put(byte[] rawKey, byte[] row) {
-    keyspace.writer().touch(stream.entry());
-    keyspace.writer().putElement(stream.entry(), rawKey, row);
-  }
-
-  private void delete(byte[] rawKey) {
-    keyspace.writer().touch(stream.entry());
-    keyspace.writer().deleteElement(stream.entry(), rawKey);
+    stream.deleteRow(KeyLayout.streamGroupKey(objectId(), name));
+    stream.deleteRows(KeyLayout.streamGroupPosition(objectId(), KeyLayout.STREAM_CONSUMER, number));
+    pendingRows.deleteAll();
   }
 
   private long objectId() {
@@ -251,6 +227,7 @@ public final class StreamGroup {
   /** Notes that a consumer asks for entries. */
   public void seen(StreamConsumer consumer) {
     consumer.seen(now());
+    pendingRows.skipAcknowledged();
   }
 
   /** All consumers in the order of their names. */
@@ -268,39 +245,28 @@ public final class StreamGroup {
 
   /** Deletes a consumer and its pending entries. */
   public void removeConsumer(StreamConsumer consumer) {
-    List<PendingEntry> its = new ArrayList<>();
-    forEachPendingOf(consumer, StreamId.ZERO, its::add);
-    its.forEach(each -> delete(pendingKey(each.id())));
+    List<StreamId> page = new ArrayList<>();
+    StreamId from = StreamId.ZERO;
+    while (from != null) {
+      page.clear();
+      forEachPendingOf(consumer, from, each -> page.add(each.id()) && page.size() < PAGE_ROWS);
+      page.forEach(pendingRows::delete);
+      from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).next();
+    }
     consumers.remove(ByteBuffer.wrap(consumer.name()));
-    delete(consumerKey(consumer.name()));
+    stream.deleteRow(consumerKey(consumer.name()));
   }
 
   // Pending entries.
 
   public @Nullable PendingEntry pending(StreamId id) {
-    Row row = keyspace.reads().get(pendingKey(id));
-    return row == null ? null : PendingEntry.decode(id, row.value());
+    return pendingRows.find(id);
   }
 
   /** Visits the pending entries {@code from <= id <= to} until the visitor returns false. */
   public void forEachPending(
       StreamId from, StreamId to, boolean isReverse, PendingVisitor visitor) {
-    StreamId first = pendingFrom.isAfter(from) ? pendingFrom : from;
-    if (first.isAfter(to)) {
-      return;
-    }
-    byte[] begin = pendingKey(first);
-    byte[] end = KeyLayout.after(pendingKey(to));
-    try (Cursor cursor =
-        isReverse ? keyspace.reads().scanReverse(begin, end) : keyspace.reads().scan(begin, end)) {
-      while (cursor.next()) {
-        keyspace.budget().onRow();
-        StreamId id = KeyLayout.streamIdOf(cursor.key());
-        if (!visitor.visit(PendingEntry.decode(id, cursor.value()))) {
-          return;
-        }
-      }
-    }
+    pendingRows.forEach(from, to, isReverse, visitor);
   }
 
   /** Visits the pending entries of one consumer from an id on, until the visitor returns false. */
@@ -321,16 +287,16 @@ public final class StreamGroup {
   /**
    * Delivers entries that follow the last delivered one.
    *
-   * @param isAcknowledged whether they are pending until the consumer acknowledges them
+   * @param needsAck whether they are pending until the consumer acknowledges them
    */
-  public void deliverNew(List<StreamId> ids, StreamConsumer consumer, boolean isAcknowledged) {
-    if (isAcknowledged) {
-      skipAcknowledged();
+  public void deliverNew(List<StreamId> ids, StreamConsumer consumer, boolean needsAck) {
+    if (needsAck) {
+      pendingRows.willDeliver(ids.size());
       active(consumer);
     }
     for (StreamId id : ids) {
       advanceTo(id);
-      if (isAcknowledged) {
+      if (needsAck) {
         // It may be pending already, since XGROUP SETID can move the group back.
         deliver(id, pending(id), consumer, now(), 1);
       }
@@ -349,15 +315,10 @@ public final class StreamGroup {
       long deliveredMillis,
       long deliveryCount) {
     if (was != null) {
-      countAway(was);
+      takeFromConsumer(was);
     }
     consumer.addPending(1);
-    if (pendingFrom.isAfter(id)) {
-      pendingFrom = id;
-      isChanged = true;
-    }
-    PendingEntry pending = new PendingEntry(id, consumer.name(), deliveredMillis, deliveryCount);
-    put(pendingKey(id), pending.encode());
+    pendingRows.put(new PendingEntry(id, consumer.name(), deliveredMillis, deliveryCount));
   }
 
   /** Notes that a consumer gets entries. */
@@ -367,37 +328,16 @@ public final class StreamGroup {
 
   /** An entry is no longer pending. */
   public void removePending(PendingEntry pending) {
-    countAway(pending);
-    delete(pendingKey(pending.id()));
+    takeFromConsumer(pending);
+    pendingRows.delete(pending.id());
   }
 
-  private void countAway(PendingEntry pending) {
+  private void takeFromConsumer(PendingEntry pending) {
     StreamConsumer had = consumer(pending.consumer());
     if (had == null) {
       throw new IllegalStateException("a pending entry has no consumer");
     }
     had.addPending(-1);
-  }
-
-  /** Moves the lower end of the pending entries up to the first of them. */
-  private void skipAcknowledged() {
-    StreamId[] first = {StreamId.MAX};
-    forEachPending(
-        pendingFrom,
-        StreamId.MAX,
-        false,
-        each -> {
-          first[0] = each.id();
-          return false;
-        });
-    if (!first[0].equals(pendingFrom)) {
-      pendingFrom = first[0];
-      isChanged = true;
-    }
-  }
-
-  private byte[] pendingKey(StreamId id) {
-    return KeyLayout.streamPendingKey(objectId(), number, id);
   }
 
   private long now() {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   varint    entries in the last block
  *   varint    the place of the first entry
  *   varint    entries in the first block, plus one; 0: not counted yet
- *   varint    the number of the next consumer group
+ *   varint    the next number for the rows of a consumer group
  * </pre>
  */
 final class StreamHead {
@@ -46,7 +46,7 @@ final class StreamHead {
   private long lastBlockCount;
   private long firstPlace;
   private long firstBlockCount;
-  private long nextGroup = 1;
+  private long nextNumber = 1;
 
   static StreamHead decode(ByteBuffer payload) {
     byte format = payload.get();
@@ -62,7 +62,7 @@ final class StreamHead {
     head.lastBlockCount = ListVarint.get(payload);
     head.firstPlace = ListVarint.get(payload);
     head.firstBlockCount = ListVarint.get(payload) - 1;
-    head.nextGroup = ListVarint.get(payload);
+    head.nextNumber = ListVarint.get(payload);
     return head;
   }
 
@@ -76,7 +76,7 @@ final class StreamHead {
     ListVarint.put(target, lastBlockCount);
     ListVarint.put(target, firstPlace);
     ListVarint.put(target, firstBlockCount + 1);
-    ListVarint.put(target, nextGroup);
+    ListVarint.put(target, nextNumber);
     return Arrays.copyOf(target.array(), target.position());
   }
 
@@ -153,7 +153,7 @@ final class StreamHead {
     return endOfBlock(place) == endOfBlock(nextPlace - 1);
   }
 
-  /** The first place behind the block that has a place. */
+  /** The first place after the block that has a place. */
   private static long endOfBlock(long place) {
     return (Math.floorDiv(place, BLOCK) + 1) * BLOCK;
   }
@@ -169,8 +169,8 @@ final class StreamHead {
     return place - firstPlace - gaps;
   }
 
-  /** Allocates the number of a new group, which no earlier group of the stream had. */
-  long takeGroup() {
-    return nextGroup++;
+  /** Allocates a number for the rows of a group. */
+  long takeNumber() {
+    return nextNumber++;
   }
 }

@@ -164,7 +164,7 @@ public final class StreamValue {
     return head.entriesAdded - size() + (toFirst == 0 ? 1 : 0);
   }
 
-  /** Whether no entry was deleted behind the first one. */
+  /** Whether no entry was deleted after the first one. */
   boolean hasNoGaps() {
     return head.highestDeleted.equals(StreamId.ZERO) || head.first().isAfter(head.highestDeleted);
   }
@@ -194,9 +194,7 @@ public final class StreamValue {
    */
   public void add(StreamId id, List<ByteBuffer> parts) {
     create();
-    keyspace.writer().touch(entry);
-    byte[] row = StreamEntry.encode(head.add(id), parts);
-    keyspace.writer().putElement(entry, KeyLayout.streamKey(entry.objectId(), id), row);
+    putRow(KeyLayout.streamKey(entry.objectId(), id), StreamEntry.encode(head.add(id), parts));
     save(size() + 1);
   }
 
@@ -231,12 +229,10 @@ public final class StreamValue {
   }
 
   private void delete(List<StreamEntry> entries) {
-    keyspace.writer().touch(entry);
     for (StreamEntry each : entries) {
-      keyspace.writer().deleteElement(entry, KeyLayout.streamKey(entry.objectId(), each.id()));
+      deleteRow(KeyLayout.streamKey(entry.objectId(), each.id()));
       head.remove(each.place());
     }
-    keyspace.writer().requireRoom();
   }
 
   /** Removes the first entries until at most {@code maxSize} are left, and all below an id. */
@@ -264,40 +260,44 @@ public final class StreamValue {
     if (maxSize >= most && leastBefore(minId) < most) {
       return;
     }
-    @Nullable StreamEntry[] first = new StreamEntry[1];
-    long[] kept = new long[3]; // all, those of the last block, pending entries
-    forEach(
-        minId,
-        StreamId.MAX,
-        true,
-        each -> {
-          if (kept[0] == maxSize) {
-            return false;
-          }
-          first[0] = each;
-          kept[0]++;
-          kept[1] += head.isInLastBlock(each.place()) ? 1 : 0;
-          return kept[0] <= most;
-        });
-    for (StreamGroup group : groups()) {
-      kept[2] += StreamConsumer.pendingCount(group.consumers());
+    KeptEntries kept = new KeptEntries();
+    if (maxSize > 0) {
+      forEach(minId, StreamId.MAX, true, each -> kept.add(each) < Math.min(maxSize, most + 1));
     }
-    if (kept[0] + kept[2] > most) {
+    long copiedRows = kept.count;
+    for (StreamGroup group : groups()) {
+      copiedRows += StreamConsumer.pendingCount(group.consumers());
+    }
+    if (copiedRows > most) {
       return;
     }
     long oldObject = entry.objectId();
-    StreamEntry firstKept = first[0];
-    StreamId from = firstKept == null ? StreamId.MAX : firstKept.id();
+    // The rows of groups follow those of entries.
+    byte[] from =
+        kept.first == null
+            ? KeyLayout.elementPosition(oldObject, KeyLayout.STREAM_GROUP)
+            : KeyLayout.streamKey(oldObject, kept.first.id());
     keyspace.writer().touch(entry);
     entry.setObjectId(keyspace.writer().newObjectId());
-    // The rows of groups follow those of entries.
-    new KeyCopy(keyspace, keyspace.reads())
-        .copyElements(oldObject, KeyLayout.streamKey(oldObject, from), entry);
-    head.setFirst(firstKept);
+    new KeyCopy(keyspace, keyspace.reads()).copyElements(oldObject, from, entry);
+    head.setFirst(kept.first);
     head.setFirstBlockCount(StreamHead.NOT_COUNTED);
-    head.setLastBlockCount(kept[1]);
-    save(kept[0]);
+    head.setLastBlockCount(kept.lastBlockCount);
+    save(kept.count);
     keyspace.writer().save(entry); // So that the old rows are swept, whatever follows.
+  }
+
+  /** Counts the entries that trimming keeps, from the last one to the first. */
+  private final class KeptEntries {
+    @Nullable StreamEntry first;
+    long count;
+    long lastBlockCount;
+
+    long add(StreamEntry earlier) {
+      first = earlier;
+      lastBlockCount += head.isInLastBlock(earlier.place()) ? 1 : 0;
+      return ++count;
+    }
   }
 
   /** The least number of entries below an id, by their places. */
@@ -310,8 +310,8 @@ public final class StreamValue {
   }
 
   /**
-   * The same, but removes only whole blocks, see {@link StreamHead}. So a stream that is trimmed
-   * with each new entry is really trimmed once for each hundred.
+   * Like {@link #trim}, but removes only whole blocks, see {@link StreamHead}. So a stream that is
+   * trimmed with each new entry is really trimmed once for each hundred.
    *
    * @param limit how many entries to remove at most; 0: no limit
    */
@@ -376,7 +376,7 @@ public final class StreamValue {
     }
   }
 
-  /** Replaces what the stream knows of its past. The caller has checked it. */
+  /** Sets the ids and the counter that XSETID names. The caller has checked them. */
   public void setPast(StreamId last, long entriesAdded, StreamId highestDeleted) {
     head.last = last;
     head.entriesAdded = entriesAdded;
@@ -408,9 +408,44 @@ public final class StreamValue {
   /** Adds a group. It must not exist. */
   public void addGroup(byte[] name, StreamId lastDelivered, long entriesRead) {
     create();
-    StreamGroup group = new StreamGroup(keyspace, this, name, head.takeGroup());
-    save(size());
+    StreamGroup group = new StreamGroup(keyspace, this, name, takeNumber());
     group.setPosition(lastDelivered, entriesRead);
     group.save();
+  }
+
+  /** A number for the keys of a group's rows, which this stream has never used. */
+  long takeNumber() {
+    long number = head.takeNumber();
+    save(size());
+    return number;
+  }
+
+  // Rows of entries and of groups.
+
+  void putRow(byte[] rawKey, byte[] row) {
+    keyspace.writer().touch(entry);
+    keyspace.writer().putElement(entry, rawKey, row);
+  }
+
+  void deleteRow(byte[] rawKey) {
+    keyspace.writer().touch(entry);
+    keyspace.writer().deleteElement(entry, rawKey);
+    keyspace.writer().requireRoom();
+  }
+
+  void deleteRows(byte[] prefix) {
+    byte[] from = prefix;
+    List<byte[]> page = new ArrayList<>();
+    do {
+      page.clear();
+      try (Cursor cursor = keyspace.reads().scan(from, KeyLayout.after(prefix))) {
+        while (page.size() < PAGE_ROWS && cursor.next()) {
+          from =
+              KeyLayout.bytes(cursor.key()); // The next page skips the keys that this one deletes.
+          page.add(from);
+        }
+      }
+      page.forEach(this::deleteRow);
+    } while (page.size() == PAGE_ROWS);
   }
 }

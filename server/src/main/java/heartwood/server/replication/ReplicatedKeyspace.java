@@ -145,6 +145,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Loads the state of a store: at the start, and after a snapshot was installed. */
   public void load(VersionedStore newStore) {
     Applied stored = state.load(newStore);
+    state.keyspace().writer().countIn(counters.busiestKeys());
     state.keyspace().events().listener(events);
     state.keyspace().changes().listener(copies);
     if (copies != null) {

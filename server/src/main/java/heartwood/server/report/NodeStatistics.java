@@ -1,5 +1,6 @@
 package heartwood.server.report;
 
+import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,7 @@ public interface NodeStatistics {
    * @param checkpointWaits how often the apply thread had to wait for a checkpoint
    * @param checkpointWaitMillis the total time of these waits
    * @param settings the history settings, which are the same on all nodes
+   * @param busiestKeys the keys that have written the most bytes
    */
   record History(
       long horizonRevision,
@@ -135,7 +137,8 @@ public interface NodeStatistics {
       long writtenBytes,
       long checkpointWaits,
       long checkpointWaitMillis,
-      HistorySettings settings) {}
+      HistorySettings settings,
+      List<BusiestKeys.Key> busiestKeys) {}
 
   /**
    * The regular check of all rows of the state.

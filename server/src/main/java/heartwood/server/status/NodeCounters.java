@@ -195,7 +195,8 @@ public final class NodeCounters implements NodeStatistics {
         point.writtenBytesSince(),
         keyspace.checkpointWaits(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos()),
-        historySettings.get());
+        historySettings.get(),
+        keyspace.busiestKeys().top());
   }
 
   @Override

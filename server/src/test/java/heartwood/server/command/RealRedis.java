@@ -26,6 +26,7 @@ public final class RealRedis implements Server {
   private final Process process;
   private final SocketChannel channel;
   private final StringBuilder received = new StringBuilder();
+  private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
 
   private RealRedis(Path dir, Process process, SocketChannel channel) {
     this.dir = dir;
@@ -116,6 +117,25 @@ public final class RealRedis implements Server {
     }
   }
 
+  /** The keys of the selected database, one char per byte. */
+  public List<String> keys() {
+    return ((List<?>) RespValue.parse(send("KEYS", "*"))).stream().map(String::valueOf).toList();
+  }
+
+  /** Sends commands whose words are separated by spaces, and drops their replies. */
+  public void pipeline(String... lines) {
+    try {
+      for (String line : lines) {
+        write(List.of(line.split(" ", -1)));
+      }
+      for (int i = 0; i < lines.length; i++) {
+        receive();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The reply as it goes over the wire, one char per byte; so are the words. */
   public String send(String... words) {
     try {
@@ -138,7 +158,6 @@ public final class RealRedis implements Server {
   }
 
   private String receive() throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
     int length = RespValue.completeLength(received.toString());
     while (length < 0) {
       buffer.clear();

@@ -105,6 +105,15 @@ class RealRedisTest {
   }
 
   @Test
+  void everyCommandOfTheCollectionTypesExists() throws Exception {
+    CommandTable table = new FakeNode().table;
+    for (String category : List.of("hash", "list", "set", "sortedset", "stream", "geo")) {
+      List<?> names = (List<?>) RespValue.parse(redis.send("ACL", "CAT", category));
+      assertThat(names).isNotEmpty().allMatch(name -> table.named(name.toString()) != null);
+    }
+  }
+
+  @Test
   void commandDocsHaveTheArgumentsThatRedisHas() throws Exception {
     FakeNode node = new FakeNode();
     FakeConnection connection = node.connect(Personality.REDIRECT);

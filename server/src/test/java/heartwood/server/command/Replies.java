@@ -47,7 +47,8 @@ public final class Replies {
     List<Object> rest = new ArrayList<>();
     for (int i = 0; i < array.size(); i++) {
       Object each = array.get(i);
-      if (each.equals("\"radix-tree-nodes\"") || each.equals("\"consumers\"")) {
+      if (each.equals("\"radix-tree-nodes\"")
+          || (each.equals("\"consumers\"") && !(array.get(i + 1) instanceof List))) {
         i++;
       } else {
         rest.add(each instanceof List<?> inner ? withoutCounts(inner) : each);

@@ -20,7 +20,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,12 @@ public final class MapStore implements Store {
 
   private int openCursors;
   private long reads;
+
+  /** The keys that were deleted; null unless a test counts them. */
+  private @Nullable NavigableSet<byte[]> deadKeys;
+
+  private long deadKeysScanned;
+
   private Applied applied = new Applied(0, 0, 0, 0, 0, new byte[0]);
 
   /** All rows, as text, to compare states. */
@@ -73,6 +81,18 @@ public final class MapStore implements Store {
   /** How many rows were asked for so far, and how many steps cursors have made. */
   public long reads() {
     return reads;
+  }
+
+  /** Begins to count {@link #deadKeysScanned}. */
+  public void trackDeadKeys() {
+    deadKeys = new TreeSet<>(Arrays::compareUnsigned);
+  }
+
+  /**
+   * How many deleted keys lay within the bounds of forward scans. A real store steps over those.
+   */
+  public long deadKeysScanned() {
+    return deadKeysScanned;
   }
 
   /** How many rows begin with a byte. */
@@ -168,6 +188,9 @@ public final class MapStore implements Store {
 
     @Override
     public Cursor scan(byte[] from, byte[] to) {
+      if (deadKeys != null) {
+        deadKeysScanned += deadKeys.subSet(from, to).size();
+      }
       return new MapCursor(rows.subMap(from, true, to, false));
     }
 
@@ -200,6 +223,9 @@ public final class MapStore implements Store {
 
     @Override
     public void delete(byte[] key, boolean isFormerKept) {
+      if (deadKeys != null) {
+        deadKeys.add(key);
+      }
       remove(key, isFormerKept, true);
     }
 

@@ -125,6 +125,67 @@ class DashboardTest {
     }
   }
 
+  @Test
+  void everyTypeIsShownNowAndInThePast() throws IOException {
+    try (RawConnection client = rig.connect(rig.awaitLeader());
+        Browser browser = openPageOf(rig.follower())) {
+      awaitText(browser, "#title", "Healthy");
+      rig.awaitVersion();
+
+      showChange(client, browser, "HSET hash f old", "HSET hash f new");
+      awaitTable(browser, "Hash, 1 field", "f|old|new");
+
+      showChange(client, browser, "RPUSH list a b", "LPOP list");
+      awaitTable(browser, "List, 2 elements", "0|a|b|1|b|–");
+
+      showChange(client, browser, "SADD set a b", "SREM set a");
+      awaitTable(browser, "Set, 2 members", "a|in the set|–|b|in the set|in the set");
+
+      showChange(client, browser, "ZADD board 1 a 2 b", "ZINCRBY board 1.5 a");
+      awaitTable(browser, "Sorted set, 2 members", "a|1|2.5|b|2|2");
+
+      client.call("XGROUP", "CREATE", "stream", "g", "0", "MKSTREAM");
+      showChange(client, browser, "XADD stream 1 f v", "XREADGROUP GROUP g c STREAMS stream >");
+      awaitTable(
+          browser,
+          "Stream, 1 entry",
+          "group g|0 pending, read up to 0-0|1 pending, read up to 1-0|1-0|f: v|f: v");
+
+      showChange(client, browser, "XADD empty MAXLEN 0 1 f v", "XADD empty 2 f v");
+      awaitTable(browser, "Stream, 0 entries", "2-0|–|f: v");
+      assertThat(browser.text("#diff")).isEqualTo("1 of 1 differ from now.");
+
+      showChange(client, browser, "RPUSH long" + " e".repeat(150), "RPOP long");
+      awaitText(browser, "#value-summary", "List, 150 elements; the first 100 are shown");
+      assertThat(browser.evaluate("document.querySelector('#restore').disabled"))
+          .isEqualTo("false");
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  /** Writes a key, changes it from the page, and goes back to the version before the change. */
+  private static void showChange(RawConnection client, Browser browser, String write, String change)
+      throws IOException {
+    String[] words = write.split(" ", -1);
+    assertThat(client.call(words)).isNotInstanceOf(Reply.SimpleError.class);
+    browser.enter("#find", words[1]);
+    awaitText(browser, "#versions-name", "History of " + words[1]);
+    String before = browser.text("#versions");
+    browser.enter("#line", change);
+    Await.until("a new version", BOUND, () -> !browser.text("#versions").equals(before));
+    browser.click("#versions li:nth-child(2) button");
+  }
+
+  private static void awaitTable(Browser browser, String summary, String cells) {
+    String shown =
+        "[...document.querySelectorAll('#fields tr > *')].map(e => e.textContent).join('|')";
+    Await.until(
+        () -> "the table has " + cells + ", but: " + browser.evaluate(shown),
+        BOUND,
+        () -> browser.evaluate(shown).equals(cells));
+    assertThat(browser.text("#value-summary")).isEqualTo(summary);
+  }
+
   private static void moveSlider(Browser browser, String value) {
     browser.evaluate(
         "(slider => { slider.value = "

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +26,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Data that a release has stored opens whole in every later one. For each format there is the
  * directory of a node that was killed, what was written into it, and what it must answer.
  *
  * <p>{@code -Ddata.write=format-N} makes the archive of a new format from the file {@code
- * format-N.written.txt}. Never make one anew once it is released.
+ * format-N.written.txt}, and puts the replies under the commands of {@code format-N.answers.txt}.
+ * Read them before you commit. Never make an archive again once it is released.
  */
 @Tag("slow")
 class ReleasedDataTest {
@@ -41,13 +43,15 @@ class ReleasedDataTest {
 
   @TempDir Path directory;
 
+  /** The node's clock begins soon after the archive was made, or its past would have expired. */
   @ParameterizedTest
-  @ValueSource(strings = "format-4")
-  void everyFormatOpensWhole(String format) throws Exception {
+  @CsvSource({"format-4, 1797954400000", "format-5, 1798156000000"})
+  void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
     String expected = Dialogue.read(DocPages.class, "../released/" + format + ".answers.txt");
 
-    try (RunningNode node = new RunningNode(directory)) {
+    Duration shift = Duration.ofMillis(startMillis - System.currentTimeMillis());
+    try (RunningNode node = new RunningNode(directory, Clock.offset(Clock.systemUTC(), shift))) {
       assertThat(Dialogue.with(node.port, expected)).isEqualTo(expected);
     }
   }
@@ -61,14 +65,19 @@ class ReleasedDataTest {
     }
     Path folder = DocPages.root().resolve(FOLDER);
     String[] parts =
-        Files.readString(folder.resolve(format + ".written.txt")).split("# Restart\n", -1);
-    try (RunningNode node = new RunningNode(directory)) {
+        Files.readString(folder.resolve(format + ".written.txt"))
+            .replace("<100 KB>", "0123456789".repeat(10_000))
+            .split("# Restart\n", -1);
+    try (RunningNode node = new RunningNode(directory, Clock.systemUTC())) {
       node.awaitVersion();
-      Dialogue.with(node.port, parts[0]);
+      assertThat(Dialogue.with(node.port, parts[0])).doesNotContain("\n-");
     }
-    try (RunningNode node = new RunningNode(directory)) {
-      Dialogue.with(node.port, parts[1]); // These commands are in the log only.
+    try (RunningNode node = new RunningNode(directory, Clock.systemUTC())) {
+      // These commands are in the log only.
+      assertThat(Dialogue.with(node.port, parts[1])).doesNotContain("\n-");
       pack(folder.resolve(format + ".zip"));
+      Path answers = folder.resolve(format + ".answers.txt");
+      Files.writeString(answers, Dialogue.with(node.port, Files.readString(answers)));
     }
   }
 
@@ -77,11 +86,11 @@ class ReleasedDataTest {
     final int port = FreePorts.find(1).get(0);
     private final ServerNode node;
 
-    RunningNode(Path directory) throws ConfigException {
+    RunningNode(Path directory, Clock clock) throws ConfigException {
       List<String> flags = new ArrayList<>();
       flags.addAll(List.of("--port", "" + port, "--dir", directory.toString()));
       flags.addAll(List.of(SteadyFlags.with()));
-      node = ServerNode.start(ConfigReader.read(flags), null);
+      node = ServerNode.start(ConfigReader.read(flags), null, clock);
     }
 
     void awaitVersion() {

@@ -1,6 +1,7 @@
 package heartwood.server.command.data;
 
 import heartwood.server.command.CommandException;
+import heartwood.server.command.DiscardException;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
 
@@ -15,20 +16,29 @@ final class FoundBytes {
 
   private final boolean isWrite;
   private final long max;
+  private final Keyspace keyspace;
+  private final long writesBefore;
   private long bytes;
 
   FoundBytes(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    writesBefore = keyspace.writer().writeCount();
     isWrite = keyspace.budget().isWrite();
     max = isWrite ? MAX_IN_WRITE : MemoryBounds.MAX_REPLY_BYTES;
   }
 
   void add(long more) {
     bytes += more;
-    if (bytes > max) {
-      throw new CommandException(
-          isWrite
-              ? "ERR the command needs more than 128 MB for what it takes at once"
-              : "ERR the reply is too large for this node's memory");
+    if (bytes <= max) {
+      return;
     }
+    if (!isWrite) {
+      throw new CommandException("ERR the reply is too large for this node's memory");
+    }
+    String error = "ERR the command needs more than 128 MB for what it takes at once";
+    boolean hasWritten = keyspace.writer().writeCount() != writesBefore;
+    throw hasWritten && keyspace.rules() >= 2
+        ? new DiscardException(error)
+        : new CommandException(error);
   }
 }

@@ -23,7 +23,12 @@ final class FoundEntries {
   private final FoundBytes bytes;
 
   FoundEntries(Keyspace keyspace) {
-    this.bytes = new FoundBytes(keyspace);
+    this(new FoundBytes(keyspace));
+  }
+
+  /** For a command that reads several streams, which share one limit. */
+  FoundEntries(FoundBytes bytes) {
+    this.bytes = bytes;
   }
 
   int count() {
@@ -35,7 +40,7 @@ final class FoundEntries {
     found.add(new Found(entry.id(), entry.copy()));
   }
 
-  /** Adds an entry that only its id is left of. */
+  /** Adds the id of an entry that was deleted. */
   void addDeleted(StreamId id) {
     bytes.add(ENTRY_BYTES);
     found.add(new Found(id, null));

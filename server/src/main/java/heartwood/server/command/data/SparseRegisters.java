@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registers of a small {@link HyperLogLog}, as runs of equal ones. They lie behind its header.
+ * The registers of a small {@link HyperLogLog}, as runs of equal ones. They lie after its header.
  * Stateless.
  *
  * <pre>

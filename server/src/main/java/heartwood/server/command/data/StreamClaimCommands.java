@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** XCLAIM and XAUTOCLAIM, which give pending entries to another consumer. */
 final class StreamClaimCommands {
+  private static final String BAD_COUNT = "ERR COUNT must be > 0";
   private static final long NOT_GIVEN = -1;
   private static final long USUAL_COUNT = 100;
   private static final long MAX_COUNT = Long.MAX_VALUE / 16;
@@ -41,7 +42,7 @@ final class StreamClaimCommands {
    * The options of XCLAIM.
    *
    * @param deliveredMillis when the entries count as delivered
-   * @param deliveryCount how often, or {@link #NOT_GIVEN}
+   * @param deliveryCount how often; negative if it is not given
    */
   private record Options(
       long deliveredMillis,
@@ -120,7 +121,7 @@ final class StreamClaimCommands {
             entry,
             pending,
             options.deliveredMillis,
-            options.deliveryCount == NOT_GIVEN ? count : options.deliveryCount);
+            options.deliveryCount < 0 ? count : options.deliveryCount);
       }
     }
     group.save();
@@ -190,9 +191,9 @@ final class StreamClaimCommands {
     boolean wantsIds = false;
     for (int i = 6; i < args.count(); i++) {
       if (args.is(i, "count") && i + 1 < args.count()) {
-        count = Numbers.requireLong(args, ++i);
+        count = Numbers.requireLong(args, ++i, BAD_COUNT);
         if (count < 1 || count > MAX_COUNT) {
-          throw new CommandException("ERR COUNT must be > 0");
+          throw new CommandException(BAD_COUNT);
         }
       } else if (args.is(i, "justid")) {
         wantsIds = true;
@@ -203,7 +204,7 @@ final class StreamClaimCommands {
     StreamGroup group = StreamGroupCommands.requireGroupOfKey(args, keyspace);
     StreamConsumer consumer = StreamGroupCommands.consumer(group, args.bytes(3), keyspace);
     long now = keyspace.context().stampMillis();
-    Search search = new Search(group, minIdle, now, count);
+    Search search = new Search(group, minIdle, now, count, new FoundBytes(keyspace));
     group.forEachPending(start, StreamId.MAX, false, search::visit);
     Claimed claimed = new Claimed(group, consumer, wantsIds, keyspace);
     for (PendingEntry each : search.idle) {
@@ -225,6 +226,7 @@ final class StreamClaimCommands {
     private final StreamGroup group;
     private final long minIdle;
     private final long now;
+    private final FoundBytes bytes;
     private long rest;
     private long attempts;
 
@@ -234,7 +236,8 @@ final class StreamClaimCommands {
     /** The first pending entry that it did not look at, or 0-0. */
     StreamId next = StreamId.ZERO;
 
-    Search(StreamGroup group, long minIdle, long now, long count) {
+    Search(StreamGroup group, long minIdle, long now, long count, FoundBytes bytes) {
+      this.bytes = bytes;
       this.group = group;
       this.minIdle = minIdle;
       this.now = now;
@@ -249,13 +252,17 @@ final class StreamClaimCommands {
       }
       attempts--;
       if (!group.stream().contains(pending.id())) {
-        deleted.add(pending);
-        rest--;
+        take(pending, deleted);
       } else if (isIdle(pending, minIdle, now)) {
-        idle.add(pending);
-        rest--;
+        take(pending, idle);
       }
       return true;
+    }
+
+    private void take(PendingEntry pending, List<PendingEntry> target) {
+      bytes.add(pending.memoryBytes());
+      target.add(pending);
+      rest--;
     }
   }
 }

@@ -72,7 +72,7 @@ final class StreamCommands {
     }
     StreamId id = given;
     if (id == null) {
-      id = isAutomatic ? next(last, keyspace.context().stampMillis()) : nextWithin(last, millis);
+      id = millis == null ? next(last, keyspace.context().stampMillis()) : nextWithin(last, millis);
     }
     if (id == null || !id.isAfter(last)) {
       throw new CommandException(
@@ -95,9 +95,9 @@ final class StreamCommands {
   }
 
   /** The next id of a given time, or null if that has none left. */
-  private static @Nullable StreamId nextWithin(StreamId last, @Nullable Long millis) {
-    if (millis == null || millis != last.millis()) {
-      return millis == null ? null : new StreamId(millis, 0);
+  private static @Nullable StreamId nextWithin(StreamId last, long millis) {
+    if (millis != last.millis()) {
+      return new StreamId(millis, 0);
     }
     return last.sequence() == -1 ? null : last.next();
   }

@@ -48,7 +48,7 @@ final class StreamIds {
     return start;
   }
 
-  /** The last id of a range: {@code +}, an id, or {@code (} and the id behind it. */
+  /** The last id of a range: {@code +}, an id, or {@code (} and the id after it. */
   static StreamId requireEnd(Arguments args, int argument) {
     StreamId id = requireBound(args, argument, LAST);
     StreamId end = isOpen(args, argument) ? id.previous() : id;

@@ -201,7 +201,8 @@ final class StreamInfoCommands {
       reply.bulk(each.name());
       number("pending", each.pendingCount(), reply);
       number("idle", Math.max(0, now - each.seenMillis()), reply);
-      number("inactive", active == StreamConsumer.NEVER ? active : now - active, reply);
+      number(
+          "inactive", active == StreamConsumer.NEVER ? active : Math.max(0, now - active), reply);
     }
   }
 }

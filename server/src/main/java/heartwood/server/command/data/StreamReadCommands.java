@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** XREAD and XREADGROUP. What is here never waits. */
+/** XREAD and XREADGROUP. With BLOCK, the dispatcher waits and then runs them. */
 final class StreamReadCommands {
   private StreamReadCommands() {}
 
@@ -111,7 +111,7 @@ final class StreamReadCommands {
 
   /**
    * XREAD [COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]: replies with the
-   * entries behind the ids.
+   * entries after the ids.
    */
   private static void xread(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamRequest request = StreamRequest.parse(args);
@@ -122,10 +122,11 @@ final class StreamReadCommands {
       after.add(request.requireAfter(args, i, streams.get(i)));
     }
     List<Part> parts = new ArrayList<>();
+    FoundBytes bytes = new FoundBytes(keyspace);
     for (int i = 0; i < request.keyCount(); i++) {
       StreamValue stream = streams.get(i);
       StreamId from = after.get(i).next();
-      FoundEntries found = new FoundEntries(keyspace);
+      FoundEntries found = new FoundEntries(bytes);
       if (from != null) {
         StreamCommands.collect(found, stream, from, StreamId.MAX, false, request.count());
       }
@@ -149,12 +150,13 @@ final class StreamReadCommands {
       after.add(request.isForNew(args, i) ? null : request.requirePendingAfter(args, i));
     }
     List<Part> parts = new ArrayList<>();
+    FoundBytes bytes = new FoundBytes(keyspace);
     for (int i = 0; i < request.keyCount(); i++) {
       StreamGroup group = request.requireGroup(args, i, keyspace);
       StreamConsumer consumer =
           StreamGroupCommands.consumer(group, request.consumer(args), keyspace);
       StreamId id = after.get(i);
-      FoundEntries found = new FoundEntries(keyspace);
+      FoundEntries found = new FoundEntries(bytes);
       if (id == null) {
         deliverNew(group, consumer, request, found);
       } else {
@@ -186,7 +188,7 @@ final class StreamReadCommands {
           return found.count() < request.count();
         });
     if (!ids.isEmpty()) {
-      group.deliverNew(ids, consumer, request.isAcknowledged());
+      group.deliverNew(ids, consumer, request.needsAck());
     }
   }
 
@@ -203,10 +205,12 @@ final class StreamReadCommands {
       return;
     }
     List<PendingEntry> its = new ArrayList<>();
+    FoundBytes bytes = new FoundBytes(keyspace);
     group.forEachPendingOf(
         consumer,
         from,
         each -> {
+          bytes.add(each.memoryBytes());
           its.add(each);
           return its.size() < count;
         });

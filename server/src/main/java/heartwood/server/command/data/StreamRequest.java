@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  * @param count the most entries of each stream
  * @param timeout the argument with the milliseconds to wait, or 0
  * @param group the argument that names the group, before the consumer; 0 for XREAD
- * @param isAcknowledged false with NOACK
+ * @param needsAck false with NOACK
  * @param firstKey the first of the keys, which the ids follow
  */
 record StreamRequest(
-    long count, int timeout, int group, boolean isAcknowledged, int firstKey, int keyCount) {
+    long count, int timeout, int group, boolean needsAck, int firstKey, int keyCount) {
 
   static StreamRequest parse(Arguments args) {
     boolean isOfGroup = args.is(0, "xreadgroup");
     long count = 0;
     int timeout = 0;
     int group = 0;
-    boolean isAcknowledged = true;
+    boolean needsAck = true;
     for (int i = 1; i < args.count(); i++) {
       int more = args.count() - i - 1;
       if (args.is(i, "block") && more > 0) {
@@ -44,14 +44,14 @@ record StreamRequest(
         i += 2;
       } else if (args.is(i, "noack")) {
         requireOfGroup(isOfGroup, "NOACK");
-        isAcknowledged = false;
+        needsAck = false;
       } else if (args.is(i, "streams") && more > 0) {
         requirePairs(more, isOfGroup);
         if (isOfGroup && group == 0) {
           throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
         return new StreamRequest(
-            count <= 0 ? Long.MAX_VALUE : count, timeout, group, isAcknowledged, i + 1, more / 2);
+            count <= 0 ? Long.MAX_VALUE : count, timeout, group, needsAck, i + 1, more / 2);
       } else {
         throw Errors.syntax();
       }
@@ -125,7 +125,7 @@ record StreamRequest(
     return args.bytes(group + 1);
   }
 
-  /** For XREAD: the id behind which the client wants the entries of a stream. */
+  /** For XREAD: the id after which the client wants the entries of a stream. */
   StreamId requireAfter(Arguments args, int index, StreamValue stream) {
     int id = id(index);
     if (args.is(id, "$")) {
@@ -148,7 +148,7 @@ record StreamRequest(
     return args.is(id(index), ">");
   }
 
-  /** For XREADGROUP: the id behind which the client wants its pending entries. */
+  /** For XREADGROUP: the id after which the client wants its pending entries. */
   StreamId requirePendingAfter(Arguments args, int index) {
     int id = id(index);
     if (args.is(id, "$") || args.is(id, "+")) {

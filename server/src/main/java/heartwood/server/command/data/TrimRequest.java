@@ -15,7 +15,7 @@ import heartwood.server.keyspace.StreamValue;
  * @param maxLength the most entries to keep
  * @param minId the lowest id to keep
  * @param limit how many entries to remove at most; 0: no limit
- * @param end the argument behind the options
+ * @param end the argument after the options
  */
 record TrimRequest(
     boolean isTrimming,

@@ -3,6 +3,7 @@ package heartwood.server.command.node;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.Texts;
+import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.Cpu;
@@ -247,6 +248,12 @@ final class StatisticsSections {
     lines.put("state_bytes", storage.stateBytes());
     lines.put("checkpoint_waits", history.checkpointWaits());
     lines.put("checkpoint_wait_ms", history.checkpointWaitMillis());
+    for (int i = 0; i < history.busiestKeys().size(); i++) {
+      BusiestKeys.Key key = history.busiestKeys().get(i);
+      lines.put(
+          "history_top_key" + i,
+          "db=" + key.database() + ",key=" + key.name() + ",written_bytes=" + key.writtenBytes());
+    }
   }
 
   void keyspace(Connection connection, InfoLines lines) {

@@ -7,12 +7,13 @@ import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same random commands here and on a real redis-server: every reply must be the same. {@code
- * -Dseed=…} replays a run, {@code -Dcommands=…} makes it longer.
+ * The same random commands here and on a real redis-server: every reply and the final state must be
+ * the same. {@code -Dseed=…} replays a run, {@code -Dcommands=…} makes it longer.
  */
 class DifferentialTest {
   private static final long SEED = Long.getLong("seed", 1);
@@ -82,6 +83,36 @@ class DifferentialTest {
             .isEqualTo(Replies.normalized(command, theirs.call(command)));
       }
       assertThat(ours.executor.internalErrors()).isZero();
+      compareStates(ours, theirs);
     }
+  }
+
+  /** Reads every key in full, with a read of each type. */
+  private static void compareStates(DataServer ours, RealRedis theirs) {
+    for (String database : List.of("0", "1")) {
+      compareReply(ours, theirs, "SELECT", database);
+      compareReply(ours, theirs, "KEYS", "*");
+      for (String key : theirs.keys()) {
+        compareReply(ours, theirs, "PEXPIRETIME", key);
+        // Only Redis stores an estimate in the header of a HyperLogLog.
+        compareReply(ours, theirs, "GETRANGE", key, key.startsWith("log") ? "16" : "0", "-1");
+        compareReply(ours, theirs, "HGETALL", key);
+        compareReply(ours, theirs, "LRANGE", key, "0", "-1");
+        compareReply(ours, theirs, "SMEMBERS", key);
+        // The last digit of a stored distance may differ.
+        compareReply(
+            ours, theirs, "ZRANGE", key, "0", "-1", key.equals("distances") ? "REV" : "WITHSCORES");
+        compareReply(ours, theirs, "XRANGE", key, "-", "+");
+        compareReply(ours, theirs, "XPENDING", key, "g1", "-", "+", "1000000");
+        compareReply(ours, theirs, "XPENDING", key, "g2", "-", "+", "1000000");
+      }
+    }
+  }
+
+  private static void compareReply(DataServer ours, RealRedis theirs, String... words) {
+    byte[][] command = RandomCommands.bytes(words);
+    assertThat(Replies.normalized(command, ours.call(command)))
+        .as("-Dseed=%d, at the end: %s", SEED, Replies.shown(command))
+        .isEqualTo(Replies.normalized(command, theirs.call(command)));
   }
 }

@@ -42,7 +42,7 @@ final class RandomHyperLogLogs {
     return words;
   }
 
-  private String key() {
+  String key() {
     return "log" + commands.random.nextInt(6);
   }
 }

@@ -110,7 +110,7 @@ final class RandomPlaces {
     return commands.oneOf(choices);
   }
 
-  private String key() {
+  String key() {
     return "map" + commands.random.nextInt(3);
   }
 

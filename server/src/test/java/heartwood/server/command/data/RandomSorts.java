@@ -19,7 +19,7 @@ final class RandomSorts {
         switch (commands.random.nextInt(20)) {
           case 0, 1 -> line("RPUSH", list(), element(), element());
           case 2, 3 -> line("SADD", set(), element(), element());
-          case 4 -> line("ZADD", sortedSet(), number(), element(), number(), element());
+          case 4 -> line("ZADD", sortedSet(), score(), element(), score(), element());
           case 5 -> line("DEL", oneOf(list(), set(), sortedSet()));
           case 6 -> line("SET", "w_" + element(), oneOf(number(), number(), "x", "", " 7"));
           case 7 -> line("HSET", "h_" + element(), "w", number(), "name", "n" + number());
@@ -73,7 +73,7 @@ final class RandomSorts {
     return commands.oneOf(choices);
   }
 
-  private String list() {
+  String list() {
     return "list" + commands.random.nextInt(4);
   }
 
@@ -87,6 +87,11 @@ final class RandomSorts {
 
   private String element() {
     return commands.random.nextInt(60) == 0 ? oneOf("a", "b*", "") : number();
+  }
+
+  /** Never -0, which is stored as 0 here. */
+  private String score() {
+    return number().replace("-0", "0");
   }
 
   private String number() {

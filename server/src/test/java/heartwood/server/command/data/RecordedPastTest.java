@@ -41,6 +41,11 @@ class RecordedPastTest {
           "ZCOUNT KEY 5 +inf",
           "SORT_RO KEY ALPHA DESC LIMIT 2 5",
           "GEOSEARCH KEY FROMLONLAT -179 -85 BYRADIUS 900 KM WITHHASH",
+          "GEOSEARCH KEY FROMLONLAT 13.4 52.5 BYBOX 900 900 KM ASC WITHDIST",
+          "SORT_RO KEY BY nosort LIMIT 0 3",
+          "BITCOUNT KEY",
+          "XREAD COUNT 2 STREAMS KEY 0",
+          "XPENDING KEY g1",
           "PFCOUNT KEY",
           "XINFO STREAM KEY FULL COUNT 0",
           "XREVRANGE KEY + - COUNT 3",
@@ -64,13 +69,20 @@ class RecordedPastTest {
     RandomSetCommands sets = new RandomSetCommands(commands);
     RandomSortedSetCommands sortedSets = new RandomSortedSetCommands(commands);
     RandomStreamCommands streams = new RandomStreamCommands(commands);
+    RandomSorts sorts = new RandomSorts(seed);
+    RandomPlaces places = new RandomPlaces(seed);
+    RandomHyperLogLogs logs = new RandomHyperLogLogs(seed);
+    store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {
       server.call(
-          switch (commands.random.nextInt(9)) {
+          switch (commands.random.nextInt(12)) {
             case 0 -> commands.timeless();
             case 1, 2 -> lists.next();
             case 3, 4 -> sets.next();
             case 5, 6 -> streams.next();
+            case 7 -> sorts.next();
+            case 8 -> places.next();
+            case 9 -> logs.next();
             default -> sortedSets.next();
           });
       server.database = 0;
@@ -82,9 +94,11 @@ class RecordedPastTest {
         case 4 -> store.maybeMerge();
         case 5, 6 -> record(sortedSets.key());
         case 7 -> record(lists.key());
-        case 11, 12 -> record(streams.key());
-        case 8, 9 -> askThePast(any(commands));
-        case 10 -> rewind(any(commands));
+        case 8, 9 -> record(streams.key());
+        case 10 -> record(commands.oneOf(commands.key(), sorts.list()));
+        case 11 -> record(commands.oneOf(places.key(), logs.key()));
+        case 12, 13 -> askThePast(any(commands));
+        case 14 -> rewind(any(commands));
         default -> {}
       }
       assertThat(server.executor.internalErrors()).as("seed %d, command %d", seed, i).isZero();

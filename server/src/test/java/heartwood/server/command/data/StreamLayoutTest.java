@@ -70,6 +70,31 @@ class StreamLayoutTest {
   }
 
   @Test
+  void trimmingEverythingRemovesTheHighestPossibleIdToo() {
+    addMany();
+    call("XADD s 18446744073709551615-18446744073709551615 f v");
+    server.sweepRows = 10_000;
+
+    call("XTRIM s MAXLEN 0");
+
+    assertThat(elements()).isEmpty();
+  }
+
+  /** Every node gathers the reply, so no node may run out of memory. */
+  @Test
+  void theStreamsOfOneReadShareOneLimit() {
+    call("XADD s 1 f " + "v".repeat(1 << 20));
+    call("XGROUP CREATE s g 0");
+    call("XREADGROUP GROUP g ann STREAMS s >");
+
+    Object reply = call("XREADGROUP GROUP g ann STREAMS" + " s".repeat(130) + " 0".repeat(130));
+
+    assertThat(reply instanceof String error ? error : "entries").contains("more than 128 MB");
+    assertThat(call("XPENDING s g - + 1").toString()).endsWith(", 1]]");
+    assertThat(server.executor.internalErrors()).isZero();
+  }
+
+  @Test
   void trimmingByIdMovesToo() {
     addMany();
 

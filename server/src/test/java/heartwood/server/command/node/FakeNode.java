@@ -17,6 +17,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.pubsub.Hub;
 import heartwood.server.report.ClusterMember;
@@ -244,7 +245,17 @@ public final class FakeNode
   @Override
   public History history() {
     return new History(
-        12, NOW_MILLIS - 60_000, 3, 40, 4096, 8192, 5000, 1, 7, HistorySettings.DEFAULT);
+        12,
+        NOW_MILLIS - 60_000,
+        3,
+        40,
+        4096,
+        8192,
+        5000,
+        1,
+        7,
+        HistorySettings.DEFAULT,
+        List.of(new BusiestKeys.Key(2, "queue:mail", 65_536)));
   }
 
   @Override

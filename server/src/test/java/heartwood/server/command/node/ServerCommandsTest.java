@@ -186,6 +186,7 @@ class ServerCommandsTest {
         .contains("raft_commit_index:110\r\nraft_applied_index:109\r\n")
         .contains("raft_member1:id=" + FakeNode.SECOND + ",host=127.0.0.2,port=7002,role=follower");
     assertThat(node.send(client, "INFO history"))
+        .contains("history_top_key0:db=2,key=queue:mail,written_bytes=65536\r\n")
         .contains("history_revision:321\r\nhistory_horizon_revision:12\r\n");
     assertThat(node.send(client, "INFO keyspace"))
         .isEqualTo("$48\r\n# Keyspace\r\ndb0:keys=12,expires=3,avg_ttl=4500\r\n\r\n");

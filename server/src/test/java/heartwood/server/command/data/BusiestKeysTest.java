@@ -1,0 +1,43 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import heartwood.server.keyspace.BusiestKeys;
+import org.junit.jupiter.api.Test;
+
+class BusiestKeysTest {
+  private final BusiestKeys keys = new BusiestKeys();
+  private final DataServer server = new DataServer();
+
+  private String call(String line) {
+    return server.call(CommandLine.parse(line)).toString();
+  }
+
+  @Test
+  void busyKeysStandOutAmongManyThatWriteOnce() {
+    server.keyspace.writer().countIn(keys);
+    String value = "v".repeat(1000);
+    call("SELECT 3");
+    for (int i = 0; i < 3000; i++) {
+      call("SET once" + i + " " + value);
+      call("HSET busiest a " + value + " b " + value);
+      call("SET busy " + value);
+    }
+
+    assertThat(keys.top()).extracting(BusiestKeys.Key::name).startsWith("busiest", "busy");
+    assertThat(keys.top().get(0).database()).isEqualTo(3);
+    assertThat(keys.top().get(0).writtenBytes()).isBetween(5_000_000L, 7_500_000L);
+  }
+
+  @Test
+  void tenKeysAreNamedAndNoNameBreaksALine() {
+    server.keyspace.writer().countIn(keys);
+    for (int i = 0; i < 12; i++) {
+      server.call(RandomCommands.bytes(new String[] {"SET", "a:,=\n" + i, "v".repeat(200_000)}));
+    }
+
+    assertThat(keys.top()).hasSize(10).allMatch(key -> key.name().startsWith("a:\\x2c\\x3d\\x0a"));
+  }
+}

@@ -1,0 +1,119 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a command costs does not grow with the elements that have come and gone. */
+class DeadKeysTest {
+  private static final int JOBS = 2000;
+
+  private final DataServer server = new DataServer();
+
+  private String call(String line) {
+    return server.call(CommandLine.parse(line)).toString();
+  }
+
+  @BeforeEach
+  void track() {
+    server.store.trackDeadKeys();
+    server.sweepRows = 0;
+  }
+
+  private long deadKeysOf(String line) {
+    long before = server.store.deadKeysScanned();
+    assertThat(call(line)).doesNotStartWith("-");
+    return server.store.deadKeysScanned() - before;
+  }
+
+  /** Runs the commands for each job, with its number in place of #. */
+  private void forEachJob(String... lines) {
+    for (int i = 1; i <= JOBS; i++) {
+      for (String line : lines) {
+        assertThat(call(line.replace("#", "" + i))).doesNotStartWith("-");
+      }
+    }
+  }
+
+  @Test
+  void anEntryThatStaysPendingDoesNotSlowItsGroupDown() {
+    call("XGROUP CREATE s g 0 MKSTREAM");
+    call("XADD s 0-1 f v");
+    call("XREADGROUP GROUP g stuck STREAMS s >");
+    forEachJob("XADD s # f v", "XREADGROUP GROUP g ann STREAMS s >", "XACK s g #");
+
+    assertThat(deadKeysOf("XPENDING s g - + 10")).isLessThan(300);
+    assertThat(call("XPENDING s g - + 10")).isEqualTo("[[\"0-1\", \"stuck\", 0, 1]]");
+  }
+
+  @Test
+  void claimsSkipWhatWasAcknowledged() {
+    deliverAll();
+    forEachJob("XAUTOCLAIM s g bob 0 0 COUNT 1", "XACK s g #");
+
+    assertThat(deadKeysOf("XAUTOCLAIM s g bob 0 0 COUNT 1")).isLessThan(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"XGROUP DESTROY s g, 0", "XGROUP DELCONSUMER s g ann, 1"})
+  void pendingEntriesAreDeletedInOnePass(String command, int groupRows) {
+    deliverAll();
+
+    assertThat(deadKeysOf(command)).isLessThan(10);
+    assertThat(server.store.rowsOf((byte) 3)).isEqualTo(JOBS + groupRows);
+  }
+
+  private void deliverAll() {
+    forEachJob("XADD s # f v");
+    call("XGROUP CREATE s g 0");
+    call("XREADGROUP GROUP g ann STREAMS s >");
+  }
+
+  @Test
+  void aHashLeavesItsRemovedFieldsBehind() {
+    call("HSETEX h EX 100 FIELDS 1 stays v");
+    String history = call("HISTORY h FIELD stays");
+    forEachJob("HSET h # v", "HDEL h #");
+
+    assertThat(deadKeysOf("HGETALL h")).isLessThan(300);
+    assertThat(call("HTTL h FIELDS 1 stays")).isEqualTo("[100]");
+    assertThat(call("HISTORY h FIELD stays")).isEqualTo(history);
+    assertThat(call("HISTORY h FIELD 256")).containsOnlyOnce("hdel").containsOnlyOnce("hset");
+  }
+
+  @Test
+  void aHashLeavesItsExpiredFieldsBehind() {
+    call("HSET h stays v");
+    for (int i = 0; i < JOBS; i++) {
+      call("HSETEX h PX 1 FIELDS 1 " + i + " v");
+      server.stampMillis++;
+      server.sweepExpired(10);
+    }
+
+    assertThat(deadKeysOf("HGETALL h")).isLessThan(300);
+    assertThat(call("HGETALL h")).isEqualTo("[\"stays\", \"v\"]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 1000000"})
+  void aHashStaysInPlaceUnderOlderRulesOrWithLargeValues(int rules, int valueBytes) {
+    server.store.rules = rules;
+    call("HSET h stays " + "v".repeat(valueBytes));
+    forEachJob("HSET h # v", "HDEL h #");
+
+    assertThat(deadKeysOf("HKEYS h")).isEqualTo(JOBS);
+  }
+
+  @Test
+  void renewingTheExpiryOfAFieldSkipsItsEarlierOnes() {
+    call("HSET h f v");
+    forEachJob("HEXPIRE h # FIELDS 1 f");
+
+    assertThat(deadKeysOf("HEXPIRE h 9999 FIELDS 1 f")).isLessThan(10);
+  }
+}
