@@ -49,7 +49,7 @@ final class LocalCluster {
       if (isBootstrap) {
         files.markFormed();
       }
- started.forEach(this::awaitListening);
+      started.forEach(this::awaitListening);
       return leader;
     } catch (Failure e) {
       // Otherwise the nodes may be fine, and only the password is missing.
@@ -63,7 +63,10 @@ final class LocalCluster {
   /** A majority may have its leader while another node is still replaying its log. */
   private void awaitListening(NodeFiles node) {
     ClientOptions address = files.client(node).withTimeout(ASK_TIMEOUT);
-    await(List.of(node), "node " + node.number() + " does not answer", () -> Optional.of(MemberStatus.ask(address)).filter(MemberStatus::isReachable));
+    await(
+        List.of(node),
+        "node " + node.number() + " does not answer",
+        () -> Optional.of(MemberStatus.ask(address)).filter(MemberStatus::isReachable));
   }
 
   private void requireFreePorts(NodeFiles node) {
