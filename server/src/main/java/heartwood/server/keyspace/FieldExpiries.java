@@ -82,7 +82,7 @@ final class FieldExpiries {
       return 0;
     }
     long count = 0;
-    byte[] from = begin();
+    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
     try (Cursor cursor = elements.scan(from, end())) {
       while (cursor.next()) {
         long expiry = expiryOf(cursor);
@@ -108,7 +108,6 @@ final class FieldExpiries {
       keyspace.writer().deleteElement(entry, rawKey);
     }
     leftOut(due.size());
-    HashChurn.onRemoved(keyspace, entry, due.size());
     return due.size();
   }
 
@@ -137,7 +136,7 @@ final class FieldExpiries {
 
   private List<byte[]> due(int limit) {
     List<byte[]> due = new ArrayList<>();
-    byte[] from = begin();
+    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
     byte[] to =
         KeyLayout.fieldExpiryPosition(entry.objectId(), keyspace.context().stampMillis() + 1);
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
@@ -149,22 +148,17 @@ final class FieldExpiries {
   }
 
   private long readFirst() {
-    byte[] from = begin();
+    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
     try (Cursor cursor = keyspace.reads().scan(from, end())) {
       return cursor.next() ? expiryOf(cursor) : KeyEntry.NO_EXPIRY;
     }
   }
 
   private long readLast() {
-    byte[] from = begin();
+    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
     try (Cursor cursor = keyspace.reads().scanReverse(from, end())) {
       return cursor.next() ? expiryOf(cursor) : KeyEntry.NO_EXPIRY;
     }
-  }
-
-  /** Before the first expiry, a scan would only step over dead keys. */
-  private byte[] begin() {
-    return KeyLayout.fieldExpiryPosition(entry.objectId(), entry.firstElementExpiry());
   }
 
   private byte[] end() {

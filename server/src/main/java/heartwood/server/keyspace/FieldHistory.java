@@ -121,13 +121,6 @@ public final class FieldHistory {
     if (wasInSet && atBegin != null && hash.type() == KeyType.SET) {
       return; // The member stayed. See SetValue: a set may get a new object id at any time.
     }
-    if (hash.isMove() && hashBefore != null && hasSameRow(hashBefore, hash)) {
-      return;
-    }
-    if (hash.isMove() && atBegin == null && wasField != null) {
-      visit(KeyEvent.absence(revision)); // As without a move, even if the field had expired.
-      return;
-    }
     long stampMillis = keyspace.stampOf(revision);
     if (atBegin != null && atBegin.isThereAt(stampMillis)) {
       visit(atBegin.in(revision));
@@ -169,17 +162,6 @@ public final class FieldHistory {
     return null;
   }
 
-  /** Whether the field came through a move of its hash unchanged. */
-  private boolean hasSameRow(KeyEvent before, KeyEvent moved) {
-    Row was = past.at(moved.revision() - 1).get(rawKey(before));
-    if (was == null) {
-      return false;
-    }
-    ByteBuffer wasBytes = ByteBuffer.wrap(KeyLayout.bytes(was.value()));
-    Row is = past.at(moved.revision()).get(rawKey(moved));
-    return is != null && is.value().equals(wasBytes);
-  }
-
   private void visit(KeyEvent event) {
     goesOn = visitor.test(event);
   }
@@ -195,8 +177,7 @@ public final class FieldHistory {
         isOfHash ? HashValue.lengthOfValue(row) : valueOfMember(hash, row).length,
         expiry,
         isGoneWithKey ? hash.goneAt() : expiry,
-        !hasValues ? null : isOfHash ? HashValue.copyOfValue(row) : valueOfMember(hash, row),
-        false);
+        !hasValues ? null : isOfHash ? HashValue.copyOfValue(row) : valueOfMember(hash, row));
   }
 
   private static byte[] valueOfMember(KeyEvent set, ByteBuffer row) {

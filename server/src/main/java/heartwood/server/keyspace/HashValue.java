@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A field whose expiry is at or before the stamp does not exist for commands. Its row stays until a
- * write replaces it or a sweep deletes it. {@link HashChurn} has the payload of the directory row.
+ * write replaces it or a sweep deletes it.
  */
 public final class HashValue {
   /** What {@link #expiry} returns for a field that does not exist. */
@@ -168,8 +168,6 @@ public final class HashValue {
     entry.setSize(entry.size() - 1);
     if (entry.size() == 0) {
       keyspace.writer().removeEmptied(entry);
-    } else {
-      HashChurn.onRemoved(keyspace, entry, 1);
     }
     return true;
   }

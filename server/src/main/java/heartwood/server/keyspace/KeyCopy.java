@@ -40,7 +40,7 @@ final class KeyCopy {
     keyspace.writer().save(to);
   }
 
-  void copyElements(long fromObject, KeyEntry to) {
+  private void copyElements(long fromObject, KeyEntry to) {
     copyElements(fromObject, KeyLayout.objectPosition(fromObject), to);
   }
 

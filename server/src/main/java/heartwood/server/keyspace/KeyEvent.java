@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *     hash may disappear with its last field, and a field with its key
  * @param value of a field or a short string; null for other types, and if the caller did not
  *     request values
- * @param isMove whether the revision gave a hash a new object id: see {@link HashChurn}
  */
 public record KeyEvent(
     long revision,
@@ -24,8 +23,7 @@ public record KeyEvent(
     long size,
     long expiry,
     long goneAt,
-    byte @Nullable [] value,
-    boolean isMove) {
+    byte @Nullable [] value) {
 
   /** The event of a revision that deleted the key or field. */
   static KeyEvent absence(long revision) {
@@ -35,7 +33,7 @@ public record KeyEvent(
   /** The event of a revision that wrote a value of this type, without the other details. */
   static KeyEvent ofType(long revision, @Nullable KeyType type) {
     return new KeyEvent(
-        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null, false);
+        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null);
   }
 
   /** The event of a revision that wrote this directory row. */
@@ -54,13 +52,12 @@ public record KeyEvent(
         entry.size(),
         entry.expiry(),
         entry.goneAt(),
-        value,
-        entry.type() == KeyType.HASH && HashChurn.movedRevision(entry) == revision);
+        value);
   }
 
   /** The same event with another revision. */
   KeyEvent in(long laterRevision) {
-    return new KeyEvent(laterRevision, type, objectId, size, expiry, goneAt, value, false);
+    return new KeyEvent(laterRevision, type, objectId, size, expiry, goneAt, value);
   }
 
   /** Whether both events belong to the same object. Its fields or members may differ. */

@@ -139,11 +139,11 @@ final class DataTypeBenchmark implements AutoCloseable {
 
   /** One field and one pending entry stay, while many others come and go. */
   private void churn() {
-    run("HSET h stays v;XADD k 1 job v;XGROUP CREATE k g 0;XREADGROUP GROUP g c STREAMS k >");
+    run("XADD k 1 job v;XGROUP CREATE k g 0;XREADGROUP GROUP g c STREAMS k >");
     for (int i = 0; i < JOBS; i++) {
-      run("HSET h " + i + " v;HDEL h " + i + ";XADD k " + id(i) + " job v;" + consume(i));
+      run("XADD k " + id(i) + " job v;" + consume(i));
     }
-    measure("HGETALL", 200, i -> "HGETALL h");
+    
     measure("XPENDING", 200, i -> "XPENDING k g - + 10");
   }
 

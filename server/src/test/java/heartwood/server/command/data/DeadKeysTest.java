@@ -74,31 +74,6 @@ class DeadKeysTest {
     call("XREADGROUP GROUP g ann STREAMS s >");
   }
 
-  @Test
-  void aHashLeavesItsRemovedFieldsBehind() {
-    call("HSETEX h EX 100 FIELDS 1 stays v");
-    String history = call("HISTORY h FIELD stays");
-    forEachJob("HSET h # v", "HDEL h #");
-
-    assertThat(deadKeysOf("HGETALL h")).isLessThan(300);
-    assertThat(call("HTTL h FIELDS 1 stays")).isEqualTo("[100]");
-    assertThat(call("HISTORY h FIELD stays")).isEqualTo(history);
-    assertThat(call("HISTORY h FIELD 256")).containsOnlyOnce("hdel").containsOnlyOnce("hset");
-  }
-
-  @Test
-  void aHashLeavesItsExpiredFieldsBehind() {
-    call("HSET h stays v");
-    for (int i = 0; i < JOBS; i++) {
-      call("HSETEX h PX 1 FIELDS 1 " + i + " v");
-      server.stampMillis++;
-      server.sweepExpired(10);
-    }
-
-    assertThat(deadKeysOf("HGETALL h")).isLessThan(300);
-    assertThat(call("HGETALL h")).isEqualTo("[\"stays\", \"v\"]");
-  }
-
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1000000"})
   void aHashStaysInPlaceUnderOlderRulesOrWithLargeValues(int rules, int valueBytes) {

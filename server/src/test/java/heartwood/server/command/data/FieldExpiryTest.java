@@ -283,10 +283,9 @@ class FieldExpiryTest {
         call(command);
       }
 
-      String removedFields = command.startsWith("HPERSIST") ? "" : "0100";
       assertThat(server.store.dump())
           .as(command)
-          .anyMatch(row -> row.startsWith("02") && row.endsWith("0".repeat(48) + removedFields));
+          .anyMatch(row -> row.startsWith("02") && row.endsWith("0".repeat(48)));
     }
   }
 
