@@ -180,7 +180,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
         plan.hasClientLoop()
             ? new SimExecutor(this, mine, events, () -> random.skewedUpTo(100))
             : raftLoop,
-        new SimExecutor(this, mine, events, this::diskMicros),
+        new SimExecutor(this, mine, events, this::diskMicros, random.chance(0.25)),
         new SimExecutor(this, mine, events, () -> random.skewedUpTo(2_000), random.chance(0.5)),
         new SimExecutor(this, mine, events, () -> random.skewedUpTo(5_000)),
         new SimExecutor(this, mine, events, this::diskMicros));

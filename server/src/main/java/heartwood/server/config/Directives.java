@@ -97,7 +97,13 @@ public final class Directives {
           NODE,
           "Seconds after which the node disconnects an idle client; 0: never.");
   public static final Directive<Integer> MAXCLIENTS =
-      add("maxclients", integer(1, 1_000_000), "10000", LIVE, NODE, "Maximum number of clients.");
+      add(
+          "maxclients",
+          integer(1, 1_000_000),
+          "10000",
+          LIVE,
+          NODE,
+          "Maximum number of clients. The node also keeps 256 of its file descriptors for itself.");
 
   public static final Directive<Integer> ADMIN_PORT =
       add(

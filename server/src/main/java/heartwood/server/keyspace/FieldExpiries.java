@@ -82,7 +82,7 @@ final class FieldExpiries {
       return 0;
     }
     long count = 0;
-    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
+    byte[] from = begin();
     try (Cursor cursor = elements.scan(from, end())) {
       while (cursor.next()) {
         long expiry = expiryOf(cursor);
@@ -136,7 +136,7 @@ final class FieldExpiries {
 
   private List<byte[]> due(int limit) {
     List<byte[]> due = new ArrayList<>();
-    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
+    byte[] from = begin();
     byte[] to =
         KeyLayout.fieldExpiryPosition(entry.objectId(), keyspace.context().stampMillis() + 1);
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
@@ -148,17 +148,22 @@ final class FieldExpiries {
   }
 
   private long readFirst() {
-    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
+    byte[] from = begin();
     try (Cursor cursor = keyspace.reads().scan(from, end())) {
       return cursor.next() ? expiryOf(cursor) : KeyEntry.NO_EXPIRY;
     }
   }
 
   private long readLast() {
-    byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), 0);
+    byte[] from = begin();
     try (Cursor cursor = keyspace.reads().scanReverse(from, end())) {
       return cursor.next() ? expiryOf(cursor) : KeyEntry.NO_EXPIRY;
     }
+  }
+
+  /** Before the first expiry, a scan would only step over dead keys. */
+  private byte[] begin() {
+    return KeyLayout.fieldExpiryPosition(entry.objectId(), entry.firstElementExpiry());
   }
 
   private byte[] end() {

@@ -128,7 +128,7 @@ final class ClientServer implements ClientRegistry {
         && !NetworkRules.acceptsClient(config.current(), from.getAddress())) {
       return "-" + NetworkRules.PROTECTED_MODE_DENIED + "\r\n";
     }
-    return clients.size() >= config.get(Directives.MAXCLIENTS)
+    return clients.size() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(clients.size())
         ? "-ERR max number of clients reached\r\n"
         : null;
   }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What the command files and the connection commands say, held against the installed Redis. */
 class RealRedisTest {
   private static final int ARITY = 1;
+  private static final int FLAGS = 2;
   private static final int TIPS = 7;
   private static final int KEY_SPECS = 8;
 
@@ -94,6 +95,10 @@ class RealRedisTest {
       List<Object> theirs = facts(RespValue.parse(redis.send("COMMAND", "INFO", name)));
       if (TIPS_OF_REDIS_7_4.containsKey(name)) {
         theirs.set(TIPS, TIPS_OF_REDIS_7_4.get(name));
+      }
+      if (theirs.get(FLAGS) instanceof List<?> flags && flags.contains("+blocking")) {
+        // Later versions of Redis let scripts call these, without a wait.
+        theirs.set(FLAGS, flags.stream().filter(flag -> !flag.equals("+noscript")).toList());
       }
       if (ARITY_IS_THREE.contains(name)) {
         theirs.set(ARITY, -3L);

@@ -132,7 +132,7 @@ class SmallJournalTest extends LogStoreContract {
     Files.copy(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Reverts the last block that the last write has changed; false if there is none. */
+  /** Reverts the last changed block of the last record; false if there is none. */
   private static boolean tear(Path image, Path before) throws IOException {
     for (String name : journalNames(before)) {
       if (!Files.exists(image.resolve(name))) {
@@ -141,7 +141,8 @@ class SmallJournalTest extends LogStoreContract {
       byte[] bytes = Files.readAllBytes(image.resolve(name));
       byte[] old = Files.readAllBytes(before.resolve(name));
       for (int block = bytes.length - 512; block > 0; block -= 512) {
-        if (!equal(bytes, old, block)) {
+        boolean isPadding = equal(bytes, new byte[bytes.length], block);
+        if (!isPadding && !equal(bytes, old, block)) {
           System.arraycopy(old, block, bytes, block, 512);
           Files.write(image.resolve(name), bytes);
           return true;

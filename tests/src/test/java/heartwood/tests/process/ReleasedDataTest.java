@@ -45,7 +45,7 @@ class ReleasedDataTest {
 
   /** The node's clock begins soon after the archive was made, or its past would have expired. */
   @ParameterizedTest
-  @CsvSource({"format-4, 1797954400000", "format-5, 1798156000000"})
+  @CsvSource({"format-4, 1797954400000", "format-5, 1798155985000"})
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
     String expected = Dialogue.read(DocPages.class, "../released/" + format + ".answers.txt");

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
       "",
       "Loads: ping, set, get, incr, mset, hset, hget, lpush, rpush, lpop, rpop, lrange, sadd,",
       "zadd, zrange, xadd, and the mixes of YCSB, ycsb-a to ycsb-f.",
+      "Each pop follows a push. Keys begin with bench:, and stay on a server given by --port.",
       "",
       "Example: heartwood bench --against redis --loads set,get --clients 1,50,50x16"
     })
@@ -149,6 +150,9 @@ public final class BenchCommand implements Callable<Integer> {
     sizes.forEach(size -> require(size >= 0 && size <= 1 << 28, "--size " + size));
     keyCounts.forEach(keys -> require(keys >= 1 && keys <= 1_000_000_000, "--keys " + keys));
     require(!chosen.isEmpty() && !shapes.isEmpty() && !sizes.isEmpty(), "an empty list");
+    if (port == null && !host.equals("127.0.0.1")) {
+      throw Failure.usage("--host needs --port");
+    }
     require(rounds >= 1, "--rounds " + rounds);
     require(rate >= 0, "--rate " + rate);
     require(duration.toMillis() > 0, "--for " + duration.toMillis() + "ms");

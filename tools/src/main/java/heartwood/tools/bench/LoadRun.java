@@ -86,7 +86,9 @@ final class LoadRun {
       Usage before = Usage.of(target.processes());
       for (Channel channel : channels) {
         long patience = until - System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_REPLY_SECONDS);
-        channel.closeFuture().await(patience, TimeUnit.NANOSECONDS);
+        if (!channel.closeFuture().await(patience, TimeUnit.NANOSECONDS)) {
+          group.execute(() -> tally.refused("no reply within " + LAST_REPLY_SECONDS + " s"));
+        }
       }
       return group.submit(() -> result(nanos, before)).get();
     } catch (InterruptedException e) {
@@ -139,7 +141,7 @@ final class LoadRun {
             ? error
             : tally.lostConnections() > 0 ? tally.lostConnections() + " connections lost" : "";
     double seconds = nanos / 1e9;
-    long replies = tally.latencies().getTotalCount();
+    long replies = tally.replies();
     Usage usage = Usage.of(target.processes()).perRequest(before, replies);
     return new Measurement(replies / seconds, tally.latencies(), tally.errors(), problem, usage);
   }

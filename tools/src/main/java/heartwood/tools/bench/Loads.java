@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * the names of up to 100 records and one of them.
  */
 final class Loads {
-  private static final byte[] KEY = bytes("key:");
-  private static final byte[] COUNTER = bytes("counter:");
-  private static final byte[] HASH = bytes("hash:");
-  private static final byte[] LIST = bytes("list:");
-  private static final byte[] SET = bytes("set:");
+  private static final byte[] KEY = bytes("bench:key:");
+  private static final byte[] COUNTER = bytes("bench:counter:");
+  private static final byte[] HASH = bytes("bench:hash:");
+  private static final byte[] LIST = bytes("bench:list:");
+  private static final byte[] SET = bytes("bench:set:");
   private static final byte[] MEMBER = bytes("member:");
-  private static final byte[] SORTED = bytes("sorted:");
-  private static final byte[] STREAM = bytes("stream:");
-  private static final byte[] RECORD = bytes("user:");
-  private static final byte[] INDEX = bytes("users");
+  private static final byte[] SORTED = bytes("bench:sorted:");
+  private static final byte[] STREAM = bytes("bench:stream:");
+  private static final byte[] RECORD = bytes("bench:user:");
+  private static final byte[] INDEX = bytes("bench:users");
   private static final byte[] FIELD = bytes("field");
   private static final byte[][] FIELDS = new byte[10][];
   private static final byte[] ZERO = bytes("0");
@@ -56,8 +56,8 @@ final class Loads {
     add("mset", Loads::mset);
     add("hget", hset, (out, draw) -> request(out, bytes("HGET"), hash(draw), FIELD));
     add("lpush", (out, draw) -> request(out, bytes("LPUSH"), some(LIST, draw), draw.value()));
-    add("lpop", push, (out, draw) -> request(out, bytes("LPOP"), some(LIST, draw)));
-    add("rpop", push, (out, draw) -> request(out, bytes("RPOP"), some(LIST, draw)));
+    add("lpop", push, (out, draw) -> pushAndPop(out, draw, "RPUSH", "LPOP"));
+    add("rpop", push, (out, draw) -> pushAndPop(out, draw, "LPUSH", "RPOP"));
     add(
         "lrange",
         push,
@@ -122,15 +122,21 @@ final class Loads {
     return numbered(HASH, draw.key());
   }
 
-  /** One of a few keys whose values grow. */
+  /** One of a few keys whose values grow. Each size of elements has its own. */
   private static byte[] some(byte[] prefix, Draw draw) {
-    return numbered(prefix, draw.below(FAMILY_KEYS));
+    return numbered(prefix, (long) FAMILY_KEYS * draw.value().length + draw.below(FAMILY_KEYS));
   }
 
   /** When lists are filled, each number of a key stands for an element. */
   private static byte[] pushed(Draw draw) {
     draw.key();
     return draw.value();
+  }
+
+  /** Pops alone would soon find their lists empty. */
+  private static int pushAndPop(ByteBuf out, Draw draw, String push, String pop) {
+    byte[] list = some(LIST, draw);
+    return request(out, bytes(push), list, draw.value()) + request(out, bytes(pop), list);
   }
 
   private static int zadd(ByteBuf out, Draw draw) {

@@ -38,6 +38,10 @@ final class Pace {
   void next(ChannelHandlerContext context, Sending sending) {
     long now = System.nanoTime();
     if (tally.isOver(now)) {
+      // Requests that are overdue and will never be sent have waited at least until now.
+      for (; intervalNanos > 0 && !tally.isOver(dueNanos); dueNanos += intervalNanos) {
+        tally.answered(now, now - dueNanos);
+      }
       context.close();
     } else if (intervalNanos == 0) {
       dueNanos = now;

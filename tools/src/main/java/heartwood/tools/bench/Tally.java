@@ -18,6 +18,7 @@ final class Tally {
   private final Histogram latencies = new Histogram(MAX_NANOS, DIGITS);
   private long fromNanos = Long.MAX_VALUE;
   private long untilNanos = Long.MAX_VALUE;
+  private long replies;
   private long errors;
   private long lostConnections;
   private @Nullable String firstError;
@@ -43,9 +44,10 @@ final class Tally {
     return nowNanos - untilNanos >= 0 || isAllSent.getAsBoolean();
   }
 
-  /** Counts a reply. */
+  /** Counts a reply. One that comes after the end adds its latency, so that no stall is hidden. */
   void answered(long nowNanos, long latencyNanos) {
-    if (nowNanos - fromNanos >= 0 && nowNanos - untilNanos < 0) {
+    if (nowNanos - fromNanos >= 0) {
+      replies += nowNanos - untilNanos < 0 ? 1 : 0;
       latencies.recordValue(Math.min(MAX_NANOS, latencyNanos));
     }
   }
@@ -67,6 +69,11 @@ final class Tally {
 
   Histogram latencies() {
     return latencies;
+  }
+
+  /** The replies that came in time. */
+  long replies() {
+    return replies;
   }
 
   long errors() {

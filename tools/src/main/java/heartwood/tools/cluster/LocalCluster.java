@@ -40,17 +40,17 @@ final class LocalCluster {
     idle.forEach(this::requireFreePorts);
     boolean isBootstrap = !files.isFormed();
     List<NodeFiles> started = new ArrayList<>();
+    MemberStatus leader;
     try {
       for (NodeFiles node : idle) {
         NodeProcess.start(node, isBootstrap, files.isDev());
         started.add(node);
       }
-      MemberStatus leader = awaitLeader(started);
+      leader = awaitLeader(started);
       if (isBootstrap) {
         files.markFormed();
       }
-      started.forEach(this::awaitListening);
-      return leader;
+
     } catch (Failure e) {
       // Otherwise the nodes may be fine, and only the password is missing.
       if (!ClusterStatus.of(files).isLocked()) {
@@ -58,6 +58,8 @@ final class LocalCluster {
       }
       throw e;
     }
+    started.forEach(this::awaitListening);
+    return leader;
   }
 
   /** A majority may have its leader while another node is still replaying its log. */

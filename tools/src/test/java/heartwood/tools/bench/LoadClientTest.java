@@ -23,7 +23,7 @@ class LoadClientTest {
   void theNextRequestsFollowWhenAllRepliesAreThere() {
     tally.measure(now - HOUR, now + HOUR);
     EmbeddedChannel channel = new EmbeddedChannel(client("", 2, 0, now));
-    String two = "*2\r\n$3\r\nGET\r\n$16\r\nkey:000000000007\r\n".repeat(2);
+    String two = "*2\r\n$3\r\nGET\r\n$22\r\nbench:key:000000000007\r\n".repeat(2);
     assertThat(sent(channel)).isEqualTo(two);
 
     channel.writeInbound(reply("$3\r\nabc\r\n$"));
@@ -44,6 +44,18 @@ class LoadClientTest {
 
     assertThat(tally.latencies().getMinValue()).isGreaterThan(50 * SECOND);
     assertThat(tally.latencies().getTotalCount()).isEqualTo(2);
+  }
+
+  @Test
+  void aStallThatOutlastsTheMeasurementIsNotHidden() {
+    tally.measure(now - HOUR, now + HOUR);
+    EmbeddedChannel channel = new EmbeddedChannel(client("", 1, SECOND, now - 60 * SECOND));
+    tally.measure(now - HOUR, now);
+
+    channel.writeInbound(reply("$-1\r\n"));
+
+    assertThat(tally.latencies().getTotalCount()).isEqualTo(60);
+    assertThat(tally.replies()).isZero();
   }
 
   @Test

@@ -143,7 +143,7 @@ final class DataTypeBenchmark implements AutoCloseable {
     for (int i = 0; i < JOBS; i++) {
       run("XADD k " + id(i) + " job v;" + consume(i));
     }
-    
+
     measure("XPENDING", 200, i -> "XPENDING k g - + 10");
   }
 

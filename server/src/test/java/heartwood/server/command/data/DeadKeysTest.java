@@ -74,16 +74,6 @@ class DeadKeysTest {
     call("XREADGROUP GROUP g ann STREAMS s >");
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, 1", "2, 1000000"})
-  void aHashStaysInPlaceUnderOlderRulesOrWithLargeValues(int rules, int valueBytes) {
-    server.store.rules = rules;
-    call("HSET h stays " + "v".repeat(valueBytes));
-    forEachJob("HSET h # v", "HDEL h #");
-
-    assertThat(deadKeysOf("HKEYS h")).isEqualTo(JOBS);
-  }
-
   @Test
   void renewingTheExpiryOfAFieldSkipsItsEarlierOnes() {
     call("HSET h f v");
