@@ -68,8 +68,8 @@ final class CoreMutants {
         core(
             "half of the votes is a majority",
             QUORUM,
-            "filter(yes).count() > voters.size() / 2",
-            "filter(yes).count() >= voters.size() / 2"));
+            "count(voters, yes) > voters.size() / 2",
+            "count(voters, yes) >= voters.size() / 2"));
   }
 
   private static void addReplication(List<Mutant> all) {
