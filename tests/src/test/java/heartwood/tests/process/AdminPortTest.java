@@ -60,7 +60,8 @@ class AdminPortTest {
     assertThat(status.getJSONObject("raft").getString("role")).isEqualTo("leader");
     assertThat(status.getJSONObject("raft").getString("leader")).isEqualTo("n1");
     JSONObject log = status.getJSONObject("log");
-    assertThat(log.getLong("applied")).isEqualTo(log.getLong("last")).isPositive();
+    // The write follows the leader's first entry. An entry of the node's own may be on its way.
+    assertThat(log.getLong("applied")).isBetween(2L, log.getLong("last"));
     JSONObject member = status.getJSONArray("members").getJSONObject(0);
     assertThat(member.getInt("adminPort")).isEqualTo(port);
     assertThat(status.getJSONObject("health").getString("title")).isEqualTo("Healthy. n1 leads.");
