@@ -12,7 +12,7 @@ final class ElementWait {
   private final long beginNanos;
   private final long timeoutMillis;
 
-  /** What CLIENT UNBLOCK has asked for. The leader that was told may be lost before it answers. */
+  /** What CLIENT UNBLOCK has asked for. The leader may die before it ends the wait. */
   @Nullable Ending ending;
 
   /**
