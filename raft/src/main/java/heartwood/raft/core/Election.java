@@ -20,6 +20,9 @@ final class Election {
     LOST
   }
 
+  /** For so many election timeouts without a leader, only voters stand for election. */
+  private static final int TIMEOUTS_LEFT_TO_VOTERS = 3;
+
   private final RaftState state;
   private final Outbox outbox;
   private final SplitMix64 random;
@@ -144,6 +147,20 @@ final class Election {
   }
 
   // ---- Asking for votes ----
+
+  /**
+   * Whether this node must stand for election although it is no voter. A candidate whose log ends
+   * with this node's promotion needs its vote, and never gets it if this log is newer. The other
+   * voters may in turn need that candidate's vote. Then only this node can win. That is safe,
+   * because its own vote does not count (thesis §4.2.2), and it hands over after its first commit.
+   */
+  boolean mustBreakDeadlock(RequestVote request) {
+    return elapsedTicks >= TIMEOUTS_LEFT_TO_VOTERS * deadlineTicks
+        && !state.mayCampaign()
+        && !state.configuration().voters().isEmpty()
+        && state.disk().mayLead()
+        && !state.log().isUpToDate(request.lastLogIndex(), request.lastLogTerm());
+  }
 
   void clearVotes() {
     votes.clear();

@@ -299,6 +299,9 @@ public final class RaftCore {
       becomeFollower(request.term(), null, "vote requested by " + from);
     }
     election.onRequestVote(from, request);
+    if (election.mustBreakDeadlock(request)) {
+      campaign(true, false, "no voter wins, and " + from + " has an older log");
+    }
   }
 
   private void onPreVoteGranted(NodeId from, RequestVoteReply reply) {

@@ -79,6 +79,57 @@ class MembershipTest {
     assertThat(cluster.core(4).configuration().voters()).isEqualTo(nodes(1, 2, 3, 4));
   }
 
+  /**
+   * Only n1 believes that n4 votes, and n4 refuses it. n2 needs n1, whose log is longer. So no voter
+   * can win, although two of three are alive.
+   */
+  @Test
+  void aLearnerWhoseLogBlocksAllVotersLeadsUntilOneHasCaughtUp() {
+    TestCluster cluster = clusterOf(3, 1);
+    add(cluster, 4, false);
+    cluster.change(1, new MembershipChange.Promote(node(4)));
+    while (!cluster.core(1).configuration().isJoint()) {
+      cluster.deliver(to -> true);
+      cluster.tickOf(1);
+    }
+    cluster.isolate(1);
+    cluster.kill(1);
+    cluster.deliver(to -> true);
+    for (int i = 0; i < TIMEOUT; i++) {
+      cluster.tickOf(2);
+    }
+    while (!cluster.core(3).isLeader()) {
+      cluster.tickOf(3);
+      cluster.deliver(to -> true);
+    }
+    cluster.isolate(3, 4);
+    cluster.tick(TIMEOUT / 2);
+    cluster.kill(3);
+    cluster.restart(1);
+    cluster.heal();
+
+    cluster.tick(20 * TIMEOUT);
+
+    assertThat(cluster.somebodyCommits(TIMEOUT)).as("%s", cluster).isTrue();
+    assertThat(cluster.leaders()).isSubsetOf(1, 2);
+  }
+
+  @Test
+  void aLearnerLeavesAnOrdinaryElectionToTheVoters() {
+    TestCluster cluster = clusterOf(3, 1);
+    add(cluster, 4, false);
+    cluster.isolate(1, 4);
+    cluster.propose(1, 10);
+    cluster.tick(2);
+    cluster.kill(1);
+    cluster.heal();
+
+    while (cluster.leaders().isEmpty()) {
+      cluster.tick();
+      assertThat(cluster.core(4).role()).isEqualTo(Role.FOLLOWER);
+    }
+  }
+
   /** Neither the old nor the new majority is enough on its own. */
   @Test
   void aJointConfigurationDecidesByBothMajorities() { // Raft §6
