@@ -57,6 +57,7 @@ final class LmdbEnvironment implements AutoCloseable {
 
   /** Opens the environment of an existing directory; LMDB makes the files of an empty one. */
   static LmdbEnvironment open(Path directory, LmdbOptions options) {
+    NativeLibrary.load();
     DirectoryLock lock = DirectoryLock.acquire(directory);
     boolean opened = false;
     try {
