@@ -85,6 +85,7 @@ final class CheckpointWriter implements AutoCloseable {
   private final boolean isSliced;
 
   private final OverlayCursor rows;
+  private final Prefetch prefetch = new Prefetch();
   private boolean isOnRow;
   private int rowsWritten;
 
@@ -196,6 +197,9 @@ final class CheckpointWriter implements AutoCloseable {
     while (isOnRow && hasRoom(untilRow) && writeRow(writer)) {
       isOnRow = rows.next();
       rowsWritten++;
+      if (rowsWritten % Prefetch.ROWS == 0) {
+        prefetch.allVersions(overlay, rows);
+      }
     }
     return !isOnRow && goesOn();
   }
@@ -334,6 +338,9 @@ final class CheckpointWriter implements AutoCloseable {
     for (; changeAt < log.changeCount(); changeAt++) {
       if (isSliced && (changeAt == until || sliceBytes >= sliceSize.bytes())) {
         return false;
+      }
+      if (changeAt % Prefetch.ROWS == 0) {
+        prefetch.changedKeys(overlay, changeAt);
       }
       ByteBuffer key = overlay.key(log.changeRow(changeAt));
       sliceBytes += key.remaining();

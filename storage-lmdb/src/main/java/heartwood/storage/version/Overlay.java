@@ -223,6 +223,17 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return version;
   }
 
+  /** The addresses of a row's key (upper half) and newest version. Only when sealed. */
+  long head(int row) {
+    return heads[row];
+  }
+
+  /** A byte at some distance from an address, or the last one of its slab. */
+  byte byteNear(int address, int distance) {
+    byte[] slab = slabs.slab(address);
+    return slab[Math.min(Slabs.offset(address) + distance, slab.length - 1)];
+  }
+
   /** The row number of a key, or 0. */
   int row(byte[] key, long keyHash) {
     return hashIndex.find(key, keyHash, this);

@@ -109,6 +109,17 @@ final class OverlayCursor implements RowSource {
     return overlay.value(version);
   }
 
+  /** Lists this row and the next ones, and returns their number. The overlay must be sealed. */
+  int peekRows(int[] target) {
+    int count = 0;
+    for (long at = place;
+        at != OrderedIndex.NOWHERE && count < target.length;
+        at = index.after(at)) {
+      target[count++] = index.row(at);
+    }
+    return count;
+  }
+
   int row() {
     return row;
   }
