@@ -8,6 +8,8 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.DispatchSettings;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -62,5 +64,12 @@ final class NodeSettings {
         () -> config.get(Directives.LONG_READ_MAX_MS),
         () -> config.get(Directives.TRACKING_TABLE_MAX_KEYS),
         () -> config.get(Directives.CLUSTER_VERSION_MAX));
+  }
+
+  /** With one processor, polling would take time from the threads that the loop waits for. */
+  static Duration pollTime(ServerConfig config) {
+    return Runtime.getRuntime().availableProcessors() == 1
+        ? Duration.ZERO
+        : Duration.of(config.get(Directives.BUSY_POLL_US), ChronoUnit.MICROS);
   }
 }

@@ -171,7 +171,7 @@ public final class ServerNode implements AutoCloseable {
     this.config = config;
     this.data = data;
     NodeId self = data.identity().nodeId();
-    Sockets sockets = Sockets.ofThisMachine();
+    Sockets sockets = Sockets.ofThisMachine(NodeSettings.pollTime(config.current()));
     threads =
         NodeThreads.start(
             self.toString(),

@@ -379,6 +379,16 @@ public final class Directives {
           NODE,
           "Number of event loops for clients; 0: depends on the number of processors.");
 
+  public static final Directive<Integer> BUSY_POLL_US =
+      add(
+          "busy-poll-us",
+          integer(0, 1000),
+          "200",
+          AT_START,
+          NODE,
+          "Microseconds for which a busy event loop looks for the next message before it sleeps."
+              + " This trades processor time for latency; 0: off. Always off with one processor.");
+
   // Storage.
 
   public static final Directive<String> DIR =

@@ -8,6 +8,7 @@ import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
+import java.time.Duration;
 
 /**
  * Netty's epoll handler, changed to keep watching a socket that waits for nothing. Confined to its
@@ -17,17 +18,43 @@ import io.netty.channel.epoll.EpollIoOps;
  * later, Netty tries to change the missing registration, fails, and drops the rest of the reply.
  * That happens to a client that has closed its sending side and is still being answered. So such a
  * socket waits for errors instead, which epoll always reports.
+ *
+ * <p>It also asks {@link BusyPoll} before it sleeps.
  */
 final class EpollWatch implements IoHandler {
-  private final IoHandler epoll;
+  private static final IoHandlerContext WITHOUT_WAITING =
+      new IoHandlerContext() {
+        @Override
+        public boolean canBlock() {
+          return false;
+        }
 
-  private EpollWatch(IoHandler epoll) {
+        @Override
+        public long delayNanos(long currentTimeNanos) {
+          return 0;
+        }
+
+        @Override
+        public long deadlineNanos() {
+          return -1;
+        }
+      };
+
+  private final IoHandler epoll;
+  private final BusyPoll busyPoll;
+
+  /** How many events the last look has handled. */
+  private int handled;
+
+  @SuppressWarnings("ThreadPriorityCheck") // Only speed depends on the yield.
+  private EpollWatch(IoHandler epoll, Duration pollTime) {
     this.epoll = epoll;
+    this.busyPoll = new BusyPoll(pollTime.toNanos(), System::nanoTime, Thread::yield);
   }
 
-  static IoHandlerFactory newFactory() {
+  static IoHandlerFactory newFactory(Duration pollTime) {
     IoHandlerFactory factory = EpollIoHandler.newFactory();
-    return executor -> new EpollWatch(factory.newHandler(executor));
+    return executor -> new EpollWatch(factory.newHandler(executor), pollTime);
   }
 
   @Override
@@ -37,7 +64,17 @@ final class EpollWatch implements IoHandler {
 
   @Override
   public int run(IoHandlerContext context) {
-    return epoll.run(context);
+    boolean hasWork = context.canBlock() && busyPoll.poll(() -> findsWork(context));
+    if (!hasWork) {
+      handled = epoll.run(context);
+    }
+    busyPoll.onEvents(handled);
+    return handled;
+  }
+
+  private boolean findsWork(IoHandlerContext context) {
+    handled = epoll.run(WITHOUT_WAITING);
+    return handled > 0 || !context.canBlock();
   }
 
   @Override

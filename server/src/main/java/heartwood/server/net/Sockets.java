@@ -15,6 +15,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
 
 /** Chooses the kind of sockets for this machine: epoll if it has that, otherwise NIO. Immutable. */
 public record Sockets(
@@ -31,9 +32,16 @@ public record Sockets(
   private static final int MAX_KEEPALIVE_SECONDS = 32_767;
 
   public static Sockets ofThisMachine() {
+    return ofThisMachine(Duration.ZERO);
+  }
+
+  /**
+   * @param pollTime how long a busy loop looks for events before it sleeps; only with epoll
+   */
+  public static Sockets ofThisMachine(Duration pollTime) {
     return Epoll.isAvailable()
         ? new Sockets(
-            EpollWatch.newFactory(), EpollSocketChannel::new, EpollServerSocketChannel::new)
+            EpollWatch.newFactory(pollTime), EpollSocketChannel::new, EpollServerSocketChannel::new)
         : new Sockets(
             NioIoHandler.newFactory(), NioSocketChannel::new, NioServerSocketChannel::new);
   }
