@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class WaitingReads {
   private static final long NOT_WANTED = Long.MAX_VALUE;
 
+  /**
+   * The event loop sends the replies to so many reads while the apply thread runs the next ones.
+   */
+  private static final int READS_PER_FLUSH = 128;
+
   private final PresentState state;
   private final BatchReads reads;
   private final BatchReplies replies;
@@ -103,6 +108,9 @@ final class WaitingReads {
         continue;
       }
       for (int i = firstWaitingOperation; i < batch.count(); i++) {
+        if (i > 0 && i % READS_PER_FLUSH == 0) {
+          replies.flush();
+        }
         if (!batch.isRead(i)) {
           replies.ready(batch, i);
         } else if (isOfLaterTime(batch, i)) {

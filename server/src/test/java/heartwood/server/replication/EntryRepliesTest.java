@@ -4,6 +4,8 @@ import static heartwood.server.replication.Replica.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The replies of the commands in one entry. */
@@ -68,5 +70,19 @@ class EntryRepliesTest {
 
     assertThat(replica.answers)
         .containsExactly("a -LOADING Redis is loading the dataset in memory");
+  }
+
+  @Test
+  void theRepliesOfManyReadsLeaveInPartsAndInOrder() {
+    replica.write(1000, "a SET k 1");
+    replica.takeAnswers();
+    List<String> clients = IntStream.range(0, 800).mapToObj(i -> "c" + i).toList();
+
+    replica.state.executeReads(
+        replica.batch(clients.stream().map(each -> each + " GET k").toArray(String[]::new)));
+
+    assertThat(replica.takeAnswers())
+        .isEqualTo(clients.stream().map(each -> each + " $1 1").toList());
+    assertThat(replica.replies.largestFlush).isLessThan(clients.size() / 2);
   }
 }

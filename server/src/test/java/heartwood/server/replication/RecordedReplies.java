@@ -29,6 +29,9 @@ public final class RecordedReplies implements Replies {
     }
   }
 
+  /** The most answers that one flush has carried. */
+  int largestFlush;
+
   private final Consumer<Answer> onAnswer;
   private final List<Answer> gathered = new ArrayList<>();
   private final Map<Client, Deque<Deferred>> deferred = new HashMap<>();
@@ -175,6 +178,7 @@ public final class RecordedReplies implements Replies {
 
   @Override
   public void flush() {
+    largestFlush = Math.max(largestFlush, gathered.size());
     gathered.forEach(onAnswer);
     gathered.clear();
   }

@@ -36,6 +36,7 @@ final class Replica {
   /** What was answered, in order, as {@code client reply}. */
   final List<String> answers = new ArrayList<>();
 
+  final RecordedReplies replies = new RecordedReplies(answer -> answers.add(answer.toString()));
   final MemoryTables tables;
   final VersionedStore store;
   final ReplicatedKeyspace state;
@@ -56,7 +57,7 @@ final class Replica {
     store =
         VersionedStore.openStepped(
             tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
-    RecordedReplies replies = new RecordedReplies(answer -> answers.add(answer.toString()));
+
     CommandMeter meter =
         new CommandMeter(
             new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC()));
