@@ -80,8 +80,8 @@ class MembershipTest {
   }
 
   /**
-   * Only n1 believes that n4 votes, and n4 refuses it. n2 needs n1, whose log is longer. So no voter
-   * can win, although two of three are alive.
+   * Only n1 believes that n4 votes, and n4 refuses it. n2 needs n1, whose log is longer. So no
+   * voter can win, although two of three are alive.
    */
   @Test
   void aLearnerWhoseLogBlocksAllVotersLeadsUntilOneHasCaughtUp() {

@@ -8,11 +8,12 @@ package heartwood.server.keyspace;
 public final class Slots {
   public static final int COUNT = 16384;
 
-  private static final char[] TABLE = new char[256];
+  /** At {@code 256 * n + b}: the CRC of the byte b, followed by n zero bytes. */
+  private static final char[] TABLE = new char[4 * 256];
 
   static {
     for (int i = 0; i < TABLE.length; i++) {
-      int crc = i << 8;
+      int crc = i < 256 ? i << 8 : TABLE[i - 256];
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 0x8000) != 0 ? crc << 1 ^ 0x1021 : crc << 1;
       }
@@ -47,7 +48,15 @@ public final class Slots {
 
   private static int crc16(byte[] array, int from, int to) {
     int crc = 0;
-    for (int i = from; i < to; i++) {
+    int i = from;
+    for (; to - i >= 4; i += 4) { // These four look-ups need not wait for each other.
+      crc =
+          TABLE[3 * 256 + ((crc >>> 8 ^ array[i]) & 0xff)]
+              ^ TABLE[2 * 256 + ((crc ^ array[i + 1]) & 0xff)]
+              ^ TABLE[256 + (array[i + 2] & 0xff)]
+              ^ TABLE[array[i + 3] & 0xff];
+    }
+    for (; i < to; i++) {
       crc = (crc << 8 ^ TABLE[(crc >>> 8 ^ array[i]) & 0xff]) & 0xffff;
     }
     return crc;

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +118,24 @@ class KeyLayoutTest {
     assertThat(Slots.slotOf(bytes("x{foo}y{bar}"))).isEqualTo(12182);
     assertThat(Slots.slotOf(bytes("{}foo"))).isNotEqualTo(12182);
     assertThat(Slots.slotOf(bytes("{foo"))).isNotEqualTo(12182);
+  }
+
+  @Test
+  void slotsOfAnyBytesAndLengthsFollowTheDefinitionOfTheCrc() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 2000; i++) {
+      byte[] key = new byte[i % 40];
+      random.nextBytes(key);
+      int crc = 0;
+      for (int at = 0; at < key.length; at++) {
+        key[at] = key[at] == '{' ? 0 : key[at];
+        crc ^= (key[at] & 0xff) << 8;
+        for (int bit = 0; bit < 8; bit++) {
+          crc = (crc & 0x8000) == 0 ? crc << 1 : (crc << 1) ^ 0x1021;
+        }
+      }
+      assertThat(Slots.slotOf(key)).isEqualTo(crc & (Slots.COUNT - 1));
+    }
   }
 
   /** Lengths around the limit, zeros in all places, many common beginnings. */
