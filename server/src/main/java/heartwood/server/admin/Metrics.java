@@ -140,6 +140,21 @@ final class Metrics {
         durations,
         "write",
         "Time from the proposal of a write to its reply; only on the leader");
+    histogram(
+        text,
+        durations,
+        "write_queue",
+        "First stage of each write on the leader: until it is proposed");
+    histogram(
+        text,
+        durations,
+        "write_commit",
+        "Second stage of each write on the leader: until it is committed and its entry runs");
+    histogram(
+        text,
+        durations,
+        "write_apply",
+        "Third stage of each write on the leader: until its reply is ready");
   }
 
   private static void histogram(

@@ -59,6 +59,7 @@ public final class CommandBatch {
   private int sideLength;
 
   private int count;
+  private long begunNanos;
   private Client[] clients = new Client[16];
   private byte[] kinds = new byte[16];
   private @Nullable CommandSpec[] specs = new CommandSpec[16];
@@ -169,6 +170,11 @@ public final class CommandBatch {
       CommandSpec spec, int database, Request request, byte[] target, int offset) {
     int position = EntryFormat.putCommandHeader(target, offset, spec.id(), database);
     return Arguments.encode(request, target, position);
+  }
+
+  /** When the first operation was added, by {@link System#nanoTime}. */
+  public long begunNanos() {
+    return begunNanos;
   }
 
   public int count() {
@@ -309,6 +315,9 @@ public final class CommandBatch {
       kinds = Arrays.copyOf(kinds, larger);
       specs = Arrays.copyOf(specs, larger);
       offsets = Arrays.copyOf(offsets, larger);
+    }
+    if (count == 0) {
+      begunNanos = System.nanoTime();
     }
     clients[count] = client;
     byte resp3 = client.version() == RespVersion.RESP3 ? RESP3 : 0;

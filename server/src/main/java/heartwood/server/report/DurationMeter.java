@@ -40,7 +40,13 @@ public final class DurationMeter {
   }
 
   public void record(long nanos) {
-    recorder.recordValue(Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos))));
+    record(nanos, 1);
+  }
+
+  /** Records that so many things took this long. */
+  public void record(long nanos, int times) {
+    long micros = Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos)));
+    recorder.recordValueWithCount(micros, times);
   }
 
   /**

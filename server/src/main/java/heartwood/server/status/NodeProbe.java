@@ -30,6 +30,7 @@ public final class NodeProbe {
   private final DurationMeter syncs = new DurationMeter();
   private final DurationMeter applies = new DurationMeter();
   private final DurationMeter writes = new DurationMeter();
+  private final WriteStages stages = new WriteStages();
   private final RoundTrips roundTrips = new RoundTrips();
   private final MessageSampler messages;
   private final EntryTracer entries;
@@ -54,6 +55,10 @@ public final class NodeProbe {
   /** The time from the proposal of an entry on this node until its clients were answered. */
   DurationMeter writes() {
     return writes;
+  }
+
+  WriteStages stages() {
+    return stages;
   }
 
   RoundTrips roundTrips() {
@@ -81,6 +86,7 @@ public final class NodeProbe {
     syncs.sample();
     applies.sample();
     writes.sample();
+    stages.sample();
   }
 
   /** Called on the raft loop when a message from a peer has arrived. */
@@ -128,6 +134,7 @@ public final class NodeProbe {
         applies.record(endNanos - beginNanos);
         if (proposal instanceof EntryProposal own && !own.batches().isEmpty()) {
           writes.record(endNanos - own.madeNanos());
+          stages.onApplied(own, beginNanos, endNanos);
         }
         entries.applied(self, entry.index());
       }

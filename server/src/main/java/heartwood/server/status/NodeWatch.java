@@ -23,6 +23,7 @@ import heartwood.server.report.RaftStatus;
 import heartwood.server.report.SlowLog;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -293,10 +294,11 @@ public final class NodeWatch implements NodeReporter {
 
   @Override
   public Map<String, DurationMeter.Totals> durations() {
-    return Map.of(
-        "raft_fsync", probe.syncs().totals(),
-        "raft_apply", probe.applies().totals(),
-        "write", probe.writes().totals());
+    Map<String, DurationMeter.Totals> durations = new HashMap<>(probe.stages().totals());
+    durations.put("raft_fsync", probe.syncs().totals());
+    durations.put("raft_apply", probe.applies().totals());
+    durations.put("write", probe.writes().totals());
+    return durations;
   }
 
   @Override

@@ -2,14 +2,14 @@ package heartwood.server.replication;
 
 import heartwood.resp.RespVersion;
 
-/** Somebody who asks. Confined. */
-final class TestClient implements Client {
+/** A client without a connection. Confined. */
+public final class TestClient implements Client {
   private final String name;
   int database;
   RespVersion version = RespVersion.RESP2;
   boolean isSilent;
 
-  TestClient(String name) {
+  public TestClient(String name) {
     this.name = name;
   }
 
