@@ -10,6 +10,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.PasswordHash;
+import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -222,7 +223,8 @@ final class PasswordSharing implements SharedPassword, AutoCloseable {
       file.write(new PasswordFile.Content(change, configured));
       durable = change;
     } catch (IOException | RuntimeException e) {
-      logger.error("requirepass could not be written to disk node={} error={}", self, e.toString());
+      logger.error(
+          "requirepass could not be written to disk node={} error={}", self, FileFault.told(e));
     }
   }
 

@@ -297,7 +297,8 @@ public final class ServerNode implements AutoCloseable {
             () -> ListenerCounts.of(network.clients(), engine.exchange().hub(), engine.copies()),
             engine.longReads(),
             data::stateBytes,
-            scrub::present);
+            scrub::present,
+            () -> node.status().isStateLost() && node.status().leader() == null);
     network.prepare(
         engine,
         table,

@@ -4,13 +4,10 @@ package heartwood.simulation;
  * A client with one request at a time: it waits for an answer or an error, or gives up after a
  * while and turns to another node. Confined to the simulation.
  */
-final class RegisterClient implements Workload.User {
+final class RegisterClient extends SimClient {
   private static final int KEYS = 4;
 
-  private final Simulation simulation;
   private final RegisterWorkload workload;
-  private final SimRandom random;
-  private final EventQueue events;
 
   /**
    * A reader stays with a leader that the other nodes have replaced. Only so can it notice that
@@ -24,15 +21,9 @@ final class RegisterClient implements Workload.User {
   private final double roamChance;
 
   private SimNode target;
-  private boolean isActive;
 
   /** The number of the latest request. Answers to older ones are ignored. */
   private long currentId;
-
-  /** The answers of each kind since the client started. The end of a run waits for them. */
-  private long writes;
-
-  private long reads;
 
   /** An ordinary client. */
   static RegisterClient any(Simulation simulation, RegisterWorkload workload) {
@@ -61,10 +52,8 @@ final class RegisterClient implements Workload.User {
       double readChance,
       long patienceMicros,
       double roamChance) {
-    this.simulation = simulation;
+    super(simulation);
     this.workload = workload;
-    this.random = simulation.random();
-    this.events = simulation.events();
     this.target = target;
     this.readChance = readChance;
     this.patienceMicros = patienceMicros;
@@ -72,30 +61,8 @@ final class RegisterClient implements Workload.User {
   }
 
   @Override
-  public void begin() {
-    isActive = true;
-    writes = 0;
-    reads = 0;
-    events.schedule(random.between(0, 50_000), this::ask);
-  }
-
-  @Override
-  public void end() {
-    isActive = false;
-  }
-
-  @Override
-  public long writes() {
-    return writes;
-  }
-
-  @Override
-  public long reads() {
-    return reads;
-  }
-
-  private void ask() {
-    if (!isActive) {
+  protected void ask() {
+    if (!isActive()) {
       return;
     }
     RegisterOperation operation =

@@ -206,9 +206,10 @@ final class RaftState {
   }
 
   /**
-   * Whether this node may start an election. A node that is being removed may be the only one that
-   * has the entry with the new configuration. Until that is committed it keeps asking for votes,
-   * even if its own vote does not count (thesis §4.2.2).
+   * Whether this node may start an ordinary election; {@link Election#mustBreakDeadlock} is the
+   * exception. A node that is being removed may be the only one that has the entry with the new
+   * configuration. Until that is committed it keeps asking for votes, even if its own vote does not
+   * count (thesis §4.2.2).
    */
   boolean mayCampaign() {
     return configuration().isVoter(self) || configurations.at(commitIndex).isVoter(self);

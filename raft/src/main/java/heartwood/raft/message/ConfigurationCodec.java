@@ -78,8 +78,10 @@ public final class ConfigurationCodec {
                 adminPort));
       }
       return new Configuration(members, nodes(source), nodes(source), nodes(source), nodes(source));
-    } catch (BufferUnderflowException | IllegalArgumentException | NegativeArraySizeException e) {
-      throw new MalformedException("configuration: " + e);
+    } catch (BufferUnderflowException e) {
+      throw new MalformedException("configuration: cut short");
+    } catch (IllegalArgumentException | NegativeArraySizeException e) {
+      throw new MalformedException("configuration: invalid value: " + e.getMessage());
     }
   }
 

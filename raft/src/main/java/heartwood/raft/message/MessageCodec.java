@@ -201,8 +201,10 @@ public final class MessageCodec {
         throw new MalformedException("message: " + source.remaining() + " bytes too long");
       }
       return message;
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new MalformedException("message: " + e);
+    } catch (BufferUnderflowException e) {
+      throw new MalformedException("message: cut short");
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("message: invalid value: " + e.getMessage());
     }
   }
 

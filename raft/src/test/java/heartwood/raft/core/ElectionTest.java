@@ -301,7 +301,7 @@ class ElectionTest {
   }
 
   @Test
-  void learnerNeverCampaigns() { // Thesis §4.2.1
+  void aLearnerDoesNotCampaignOnATimeout() { // Thesis §4.2.1
     RaftCore learner =
         new RaftCore(
             node(4),

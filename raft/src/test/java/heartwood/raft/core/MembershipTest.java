@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,27 +89,32 @@ class MembershipTest {
     TestCluster cluster = clusterOf(3, 1);
     add(cluster, 4, false);
     cluster.change(1, new MembershipChange.Promote(node(4)));
-    while (!cluster.core(1).configuration().isJoint()) {
-      cluster.deliver(to -> true);
-      cluster.tickOf(1);
-    }
+    repeatUntil(
+        () -> cluster.core(1).configuration().isJoint(),
+        () -> {
+          cluster.deliver(to -> true);
+          cluster.tickOf(1);
+        });
     cluster.isolate(1);
     cluster.kill(1);
     cluster.deliver(to -> true);
     for (int i = 0; i < TIMEOUT; i++) {
       cluster.tickOf(2);
     }
-    while (!cluster.core(3).isLeader()) {
-      cluster.tickOf(3);
-      cluster.deliver(to -> true);
-    }
+    repeatUntil(
+        () -> cluster.core(3).isLeader(),
+        () -> {
+          cluster.tickOf(3);
+          cluster.deliver(to -> true);
+        });
     cluster.isolate(3, 4);
     cluster.tick(TIMEOUT / 2);
     cluster.kill(3);
     cluster.restart(1);
     cluster.heal();
 
-    cluster.tick(20 * TIMEOUT);
+    repeatUntil(() -> cluster.core(4).isLeader(), cluster::tick);
+    cluster.tick(2 * TIMEOUT);
 
     assertThat(cluster.somebodyCommits(TIMEOUT)).as("%s", cluster).isTrue();
     assertThat(cluster.leaders()).isSubsetOf(1, 2);
@@ -124,10 +130,45 @@ class MembershipTest {
     cluster.kill(1);
     cluster.heal();
 
-    while (cluster.leaders().isEmpty()) {
-      cluster.tick();
-      assertThat(cluster.core(4).role()).isEqualTo(Role.FOLLOWER);
+    repeatUntil(
+        () -> !cluster.leaders().isEmpty(),
+        () -> {
+          cluster.tick();
+          assertThat(cluster.core(4).role()).isEqualTo(Role.FOLLOWER);
+        });
+  }
+
+  @Test
+  void aRemovedNodeBreaksADeadlockOnlyIfItCanLeadAndHasTheNewerLog() {
+    Configuration others = TestNode.configurationOf(3);
+
+    assertThat(roleWhenAsked(others, new Input.Tick(), 1)).isEqualTo(Role.PRE_CANDIDATE);
+    assertThat(roleWhenAsked(others, new Input.Tick(), 2)).isEqualTo(Role.FOLLOWER);
+    assertThat(roleWhenAsked(others, new Input.StateLost(), 1)).isEqualTo(Role.FOLLOWER);
+    assertThat(roleWhenAsked(Configuration.NONE, new Input.Tick(), 1)).isEqualTo(Role.FOLLOWER);
+  }
+
+  /**
+   * The role of n4, which has two entries and has long had no leader, after n1 asks for its vote.
+   */
+  private static Role roleWhenAsked(Configuration known, Input before, long candidateLastIndex) {
+    RaftCore core =
+        new RaftCore(
+            node(4),
+            TestNode.OPTIONS,
+            7,
+            1,
+            null,
+            TestNode.logOf(1, 1),
+            0,
+            0,
+            new ConfigurationLog(known));
+    core.step(before);
+    for (int i = 0; i < 10 * TIMEOUT; i++) {
+      core.step(new Input.Tick());
     }
+    core.step(new Input.Receive(node(1), TestNode.requestPreVote(2, candidateLastIndex, 1)));
+    return core.role();
   }
 
   /** Neither the old nor the new majority is enough on its own. */
@@ -516,5 +557,12 @@ class MembershipTest {
   private static void add(TestCluster cluster, int number, boolean joins) {
     assertThat(cluster.change(1, new MembershipChange.Add(member(number), joins))).isNull();
     cluster.tick(TIMEOUT);
+  }
+
+  private static void repeatUntil(BooleanSupplier isDone, Runnable step) {
+    for (int steps = 0; !isDone.getAsBoolean(); steps++) {
+      assertThat(steps).as("steps").isLessThan(20 * TIMEOUT);
+      step.run();
+    }
   }
 }

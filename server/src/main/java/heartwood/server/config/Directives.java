@@ -387,7 +387,7 @@ public final class Directives {
           AT_START,
           NODE,
           "Microseconds for which a busy event loop looks for the next message before it sleeps."
-              + " This trades processor time for latency; 0: off. Always off with one processor.");
+              + " This trades processor time for latency; 0: off. Only on Linux, and only with several processors.");
 
   // Storage.
 

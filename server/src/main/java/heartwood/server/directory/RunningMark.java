@@ -1,6 +1,7 @@
 package heartwood.server.directory;
 
 import heartwood.storage.Directories;
+import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +123,8 @@ final class RunningMark {
     try {
       PrivateFiles.write(file, text + "\n");
     } catch (IOException e) {
-      logger.warn("cannot record the phase of this process file={} reason={}", file, e.toString());
+      logger.warn(
+          "cannot record the phase of this process file={} reason={}", file, FileFault.told(e));
     }
   }
 

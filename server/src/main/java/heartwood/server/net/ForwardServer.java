@@ -5,6 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.WaitTicket;
+import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -110,7 +111,8 @@ final class ForwardServer {
    * A reply is lost, so the link closes: otherwise the other node would take the next reply for it.
    */
   void fail(Throwable failure) {
-    logger.warn("reply lost, link closed peer={} reason={}", peerAddress(), failure.toString());
+    logger.warn(
+        "reply lost, link closed peer={} reason={}", peerAddress(), FileFault.told(failure));
     channel.close();
   }
 

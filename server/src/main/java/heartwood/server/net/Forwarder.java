@@ -14,6 +14,7 @@ import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.net.ForwardedCommand.State;
 import heartwood.server.replication.WaitOutcomes;
 import heartwood.server.replication.WaitTicket;
+import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -341,7 +342,8 @@ final class Forwarder implements Forwarding {
     try {
       PeerFrames.writeBody(channel, network.identity(), PeerFrames.FORWARD, frame.nioBuffer());
     } catch (RuntimeException | Error failure) {
-      logger.warn("commands lost, link closed peer={} reason={}", to.peer().id(), "" + failure);
+      logger.warn(
+          "commands lost, link closed peer={} reason={}", to.peer().id(), FileFault.told(failure));
       channel.close(); // The commands then end as after any broken link.
     }
     frame.clear();

@@ -15,6 +15,7 @@ import heartwood.server.pubsub.Hub;
 import heartwood.server.pubsub.Push;
 import heartwood.server.tracking.Invalidation;
 import heartwood.server.tracking.TrackingTable;
+import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -302,7 +303,8 @@ final class SocketClient extends NettyClient implements Connection {
 
   @Override
   void fail(Throwable failure) {
-    logger.warn("reply lost, connection closed client={} reason={}", address, failure.toString());
+    logger.warn(
+        "reply lost, connection closed client={} reason={}", address, FileFault.told(failure));
     channel.close();
   }
 

@@ -95,7 +95,8 @@ public interface NodeStatistics {
   /**
    * The state on disk.
    *
-   * @param isLoading whether a snapshot is being installed, or the log replayed
+   * @param isLoading whether the node has neither a state nor a leader to pass commands to. A node
+   *     replays its log before it opens its ports
    * @param lastCheckpointMillis the time of the last checkpoint, on this node's clock
    * @param changesSinceCheckpoint the number of writes that were applied after it
    * @param wasLastCheckpointGood whether the last checkpoint succeeded

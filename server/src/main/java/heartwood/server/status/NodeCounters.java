@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
@@ -47,6 +48,7 @@ public final class NodeCounters implements NodeStatistics {
   private final LongReads longReads;
   private final LongSupplier stateBytes;
   private final Supplier<Scrub> scrub;
+  private final BooleanSupplier isLoading;
   private final AtomicLong peakBytes = new AtomicLong();
 
   private volatile Rates rates = new Rates(0, 0, 0);
@@ -70,7 +72,9 @@ public final class NodeCounters implements NodeStatistics {
       Supplier<Listeners> listeners,
       LongReads longReads,
       LongSupplier stateBytes,
-      Supplier<Scrub> scrub) {
+      Supplier<Scrub> scrub,
+      BooleanSupplier isLoading) {
+    this.isLoading = isLoading;
     this.scrub = scrub;
     this.longReads = longReads;
     this.traffic = traffic;
@@ -171,11 +175,11 @@ public final class NodeCounters implements NodeStatistics {
   public Storage storage() {
     VersionedStore present = store.get();
     return new Storage(
-        false,
+        isLoading.getAsBoolean(),
         present.isCheckpointPending(),
         present.durable().stamp(),
         present.applied().revision() - present.durable().revision(),
-        true,
+        true, // A failed checkpoint stops the node.
         present.checkpointCount(),
         stateBytes.getAsLong(),
         present.applied().revision());

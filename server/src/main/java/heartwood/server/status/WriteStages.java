@@ -7,7 +7,8 @@ import java.util.Map;
 
 /**
  * Where the time of writes goes on the leader. Each write counts once in each stage, so the means
- * of the stages add up to its mean time in the node. Thread-safe.
+ * of the stages add up to its mean time in the node. The commands of a batch count as read together
+ * with its first one. Thread-safe.
  *
  * <pre>
  *   read from its socket ─ queue ─► proposed ─ commit ─► applying begins ─ apply ─► reply is ready

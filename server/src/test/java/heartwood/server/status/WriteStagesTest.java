@@ -2,6 +2,7 @@ package heartwood.server.status;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import heartwood.server.command.Arguments;
@@ -35,6 +36,8 @@ class WriteStagesTest {
     stages.sample();
 
     assertThat(stages.totals().values()).extracting(Totals::count).containsExactly(2L, 2L, 2L);
+    double queued = 2 * (entry.madeNanos() - batch.begunNanos()) / 1e9;
+    assertThat(secondsOf(stages, "write_queue")).isCloseTo(queued, within(queued / 100 + 2e-6));
     assertThat(secondsOf(stages, "write_commit")).isCloseTo(0.010, withinPercentage(1));
     assertThat(secondsOf(stages, "write_apply")).isCloseTo(0.004, withinPercentage(1));
   }

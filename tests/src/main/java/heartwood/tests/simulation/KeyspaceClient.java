@@ -2,12 +2,11 @@ package heartwood.tests.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.simulation.EventQueue;
 import heartwood.simulation.FaultPlan;
+import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
-import heartwood.simulation.Workload;
 import heartwood.tests.history.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * follows redirects, and gives up when a reply takes too long. A client that has ended still waits
  * for elements of queues. Confined to the simulation.
  */
-final class KeyspaceClient implements Workload.User {
+final class KeyspaceClient extends SimClient {
   private record Sent(KeyspaceRequest request, int client, long atMicros) {
     @Override
     public String toString() {
@@ -38,10 +37,8 @@ final class KeyspaceClient implements Workload.User {
   private static final double LEAVE_CHANCE = 0.3;
   private static final double UNBLOCK_CHANCE = 0.1;
 
-  private final Simulation simulation;
   private final KeyspaceWorkload workload;
-  private final SimRandom random;
-  private final EventQueue events;
+
   private final double readChance;
   private final long patienceMicros;
   private final int pipeline;
@@ -52,10 +49,7 @@ final class KeyspaceClient implements Workload.User {
   /** The node at the other end of the connection; where MOVED points is the next one. */
   private SimNode connectedTo;
 
-  private boolean isActive;
   private long round;
-  private long writes;
-  private long reads;
 
   private final boolean isProbe;
 
@@ -92,10 +86,8 @@ final class KeyspaceClient implements Workload.User {
       long patienceMicros,
       int pipeline,
       boolean isProbe) {
-    this.simulation = simulation;
+    super(simulation);
     this.workload = workload;
-    this.random = simulation.random();
-    this.events = simulation.events();
     this.target = target;
     this.connectedTo = target;
     this.readChance = readChance;
@@ -105,32 +97,15 @@ final class KeyspaceClient implements Workload.User {
   }
 
   @Override
-  public void begin() {
-    isActive = true;
-    writes = 0;
-    reads = 0;
-    events.schedule(random.between(0, 50_000), this::ask);
-  }
-
-  @Override
-  public void end() {
-    isActive = false;
-  }
-
-  @Override
   public long writes() {
     return isProbe && (last == null || !last.isEmpty()) ? 0 : writes;
   }
 
-  @Override
-  public long reads() {
-    return reads;
-  }
-
   // ---- Commands ----
 
-  private void ask() {
-    if (!isActive) {
+  @Override
+  protected void ask() {
+    if (!isActive()) {
       return;
     }
     long mine = ++round;
@@ -166,7 +141,7 @@ final class KeyspaceClient implements Workload.User {
     if (asked != round) {
       return;
     }
-    boolean mayWait = !isActive || (!isProbe && !random.chance(LEAVE_CHANCE));
+    boolean mayWait = !isActive() || (!isProbe && !random.chance(LEAVE_CHANCE));
     if (mayWait && waitsForEver()) {
       events.schedule(patienceMicros, () -> maybeGiveUp(asked));
     } else {

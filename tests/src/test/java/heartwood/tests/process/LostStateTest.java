@@ -66,6 +66,7 @@ class LostStateTest {
       rig.restart(lost);
       Await.until("it answers", BOUND, () -> !rig.info(lost, "raft").isEmpty());
       assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "1");
+      assertThat(rig.info(lost, "persistence")).containsEntry("loading", "1");
       try (RawConnection client = rig.connect(lost)) {
         client.call("READONLY");
         assertThat(RawConnection.errorOf(client.call("GET", "key:1"))).startsWith("LOADING ");
@@ -83,6 +84,7 @@ class LostStateTest {
       rig.requireEqualDigests();
       requireServed(rig, lost, "first");
       assertThat(rig.info(lost, "raft")).containsEntry("raft_state_lost", "0");
+      assertThat(rig.info(lost, "persistence")).containsEntry("loading", "0");
     }
   }
 
