@@ -13,7 +13,7 @@ import java.math.RoundingMode;
  */
 public final class DoubleText {
   /*
-   * Two steps.
+   * The algorithm has two steps.
    *
    * 1. Scaled integers. Let n = round(v × 10^p) for p = 1, 2, …. While |n| < 10^15 and p ≤ 22, both
    *    n and 10^p are exact doubles, so n / 10^p is the correctly rounded quotient. If it equals v,
@@ -24,9 +24,9 @@ public final class DoubleText {
    *    By the same argument the search can begin with 15 digits, except for subnormal numbers,
    *    which have fewer digits. This takes some microseconds.
    *
-   * Redis uses Grisu2 (fpconv), which writes one digit too many in about one case of a thousand.
+   * Redis uses Grisu2 (fpconv), which writes one digit too many in about one case in a thousand.
    * Heartwood writes those shorter. The layout (when to write an exponent) is the same as in
-   * fpconv. needed; those we write shorter. The layout (when to write an exponent) is fpconv's.
+   * fpconv.
    */
   private static final double LARGEST_PLAIN_INTEGER = 1L << 52;
 

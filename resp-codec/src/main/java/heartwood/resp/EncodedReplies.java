@@ -4,7 +4,7 @@ package heartwood.resp;
 public final class EncodedReplies {
   private EncodedReplies() {}
 
-  /** The position behind the whole reply that begins at a position. */
+  /** Returns the position just past the end of the reply that starts at {@code begin}. */
   public static int endOf(byte[] bytes, int begin) {
     int at = begin;
     long missing = 1;

@@ -38,10 +38,7 @@ public sealed interface Reply {
   /** {@code #t} or {@code #f}. */
   record BooleanReply(boolean value) implements Reply {}
 
-  /**
-   * {@code (digits}: kept as digits, because the time to convert them grows with the square of
-   * their number.
-   */
+  /** {@code (digits}: kept as digits, because conversion takes quadratic time. */
   record BigNumber(String digits) implements Reply {}
 
   /** {@code *count}. */

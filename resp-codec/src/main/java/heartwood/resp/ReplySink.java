@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * not keep its arguments after a call returns.
  *
  * <p>A sink never throws. It exists on one node only, but the command runs on all nodes. If a reply
- * is too large, the sink drops it and its owner closes the connection, but the command goes on.
+ * is too large, the sink drops it and its owner closes the connection, but the command continues.
  */
 public interface ReplySink {
   RespVersion version();
@@ -53,7 +53,10 @@ public interface ReplySink {
 
   void doubleValue(double value);
 
-  /** The same, with decimal digits that are not the shortest. A sink may ignore them. */
+  /**
+   * Like {@link #doubleValue(double)}, but with the given digits instead of the shortest form. A
+   * sink may ignore the digits.
+   */
   default void doubleValue(double value, String digits) {
     doubleValue(value);
   }
@@ -66,7 +69,7 @@ public interface ReplySink {
   /** Text with a three-letter format, {@code txt} or {@code mkd}; a bulk string in RESP2. */
   void verbatim(String format, String text);
 
-  /** The present end of the reply, for {@link #rollback}. */
+  /** The current end of the reply, for {@link #rollback}. */
   long mark();
 
   /** Removes everything written since a mark, including incomplete aggregates. */

@@ -7,9 +7,9 @@
  *   either side may    throw ProtocolException, which ends the connection
  * </pre>
  *
- * <p>Knows neither Netty nor any other part of Heartwood, and has no threads of its own; {@code
- * heartwood.resp.netty} turns these into bytes and back. Begin with {@link heartwood.resp.Request}
- * and {@link heartwood.resp.ReplySink}.
+ * <p>Depends on neither Netty nor any other part of Heartwood, and has no threads of its own;
+ * {@code heartwood.resp.netty} turns these into bytes and back. Begin with {@link
+ * heartwood.resp.Request} and {@link heartwood.resp.ReplySink}.
  */
 @NullMarked
 package heartwood.resp;

@@ -9,20 +9,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Faults at the moments when a missing rule does most harm. Random faults alone would hit such a
- * moment in one of a hundred thousand seeds. They only cut links, so every one of them can happen
- * in practice. Confined to the simulation.
+ * Injects faults at the moments when a missing Raft rule would do the most harm. Random faults
+ * alone would hit such a moment in one of a hundred thousand seeds. These faults only cut or delay
+ * links, or request membership changes, so every one of them can happen in practice. Confined to
+ * the simulation.
  *
  * <pre>
- *   upstart       a new leader is cut off with one other as soon as it leads: what it overwrites
- *                 there, others may yet commit (Raft §5.4.2, figure 8)
- *   join split    who is to vote and their leader on one side, who votes today on the other (§6)
- *   usurper       one voter loses the leader and asks for votes; then all lose it: leases and the
- *                 promises of voters (thesis §6.4.1)
- *   late answers  the leader is not heard any more, and is answered late: rounds of reads
- *   stranded      a leader is cut off until the others have forgotten the log behind that point
- *                 (§7): a snapshot meets entries that nobody else has
- *   eager         somebody asks for changes of the membership all the time
+ *   upstart       a new leader and one other node are cut off at once; the rest may still commit
+ *                 the entries that the leader overwrites on that node (Raft §5.4.2, figure 8)
+ *   join split    the new voters and the leader are cut off from the old voters (§6)
+ *   usurper       one voter loses contact with the leader and asks for votes, then all lose
+ *                 contact; tests leases and vote promises (thesis §6.4.1)
+ *   late answers  the leader's messages are lost, and replies to it arrive late; tests read rounds
+ *   stranded      a leader is cut off until the others have compacted their logs past that point
+ *                 (§7); it then gets a snapshot while it holds entries that no other node has
+ *   eager         membership changes are requested constantly
  * </pre>
  */
 final class AimedFaults {
@@ -45,7 +46,7 @@ final class AimedFaults {
 
   /**
    * @param voters the voters at the start
-   * @param electionTicks of all nodes
+   * @param electionTicks the election timeout, which is the same on all nodes
    */
   AimedFaults(Simulation simulation, Set<NodeId> voters, int electionTicks) {
     this.formerVoters = voters;
@@ -62,7 +63,7 @@ final class AimedFaults {
     }
   }
 
-  /** Whether other faults must not touch the network. */
+  /** Whether an aimed fault is in progress. If so, the random faults must not heal the network. */
   boolean isUnderWay() {
     return events.nowMicros() < nextMicros - 2 * electionMicros;
   }
@@ -74,7 +75,10 @@ final class AimedFaults {
         && random.chance(chance);
   }
 
-  /** Heals the network after a while. It then stays healthy for two election timeouts. */
+  /**
+   * Begins an aimed fault and schedules its end. The next one normally waits for two more election
+   * timeouts.
+   */
   private void strike(String name, long micros) {
     simulation.coverage().hit("aimed: " + name);
     nextMicros = events.nowMicros() + micros + 2 * electionMicros;
@@ -97,7 +101,8 @@ final class AimedFaults {
   }
 
   /**
-   * This fault may overlap with itself: it needs several leaders in a row, each of them cut off.
+   * May inject the upstart fault when a node becomes leader. This fault may overlap with itself: it
+   * needs several leaders in a row, each of them cut off.
    */
   void onLeader(SimNode leader) {
     if (!simulation.isCalm() && random.chance(plan.upstartChance())) {
@@ -112,7 +117,7 @@ final class AimedFaults {
     formerLeader = leader;
   }
 
-  /** A leader has a configuration in force, committed or not. */
+  /** May inject a join split when a configuration, committed or not, takes effect on a leader. */
   void onConfiguration(SimNode leader, Configuration configuration) {
     Set<NodeId> side = new HashSet<>(configuration.voters());
     side.removeAll(formerVoters);
@@ -121,7 +126,7 @@ final class AimedFaults {
       return;
     }
     if (side.size() < 2 && random.chance(0.8)) {
-      return; // A majority of the larger set and a majority of the smaller one always share a node.
+      return; // With only one new voter, old and new majorities always overlap.
     }
     simulation.coverage().hit(side.size() < 2 ? "aimed: one joins" : "aimed: several join");
     strike("join split", random.between(2 * electionMicros, 5 * electionMicros));
@@ -170,7 +175,10 @@ final class AimedFaults {
     }
   }
 
-  /** Two nodes join. Both are cut off for a while, so that they become voters at the same time. */
+  /**
+   * Keeps adding and removing the last two nodes. Sometimes delays messages to both, so that they
+   * become voters at the same time.
+   */
   private void changeEagerly() {
     if (simulation.isCalm()) {
       return;

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>State Machine Safety: checked by {@link RegisterHistory}.
  *   <li>Commitment: newly committed entries are on the disks of a majority, and the last of them is
  *       from the leader's own term (§5.4.2).
- *   <li>Monotony: term and commit index of a process never decrease, nor does the durable term.
- *   <li>Plausibility: no node rejects a message of another as impossible.
+ *   <li>Monotonicity: term and commit index of a process never decrease, nor does the durable term.
+ *   <li>Plausibility: no node rejects another node's message as impossible.
  *   <li>Durability: when a message leaves, its sender's disk already has what the message claims.
  * </ul>
  */
@@ -73,11 +73,11 @@ final class ClusterInvariants {
   private long[] committedInTerm = new long[1024];
   private long committedIndex;
 
-  /** For each index all configurations in entries that were sent or written there. */
+  /** All configurations that were ever sent or written, by the index and term of their entry. */
   private final TreeMap<Long, Map<Long, Configuration>> configurations = new TreeMap<>();
 
   /**
-   * @param first the configuration of the nodes that have one at the start
+   * @param first the initial configuration of the cluster
    */
   ClusterInvariants(List<SimNode> nodes, Configuration first) {
     this.nodes = nodes;
@@ -85,7 +85,8 @@ final class ClusterInvariants {
   }
 
   /**
-   * The configurations that are or may come into force: the last committed one and all later ones.
+   * The configurations that are in force or may take effect: the last committed one and all later
+   * ones.
    */
   Set<Configuration> possibleConfigurations() {
     Set<Configuration> possible = new LinkedHashSet<>();
@@ -172,7 +173,7 @@ final class ClusterInvariants {
 
   /**
    * The last configuration of a log is in force. If the log was truncated, an earlier one is in
-   * force again (Raft §6). This check knows the log's entries once they are on the disk.
+   * force again (Raft §6). This check waits until the log's entries are on disk.
    */
   private void checkConfiguration(SimNode node, RaftCore core, Seen seen) {
     long lastIndex = core.lastIndex();
@@ -187,8 +188,8 @@ final class ClusterInvariants {
   }
 
   /**
-   * The configuration of a log, or of the snapshot before it. Null if it is the first one, or
-   * unknown.
+   * The last configuration in a log or in the snapshot before it. Null if that is the initial
+   * configuration or is unknown.
    */
   private @Nullable Configuration lastConfiguration(RaftCore core) {
     for (Map.Entry<Long, Map<Long, Configuration>> each :
@@ -296,7 +297,7 @@ final class ClusterInvariants {
     copies.onMet(node, entry.index(), entry.term(), prevTerm, entry.payload());
   }
 
-  // ---- The claims of messages ----
+  // ---- Checks on outgoing messages ----
 
   void onSend(SimNode node, NodeId to, Message message) {
     HardState durable = node.disk().hardState();

@@ -47,7 +47,7 @@ public final class Coverage {
           "state lost and given anew",
           "write failure");
 
-  /** Further events of runs with whole nodes. */
+  /** Additional events that must happen in runs that simulate complete nodes. */
   public static final List<String> RARE_OF_NODES =
       List.of(
           "checkpoint slice",

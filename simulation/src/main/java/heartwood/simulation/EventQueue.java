@@ -37,7 +37,7 @@ public final class EventQueue {
     while (place > 0) {
       int parent = (place - 1) / CHILDREN;
       if (atMicros[parent] <= at) {
-        break; // Of two events at the same time, the one in the heap was scheduled first.
+        break; // On a tie the parent stays first, because it was scheduled earlier.
       }
       move(parent, place);
       place = parent;
@@ -63,7 +63,7 @@ public final class EventQueue {
     return action;
   }
 
-  /** The last event fills the gap at the top, or one further down. */
+  /** Sifts the last event down from the vacant root to its place in the heap. */
   private void sink(long at, long sequence, @Nullable Runnable action) {
     int place = 0;
     int child = firstOf(1);

@@ -1,36 +1,35 @@
 package heartwood.simulation;
 
 /**
- * How one run is disturbed: swarm testing gives every seed its own mixture, since faults that are
- * always on hide what happens without them. Immutable; probabilities are per message, write, node
- * and fault interval as named.
+ * The faults of one run. Each seed gets its own mix (swarm testing), because faults that are always
+ * on hide what happens without them. Immutable.
  *
  * @param voterCount 1 to 5
  * @param learnerCount 0 or 1
- * @param spareCount further nodes, which nobody has told of the cluster
- * @param changeChance per fault interval, of an asked change of the membership
- * @param lossChance of a message
- * @param duplicateChance of a message
- * @param isReordering whether messages of one link may overtake each other
- * @param maxDelayMicros one way, of a message
- * @param partitionChance per fault interval, of cutting links
- * @param isAsymmetric whether cuts may be of one direction only
- * @param crashChance per node and fault interval
- * @param crashAtWriteChance per write, before, within or after it
- * @param writeFailureChance per write, of an error that poisons the log
- * @param maxDiskMicros of one write
- * @param stallChance per node and fault interval, of a disk that stands still for a while
- * @param pauseChance per node and fault interval, of a process that stands still
- * @param driftPercent how much slower or faster than the others a node's clock may run
- * @param maxLogBytes beyond this a node compacts its log
- * @param maxCheckpointMicros between two checkpoints of the state
- * @param leaderFaultChance per fault interval, of a leader that is cut off, killed, paused or
- *     stalled
- * @param transferChance per fault interval, of an asked change of leader
- * @param payloadBytes of a write, at most
+ * @param spareCount the number of extra nodes that start outside the cluster
+ * @param changeChance the chance per fault interval that a membership change is requested
+ * @param lossChance the chance that a message is lost
+ * @param duplicateChance the chance that a message is duplicated
+ * @param isReordering whether messages on one link may overtake each other
+ * @param maxDelayMicros the maximum one-way delay of a message
+ * @param partitionChance the chance per fault interval that links are cut
+ * @param isAsymmetric whether a link may be cut in one direction only
+ * @param crashChance the chance of a crash, per node and fault interval
+ * @param crashAtWriteChance the chance of a crash before, during or after a write
+ * @param writeFailureChance the chance that a write fails and poisons the log
+ * @param maxDiskMicros the maximum duration of one write
+ * @param stallChance the chance of a disk stall, per node and fault interval
+ * @param pauseChance the chance of a process pause, per node and fault interval
+ * @param driftPercent how much slower or faster than simulated time a node's clock may run
+ * @param maxLogBytes the size above which a node compacts its log
+ * @param maxCheckpointMicros the maximum time between two checkpoints of the state
+ * @param leaderFaultChance the chance per fault interval that a leader is cut off, killed, paused
+ *     or stalled
+ * @param transferChance the chance per fault interval that a leadership transfer is requested
+ * @param payloadBytes the maximum payload size of a write
  * @param hasClientLoop whether clients have an event loop of their own
- * @param further faults
- * @param aimed faults
+ * @param further additional random faults
+ * @param aimed faults aimed at critical moments
  */
 public record FaultPlan(
     int voterCount,
@@ -60,12 +59,15 @@ public record FaultPlan(
     boolean hasClientLoop,
     Further further,
     Aimed aimed) {
-  /** By more than this clocks must not differ where leaders read by a lease. */
+  /** The maximum clock drift at which leaders may serve reads under a lease. */
   static final int MAX_LEASE_DRIFT_PERCENT = 14;
 
   public static final long MAX_PATIENCE_MICROS = 3_000_000;
 
-  /** How long clients wait: less where a new leader is to be found before the old one is gone. */
+  /**
+   * The longest time that a client waits for a reply. It is shorter with aimed faults, so that
+   * clients find the new leader before the old one steps down.
+   */
   public long maxPatienceMicros() {
     return aimed.isNothing() ? MAX_PATIENCE_MICROS : MAX_PATIENCE_MICROS / 20;
   }
@@ -114,20 +116,23 @@ public record FaultPlan(
   }
 
   /**
-   * More of them.
+   * Additional random faults.
    *
-   * @param bridgeChance per fault interval, of two sides that only one node can reach
-   * @param clogChance per fault interval, of a link that holds everything back for a while
-   * @param wipeChance per fault interval, of a disk that is lost for good with its number
+   * @param bridgeChance the chance per fault interval of a partition in which only one node reaches
+   *     both sides
+   * @param clogChance the chance per fault interval that a link holds back its messages for a while
+   * @param wipeChance the chance per fault interval that a node loses its disk and never returns
    * @param clockSkewMillis how far wall clocks differ
-   * @param clockJumpChance per node and fault interval, of a wall clock that is set
-   * @param clockJumpMillis by how much at most, either way
-   * @param stateFaultChance per commit of the state, of a crash around it or of a full disk
-   * @param stateLossChance per crash, of a state whose last commit is absent
-   * @param maxIntervalMicros between two occasions for faults
-   * @param changesAtOnce how many changes of the membership are asked on an occasion
-   * @param stateLostChance per crash, of a state that is not there any more, though the log is
-   * @param hasWire whether messages are made to bytes and back; it is no fault, and costs time
+   * @param clockJumpChance the chance of a wall clock jump, per node and fault interval
+   * @param clockJumpMillis the largest jump, forward or back
+   * @param stateFaultChance the chance of a crash or a full disk when the state is committed
+   * @param stateLossChance the chance that a crash loses the state's last commit
+   * @param maxIntervalMicros the maximum fault interval, which is the time between two rounds of
+   *     faults
+   * @param changesAtOnce how many membership changes are requested at a time
+   * @param stateLostChance the chance that a crash loses the whole state but not the log
+   * @param hasWire whether messages are encoded and decoded in transit; this is not a fault, and it
+   *     slows the run
    */
   public record Further(
       double bridgeChance,
@@ -160,15 +165,16 @@ public record FaultPlan(
   }
 
   /**
-   * What {@link AimedFaults} does. A seed knows one of them, or all a little, or none.
+   * The settings for {@link AimedFaults}. A seed focuses on one fault, uses all at a low rate, or
+   * uses none.
    *
    * @param upstartChance per new leader
-   * @param joinSplitChance per configuration with further voters
+   * @param joinSplitChance per configuration that adds voters
    * @param usurperChance per fault interval
    * @param lateAnswersChance per fault interval
    * @param strandChance per fault interval
-   * @param isEager whether changes of the membership are asked for all the time
-   * @param hasLeases whether leaders read by a lease, in any case
+   * @param isEager whether membership changes are requested constantly
+   * @param hasLeases whether to force lease reads on for this run
    */
   public record Aimed(
       double upstartChance,
@@ -196,23 +202,29 @@ public record FaultPlan(
       return equals(NOTHING);
     }
 
-    /** A voter that has missed a write is not elected, whatever others forget. */
+    /**
+     * Whether clients should rarely write. A usurper that has missed a write cannot be elected,
+     * even if the other voters forget their promises.
+     */
     boolean isMostlyRead() {
       return usurperChance > 0.2;
     }
 
-    /** With so many voters it shows best. */
+    /** The number of voters that best exposes the aimed fault, or {@code any} if there is none. */
     int voterCountOr(int any) {
       return upstartChance > 0.2 ? 5 : isNothing() ? any : 3;
     }
 
-    /** Where it is a matter of time, there is some. */
+    /** The minimum election timeout. Faults that depend on timing need a longer one. */
     int minElectionTicks() {
       return usurperChance > 0.2 || lateAnswersChance > 0.2 ? 15 : 1;
     }
   }
 
-  /** Half of the seeds know the fault, each in another measure. */
+  /**
+   * Draws the chance of a fault: 0 for half of the seeds, otherwise a random value up to {@code
+   * most}.
+   */
   private static double some(SimRandom random, double most) {
     return random.chance(0.5) ? most * random.between(1, 100) / 100 : 0;
   }

@@ -10,8 +10,8 @@ final class RegisterClient extends SimClient {
   private final RegisterWorkload workload;
 
   /**
-   * A reader stays with a leader that the other nodes have replaced. Only so can it notice that
-   * this leader serves old data.
+   * The chance that a request is a read. A client that only reads stays with a deposed leader,
+   * which is the only way to notice that this leader serves stale data.
    */
   private final double readChance;
 

@@ -32,7 +32,7 @@ final class RegisterHistory {
 
   private final Map<Integer, RegisterVersions> versionsByKey = new HashMap<>();
 
-  /** By id. */
+  /** The ids of the operations that were reported as not executed. */
   private final BitSet notExecuted = new BitSet();
 
   private long completedIndex;
@@ -121,7 +121,7 @@ final class RegisterHistory {
         () -> operation + " counted " + counter + " at " + index);
   }
 
-  /** A node answers a read with the state after an index. */
+  /** A node answers a read with its state as of an index. */
   void onRead(RegisterOperation operation, long index, long value) {
     require(
         index >= operation.floorIndex,

@@ -22,13 +22,13 @@ final class RegisterState {
   private final TreeMap<Integer, Long> registers = new TreeMap<>();
 
   /**
-   * @param configuration before the first entry
+   * @param configuration the configuration in force before the first entry
    */
   RegisterState(Configuration configuration) {
     this.configuration = configuration;
   }
 
-  /** The state was lost. */
+  /** Creates a placeholder for a lost state. */
   static RegisterState lost() {
     RegisterState lost = new RegisterState(Configuration.NONE);
     lost.appliedIndex = StateMachine.LOST;

@@ -1,15 +1,18 @@
 package heartwood.simulation;
 
 /**
- * What all simulated clients share: they begin at a random moment, ask until they are ended, and
- * count their answers. Confined to the simulation.
+ * The base class of simulated clients. A client starts at a random moment, sends requests until it
+ * is stopped, and counts the replies. Confined to the simulation.
  */
 public abstract class SimClient implements Workload.User {
   protected final Simulation simulation;
   protected final SimRandom random;
   protected final EventQueue events;
 
-  /** The answers of each kind since the client began. The end of a run waits for them. */
+  /**
+   * The numbers of writes and reads answered since the client started. At the end of a run, the
+   * probe client must complete one of each.
+   */
   protected long writes;
 
   protected long reads;

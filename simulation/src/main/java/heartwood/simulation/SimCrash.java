@@ -1,6 +1,8 @@
 package heartwood.simulation;
 
-/** The process dies in the middle of its work. Thrown up to the executor that ran it. */
+/**
+ * Simulates a process dying in the middle of a task. Propagates to the executor that ran the task.
+ */
 public final class SimCrash extends Error {
   private static final long serialVersionUID = 1L;
 

@@ -73,7 +73,10 @@ public final class SimDisk implements LogStore {
     }
   }
 
-  /** A long truncation is done in slices from the end. Here only the first slice was done. */
+  /**
+   * Simulates a partial truncation. A long truncation works in slices from the end, so a crash can
+   * interrupt it.
+   */
   private void cutSome(LogBatch batch) {
     if (batch.entries().isEmpty()) {
       return;

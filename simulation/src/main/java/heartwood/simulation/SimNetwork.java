@@ -14,7 +14,7 @@ import java.util.Set;
  * cut in one or both directions. Confined to the simulation.
  */
 final class SimNetwork {
-  /** For the trace, which formats a message only when somebody reads the text. */
+  /** A sent message in the trace. It is formatted only when the trace is read. */
   private record Sent(NodeId to, Message message) {
     @Override
     public String toString() {
@@ -107,7 +107,7 @@ final class SimNetwork {
     cutAround(1 << (node.number() - 1));
   }
 
-  /** Cuts the nodes into two sides that only one node can reach. */
+  /** Partitions the nodes so that only one node can reach both sides. */
   void bridge() {
     int nodeCount = isCut.length - 1;
     int pivot = 1 + random.below(nodeCount);
@@ -175,7 +175,7 @@ final class SimNetwork {
     }
   }
 
-  /** Cuts all links between a set of nodes and the others, or only those out of the set. */
+  /** Cuts all links between a set of nodes and the others, or only those leading out of the set. */
   private void cutAround(int side) {
     int nodeCount = isCut.length - 1;
     boolean oneWay = plan.isAsymmetric() && random.chance(0.5);

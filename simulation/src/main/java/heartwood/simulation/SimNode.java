@@ -54,7 +54,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
 
   private long stalledUntilMicros;
 
-  /** A counter of the running process at the last check. */
+  /** The read counters of the running process, as of the last check. */
   private long seenLeaseReads;
 
   private long seenFollowerReads;
@@ -166,7 +166,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     scheduleCheckpoint(mine);
   }
 
-  /** The time on this node's clock, which runs as fast as its ticks. */
+  /** Creates a lease on this node's clock, which drifts at the same rate as its ticks. */
   private LeaderLease lease() {
     NodeClock clock = NodeClock.of(this::monotonicNanos, () -> 0);
     long lengthNanos = LeaderLease.lengthNanos(options.core(), 1000 * TICK_MICROS);
@@ -288,9 +288,8 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
             onLoop(
                 node -> {
                   tick(node);
-                  scheduleTick(
-                      mine); // Two ticks never come at once, even after a long pause of the
-                  // process.
+                  // Two ticks never come at once, even after a long process pause.
+                  scheduleTick(mine);
                 });
           }
         });
@@ -339,8 +338,7 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
   void receive(NodeId from, Message message) {
     onLoop(
         node -> {
-          // News about nodes travel with the messages, on the same connections and at least as
-          // often.
+          // Node status travels on the same connections as Raft messages, and at least as often.
           server.heardClock(from, simulation.node(from).clockMillis());
           node.receive(from, message);
         });
@@ -355,10 +353,9 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
   }
 
   /**
-   * Asks this node for a change of the members. A node that was paused may only read the request
-   * after the faults have ended. It drops the request then: which nodes stay broken was chosen for
-   * the configurations that were possible without this change, so the new one might have no
-   * majority.
+   * Asks this node for a membership change. A paused node may not see the request until the faults
+   * have ended, and then drops it. By then the permanently broken nodes have been chosen without
+   * regard to this change, so the new configuration might have no healthy majority.
    */
   void changeMembership(MembershipChange change) {
     onLoop(

@@ -27,7 +27,7 @@ public final class SimRandom {
     return probability > 0 && (random.nextLong() >>> 11) * 0x1.0p-53 < probability;
   }
 
-  /** A mostly small number, sometimes up to the limit, as real delays are. */
+  /** A random number that is usually small but can reach the limit, like a real delay. */
   public long skewedUpTo(long limit) {
     long high = limit >>> random.nextInt(6);
     return high == 0 ? 0 : between(0, high);

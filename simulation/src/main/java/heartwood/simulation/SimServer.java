@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SimServer extends StateMachine, SnapshotStore {
   /**
-   * Starts a process with the durable state of the last one, and returns that state's
+   * Starts a process with the durable state of the previous process, and returns that state's
    * configuration.
    */
   Configuration open(SimThreads threads);
@@ -26,16 +26,16 @@ public interface SimServer extends StateMachine, SnapshotStore {
   /** Called once per tick of Raft. Raft loop. */
   void onTick();
 
-  /** Raft loop. */
+  /** Called on the raft loop when the role, the term or the known leader changes. */
   void onRoleChanged(Role role, long term, @Nullable NodeId leader);
 
   /** Receives a peer's wall-clock time. Raft loop. */
   default void heardClock(NodeId peer, long wallMillis) {}
 
-  /** Another configuration is in force. Raft loop. */
+  /** Called on the raft loop when a new configuration takes effect. */
   default void onConfigurationChanged(Configuration configuration) {}
 
-  /** Raft loop. */
+  /** Called on the raft loop when the node may be ready for another proposal. */
   void onProposalSlot();
 
   /** Called on the leader when reads of a follower wait for log time to advance. Raft loop. */
@@ -59,7 +59,7 @@ public interface SimServer extends StateMachine, SnapshotStore {
   /** Throws unless the state is the right one for its applied index. */
   void requireAgrees();
 
-  /** The snapshots of this node. They survive its processes. */
+  /** The snapshots of this node. They survive restarts. */
   SimSnapshots snapshots();
 
   @Override

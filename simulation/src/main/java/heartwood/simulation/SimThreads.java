@@ -3,8 +3,8 @@ package heartwood.simulation;
 /**
  * The threads of one process, each with its own typical delays. Confined to the simulation.
  *
- * @param loop of Raft
- * @param clients the event loop of the clients; it may be that of Raft
+ * @param loop the raft loop
+ * @param clients the event loop of the clients; it may be the raft loop
  * @param log writes the log
  * @param apply runs commands
  * @param snapshot stages, receives and compacts

@@ -118,7 +118,7 @@ public final class Simulation {
             (int) random.between(1, random.chance(0.5) ? 1 << 20 : 2_000),
             (int) random.between(1_000, 1 << 20),
             random.between(500, 1 << 20));
-    // In a third of the runs no entry is held back, in a third a few, in a third all that may be.
+    // The leader holds back no entries, a few, or as many as it can, each in a third of the runs.
     int[] heldBytes = {0, 300, 1 << 20};
     return new NodeOptions(
         core.withMaxHeldBytes(heldBytes[core.maxWindowBytes() % heldBytes.length]),
@@ -134,7 +134,7 @@ public final class Simulation {
   /**
    * Runs both phases.
    *
-   * @param faultySteps length of the first
+   * @param faultySteps the number of steps in the first phase
    * @throws SimulationFailure if an invariant was broken; the message has the details
    */
   public Result run(long faultySteps) {
@@ -232,7 +232,7 @@ public final class Simulation {
     events.schedule(disturbanceMicros(), this::disturb);
   }
 
-  /** Asks for a random change of the members. Many such requests are refused. */
+  /** Picks a random membership change. Many of them will be refused. */
   private MembershipChange someChange() {
     NodeId node = someNode().id();
     return switch (random.below(5)) {
@@ -304,8 +304,8 @@ public final class Simulation {
   }
 
   /**
-   * A disk was lost during a change of the members. Then the cluster may stay without a leader, and
-   * only safety can be checked.
+   * Ends the run with the safety checks. These are the only checks possible if a disk lost during a
+   * membership change has left the cluster without a majority.
    */
   private void endWithoutMajority() {
     users.forEach(Workload.User::end);
@@ -343,7 +343,7 @@ public final class Simulation {
     }
   }
 
-  /** Faults that last until the end. They always leave a majority intact. */
+  /** May inject faults that last until the end of the run. They always leave a majority intact. */
   private void breakMinority() {
     if (!random.chance(0.5)) {
       return;
@@ -386,7 +386,7 @@ public final class Simulation {
     return !deadForGood.contains(node) && !broken.contains(node);
   }
 
-  /** Whether no change of the members is under way, and none is waiting. */
+  /** Whether no membership change is under way, and none is waiting. */
   private boolean isSettled() {
     RaftCore leader = someLeader().core();
     return leader != null
@@ -432,7 +432,7 @@ public final class Simulation {
     return new SimulationFailure(text.toString(), failure);
   }
 
-  /** Whether this failure is that of a bad disk. */
+  /** Whether this failure was caused by a bad disk. */
   boolean isDiskFailure(Throwable failure) {
     return mode.isDiskFailure(failure);
   }

@@ -3,8 +3,8 @@ package heartwood.simulation;
 import java.util.function.Supplier;
 
 /**
- * An invariant was broken. This is an error, so that the code under test does not catch it as an
- * exception of its own.
+ * An invariant was broken. This is an {@code Error}, so that the code under test does not catch it
+ * as an exception of its own.
  */
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1L;

@@ -5,7 +5,7 @@ import heartwood.raft.message.Configuration;
 import java.util.List;
 
 /**
- * The use of a simulated cluster: the servers above Raft, their clients, and the check of the
+ * What runs on a simulated cluster: the servers above Raft, their clients, and the check of the
  * clients' answers. Confined to the simulation.
  */
 public interface Workload {
@@ -17,7 +17,7 @@ public interface Workload {
     /** Creates the workload of a new run. It may use the seed's random values. */
     Workload workload(Simulation simulation, SimRandom random);
 
-    /** Whether this failure is that of a bad disk, after which the process may start again. */
+    /** Whether this failure was caused by a bad disk, after which the process may start again. */
     default boolean isDiskFailure(Throwable failure) {
       return failure instanceof LogException;
     }

@@ -8,25 +8,28 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.teavm.jso.JSExport;
 
-/** What the page calls: one world to play with, and runs of seeds. Confined to the page. */
+/**
+ * The API that the web page calls to control an interactive cluster and to run seeded simulations.
+ * Confined to the page.
+ */
 public final class Browser {
   private static World world = new World(1);
 
   private Browser() {}
 
-  /** A new world. The same seed and the same calls after it lead to the same world. */
+  /** Creates a new world. Repeating the seed and the calls that follow reproduces it exactly. */
   @JSExport
   public static void begin(int seed) {
     world = new World(seed);
   }
 
-  /** A millisecond passes. Returns whether anything happened in it. */
+  /** Advances time by one millisecond. Returns whether anything happened. */
   @JSExport
   public static boolean tick() {
     return world.tick();
   }
 
-  /** All there is to draw, and what happened since the last call, as JSON. */
+  /** Returns the state to draw and the events since the last call, as JSON. */
   @JSExport
   public static String state() {
     return world.describe();
@@ -42,7 +45,10 @@ public final class Browser {
     world.start(node);
   }
 
-  /** Cuts the nodes of these bits (1 shifted by the node's number) off from the others; 0: none. */
+  /**
+   * Cuts a set of nodes off from the others. Bit n of the mask selects node n; 0 heals the
+   * partition.
+   */
   @JSExport
   public static void cut(int side) {
     world.cut(side);
@@ -53,7 +59,7 @@ public final class Browser {
     world.disturb(lossPercent, extraMillis);
   }
 
-  /** Asks a node for a write, {@code key=value}. */
+  /** Sends a write of the form {@code key=value} to a node. */
   @JSExport
   public static void put(int node, String write) {
     world.put(node, write);
@@ -65,25 +71,28 @@ public final class Browser {
     world.get(node, key);
   }
 
-  /** Has the leader hand over to a node. */
+  /** Asks the leader to transfer leadership to a node. */
   @JSExport
   public static void transfer(int node) {
     world.transfer(node);
   }
 
-  /** Every running node replaces what it has applied by a snapshot. */
+  /** Makes every running node replace its applied log entries with a snapshot. */
   @JSExport
   public static void compact() {
     world.compact();
   }
 
-  /** What {@code heartwood simulate --seed} runs and prints in core mode. */
+  /** Runs a seed as {@code heartwood simulate --seed} does in core mode, and returns the result. */
   @JSExport
   public static String run(String seed, int steps) {
     return new Simulation(Long.parseLong(seed), RegisterWorkload.MODE).run(steps).toString();
   }
 
-  /** The same with {@code --trace}: every line, and the result or the failure as the last. */
+  /**
+   * Like {@link #run}, but returns the whole trace, as {@code --trace} does. The result or the
+   * failure comes last.
+   */
   @JSExport
   public static String trace(String seed, int steps) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -3,12 +3,12 @@ package heartwood.simulator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a person should hear of; the page makes a sentence of it. Immutable.
+ * An event to show to the user. The page turns it into a sentence. Immutable.
  *
- * @param what the kind of event, a word that the page knows
- * @param node whom it happened to; 0: the network
+ * @param what the kind of event, as a keyword that the page recognizes
+ * @param node the affected node, or 0 for the network
  * @param detail the leader, the number of entries, or a write as {@code key=value}
- * @param who bits of the nodes that made it so: who voted, or who has stored the entry
+ * @param who a bit mask of the nodes involved, such as those that voted or stored the entry
  */
 record Fact(long atMillis, String what, int node, long term, @Nullable String detail, int who) {
   void write(Json json) {

@@ -11,9 +11,9 @@ import heartwood.raft.message.Message.RequestVoteReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way. Immutable.
+ * A message in flight. Immutable.
  *
- * @param snapshot the state that travels; null: a message of the core
+ * @param snapshot the snapshot being transferred, or null for an ordinary Raft message
  */
 record Flight(
     int from,
@@ -24,7 +24,7 @@ record Flight(
     @Nullable Message message,
     @Nullable PlaySnapshot snapshot) {
 
-  /** The mark that the page draws. */
+  /** The kind of symbol that the page draws for this message. */
   private String kind() {
     if (snapshot != null) {
       return "snapshot";

@@ -2,11 +2,16 @@ package heartwood.simulator;
 
 import org.jspecify.annotations.Nullable;
 
-/** Writes what the page reads: objects and arrays of numbers and plain words. Confined. */
+/**
+ * Writes JSON for the page: objects and arrays of numbers, booleans and simple strings. Confined to
+ * the page.
+ */
 final class Json {
   private final StringBuilder text = new StringBuilder();
 
-  /** Begins an object or an array, as the value of a name or, without one, of an array. */
+  /**
+   * Begins an object or an array. It is a named member, or an array element if the name is null.
+   */
   Json open(@Nullable String name, char bracket) {
     begin(name);
     text.append(bracket);
@@ -30,7 +35,10 @@ final class Json {
     return this;
   }
 
-  /** Words of this module and what stands in the page's two fields: quotes are the only danger. */
+  /**
+   * Writes a string, escaping quotes and backslashes and replacing control characters with spaces.
+   * That is enough for text from this module and from the page's two input fields.
+   */
   Json put(@Nullable String name, @Nullable String value) {
     begin(name);
     if (value == null) {

@@ -24,9 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one {@link RaftCore}: keeps its log and data, which outlive a stop, and does what it asks
- * for. The disk takes no time, so that a write is durable before anything else happens. Confined to
- * its world.
+ * Runs one {@link RaftCore} and carries out its effects. The log and the data survive a stop. Disk
+ * writes take no time, so a write is durable before anything else happens. Confined to its world.
  */
 final class PlayNode {
   private static final CoreOptions OPTIONS = CoreOptions.DEFAULT.withTimes(10, 4);
@@ -35,7 +34,7 @@ final class PlayNode {
   private final int number;
   private final Configuration configuration;
 
-  // What lies on the disk.
+  // Persistent state.
 
   private long currentTerm;
   private @Nullable NodeId votedFor;
@@ -49,14 +48,14 @@ final class PlayNode {
   private Map<String, String> data = new TreeMap<>();
   private long appliedIndex;
 
-  // What lasts as long as the process.
+  // Volatile state.
 
-  /** Null: the node is stopped. */
+  /** Null while the node is stopped. */
   private @Nullable RaftCore core;
 
   private final ArrayDeque<Input> inputs = new ArrayDeque<>();
 
-  /** Bits of the nodes that would vote, or have voted, for this one. */
+  /** A bit mask of the nodes that granted this node a pre-vote or a vote. */
   private int votes;
 
   private final Map<Long, String> keysByReadId = new TreeMap<>();
@@ -87,7 +86,7 @@ final class PlayNode {
     return currentTerm;
   }
 
-  // ---- What happens to it ----
+  // ---- Inputs ----
 
   void start() {
     core =
@@ -124,7 +123,7 @@ final class PlayNode {
     run(new Input.Receive(new NodeId(from), message));
   }
 
-  /** Takes inputs one after the other: doing what one asks for may lead to another. */
+  /** Processes inputs one at a time, because the effects of one input may produce another. */
   void run(Input first) {
     inputs.addLast(first);
     if (inputs.size() > 1) {
@@ -143,7 +142,7 @@ final class PlayNode {
     inputs.clear();
   }
 
-  // ---- What it is asked to do ----
+  // ---- Effects ----
 
   private void act(Effect effect) {
     if (effect instanceof Effect.Persist persist) {
@@ -171,7 +170,7 @@ final class PlayNode {
     } else if (effect instanceof Effect.Proposed place) {
       waitingByIndex.put(place.index(), new Waiting(place.term(), proposed));
     }
-    // ConfigurationChanged asks for nothing here.
+    // ConfigurationChanged needs no action here.
   }
 
   private void write(Effect.Persist persist) {
@@ -230,7 +229,7 @@ final class PlayNode {
     String detail = leader == null ? null : leader.toString();
     world.tell(changed.role().name(), number, changed.term(), detail, votes);
     if (changed.role() == Role.PRE_CANDIDATE || changed.role() == Role.CANDIDATE) {
-      votes = 1 << number; // Those that were told made it so; from here on others count.
+      votes = 1 << number; // The previous votes were just reported; start a new count.
     }
   }
 
@@ -285,7 +284,7 @@ final class PlayNode {
     run(new Input.SnapshotInstalled(id, configuration));
   }
 
-  /** Forgets the entries that the data reflect. */
+  /** Deletes the log entries that are already applied. */
   void compact() {
     if (core != null && appliedIndex > baseIndex) {
       forget(appliedIndex);
@@ -336,7 +335,7 @@ final class PlayNode {
 
   // ---- What the page sees ----
 
-  /** Writes its state, with the times of the election timer in milliseconds. */
+  /** Writes this node's state, with the times of the election timer in milliseconds. */
   void write(Json json, int millisSinceTick) {
     RaftCore mine = core;
     json.open(null, '{').put("id", "n" + number).put("up", mine != null);

@@ -13,13 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Five nodes and the network between them, one millisecond at a time. Messages take longer than in
- * a real network, so that one sees them. Confined to the page.
+ * Simulates five nodes and the network between them, one millisecond at a time. Messages take
+ * longer than in a real network, so that the user can see them. Confined to the page.
  */
 final class World {
   static final int NODES = 5;
 
-  /** Of Raft's time; each node's ticks fall on another millisecond. */
+  /** The length of a Raft tick. Each node ticks at a different millisecond. */
   static final int TICK_MILLIS = 10;
 
   private static final int DELAY_MILLIS = 11;
@@ -29,12 +29,12 @@ final class World {
   private final List<PlayNode> nodes = new ArrayList<>();
   private List<Flight> flights = new ArrayList<>();
 
-  /** What happened since the page asked last. */
+  /** The events since the page last asked for the state. */
   private final List<Fact> facts = new ArrayList<>();
 
   private long nowMillis;
 
-  /** Bits of the nodes on one side of the wall; 0: there is none. */
+  /** A bit mask of the nodes on one side of the partition; 0 if there is no partition. */
   private int wall;
 
   private int lossPercent;
@@ -67,7 +67,9 @@ final class World {
 
   // ---- Time ----
 
-  /** A millisecond passes. Returns whether a message arrived or something was told in it. */
+  /**
+   * Advances time by one millisecond. Returns whether a message arrived or an event was reported.
+   */
   boolean tick() {
     hasHappened = false;
     nowMillis++;
@@ -107,7 +109,7 @@ final class World {
     fly(from, to, DELAY_MILLIS, message.term(), message, null);
   }
 
-  /** A node asks another for its snapshot: what comes is drawn, the question is not. */
+  /** Pulls a snapshot from another node. The page draws the transfer but not the request. */
   void pull(int to, SnapshotId wanted) {
     int from = wanted.node().number();
     boolean isUnderWay =
@@ -135,7 +137,7 @@ final class World {
     return (wall >> one & 1) != (wall >> other & 1);
   }
 
-  // ---- What a hand, or a scene, can do ----
+  // ---- Actions of the user or a scripted scene ----
 
   void stop(int number) {
     boolean led = node(number).isLeader();
@@ -148,7 +150,7 @@ final class World {
     node(number).start();
   }
 
-  /** Cuts the nodes of these bits off from the others; 0 takes the wall away. */
+  /** Cuts the nodes in this bit mask off from the others; 0 heals the partition. */
   void cut(int side) {
     wall = side;
     tell(side == 0 ? "healed" : "cut", 0, 0, null, side);
@@ -185,7 +187,7 @@ final class World {
     nodes.forEach(PlayNode::compact);
   }
 
-  // ---- What is told ----
+  // ---- Reporting to the page ----
 
   void tell(String what, int node, long term, @Nullable String detail, int who) {
     hasHappened = true;
@@ -205,7 +207,7 @@ final class World {
     return holders;
   }
 
-  /** All there is to draw, and what happened since the last call, as JSON. */
+  /** Returns the state to draw and the events since the last call, as JSON. */
   String describe() {
     Json json = new Json().open(null, '{').put("now", nowMillis).put("wall", wall);
     json.open("nodes", '[');

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The configurations in the log, and the one before them. The last one is in force, even if it is
- * not committed yet (Raft §6). If it is cut from the log, the one before it is in force again.
- * Confined to the core.
+ * Tracks the configurations in the log, and the base configuration that precedes them. The last one
+ * is in force, even if it is not committed yet (Raft §6). If it is cut from the log, the one before
+ * it is in force again. Confined to the core.
  */
 public final class ConfigurationLog {
   private final TreeMap<Long, Configuration> byIndex = new TreeMap<>();
@@ -21,7 +21,7 @@ public final class ConfigurationLog {
     byIndex.putAll(above);
   }
 
-  /** For a log without configurations above the base. */
+  /** Creates an instance for a log that has no configurations after the base. */
   public ConfigurationLog(Configuration base) {
     this(base, Map.of());
   }

@@ -11,8 +11,8 @@ package heartwood.raft.core;
  * @param maxWindowBytes bytes that may be in flight to one follower
  * @param maxUncommittedBytes bytes that may wait for a majority; beyond that, proposals are
  *     rejected
- * @param maxHeldBytes bytes of entries that may wait until the next tick for a follower that the
- *     majority does not need; 0: every follower gets every entry at once
+ * @param maxHeldBytes how many bytes of entries the leader may hold back until the next tick from a
+ *     follower that it does not need for a majority. If 0, every follower gets every entry at once
  */
 public record CoreOptions(
     int electionTimeoutTicks,
@@ -50,7 +50,10 @@ public record CoreOptions(
         0);
   }
 
-  /** A copy with other times. One method sets both, because they are checked together. */
+  /**
+   * A copy with a different election timeout and heartbeat interval. One method sets both, because
+   * they are checked together.
+   */
   public CoreOptions withTimes(int electionTimeoutTicks, int heartbeatTicks) {
     return new CoreOptions(
         electionTimeoutTicks,
@@ -61,7 +64,7 @@ public record CoreOptions(
         maxHeldBytes);
   }
 
-  /** A copy with another limit for AppendEntries. */
+  /** A copy with a different limit for AppendEntries. */
   public CoreOptions withMaxAppendBytes(int maxAppendBytes) {
     return new CoreOptions(
         electionTimeoutTicks,
@@ -72,7 +75,7 @@ public record CoreOptions(
         maxHeldBytes);
   }
 
-  /** A copy with another limit for bytes in flight to one follower. */
+  /** A copy with a different limit for bytes in flight to one follower. */
   public CoreOptions withMaxWindowBytes(int maxWindowBytes) {
     return new CoreOptions(
         electionTimeoutTicks,
@@ -83,7 +86,7 @@ public record CoreOptions(
         maxHeldBytes);
   }
 
-  /** A copy with another limit for uncommitted bytes. */
+  /** A copy with a different limit for uncommitted bytes. */
   public CoreOptions withMaxUncommittedBytes(long maxUncommittedBytes) {
     return new CoreOptions(
         electionTimeoutTicks,
@@ -94,7 +97,7 @@ public record CoreOptions(
         maxHeldBytes);
   }
 
-  /** A copy with another limit for entries that wait for the next tick. */
+  /** A copy with a different limit for entries that are held back until the next tick. */
   public CoreOptions withMaxHeldBytes(int maxHeldBytes) {
     return new CoreOptions(
         electionTimeoutTicks,

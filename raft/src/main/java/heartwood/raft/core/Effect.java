@@ -32,8 +32,8 @@ public sealed interface Effect {
    * may the messages be sent. Persists must be done in the order of their sequence; several may be
    * joined into one write.
    *
-   * @param entries written at their indexes, after the old entries from the first index on are cut;
-   *     may be empty
+   * @param entries the entries to write; may be empty. First truncate the log at the index of the
+   *     first one
    * @param hardStateChanged whether term or vote differ from the previous persist. If not, and if
    *     there are no entries, there is nothing to write, and only the order of the messages matters
    */
@@ -67,7 +67,7 @@ public sealed interface Effect {
       NOT_READY,
       NO_SUCH_MEMBER,
       MEMBER_ALREADY,
-      /** The configuration already is as requested. */
+      /** The configuration already matches the request. */
       NOTHING_TO_CHANGE,
       /** Too few of the future voters are reachable. */
       NO_QUORUM
@@ -77,15 +77,13 @@ public sealed interface Effect {
   /** Every read up to this id may be answered from a state that has applied {@code index}. */
   record ReadReady(long readId, long index) implements Effect {}
 
-  /** This node cannot answer the reads up to this id that are not ready yet. */
+  /** The reads up to this id that are still waiting have failed: this node cannot answer them. */
   record ReadFailed(long readId) implements Effect {}
 
   /** The role, the term or the known leader has changed. */
   record RoleChanged(Role role, long term, @Nullable NodeId leader, String why) implements Effect {}
 
-  /**
-   * Another configuration is in force, committed or not. It names the peers and their addresses.
-   */
+  /** A new configuration is in force, committed or not. It names the peers and their addresses. */
   record ConfigurationChanged(Configuration configuration) implements Effect {}
 
   /** Stage a snapshot, because a follower needs entries that the log no longer has. */

@@ -20,7 +20,7 @@ final class Election {
     LOST
   }
 
-  /** For so many election timeouts without a leader, only voters stand for election. */
+  /** Non-voters may stand for election only after this many election timeouts without a leader. */
   private static final int TIMEOUTS_LEFT_TO_VOTERS = 3;
 
   private final RaftState state;
@@ -29,7 +29,7 @@ final class Election {
 
   private int elapsedTicks;
 
-  /** The present election timeout. It is random each time, so that votes rarely split. */
+  /** The current election timeout. It is random each time, so that votes rarely split. */
   private int deadlineTicks;
 
   /** The promise not to vote against a live leader. */
@@ -62,7 +62,7 @@ final class Election {
     return elapsedTicks;
   }
 
-  /** How long this node still waits for a leader, of {@link #deadlineTicks}. */
+  /** The ticks left until the election timeout, counting down from {@link #deadlineTicks}. */
   int ticksLeft() {
     return Math.max(0, deadlineTicks - elapsedTicks);
   }
@@ -71,7 +71,7 @@ final class Election {
     return deadlineTicks;
   }
 
-  /** Whether the node has heard from no leader for too long. */
+  /** Whether the election timeout has passed without a message from a leader. */
   boolean isOverdue() {
     return elapsedTicks >= deadlineTicks;
   }
@@ -83,7 +83,7 @@ final class Election {
 
   /**
    * After a restart the node does not know whether it heard from a leader recently, so it makes the
-   * promise.
+   * {@link VotePromise} anyway.
    */
   void onRestart() {
     promise.give(timeoutTicks());
@@ -149,10 +149,11 @@ final class Election {
   // ---- Asking for votes ----
 
   /**
-   * Whether this node must stand for election although it is no voter. A candidate whose log ends
-   * with this node's promotion needs its vote, and never gets it if this log is newer. The other
-   * voters may in turn need that candidate's vote. Then only this node can win. That is safe,
-   * because its own vote does not count (thesis §4.2.2), and it hands over after its first commit.
+   * Whether this node must stand for election even though it is not a voter. A candidate whose log
+   * ends with this node's promotion needs this node's vote, but never gets it if this node's log is
+   * newer. The other voters may in turn need that candidate's vote. In that case only this node can
+   * win. This is safe because its own vote does not count (thesis §4.2.2). It transfers leadership
+   * after its first commit.
    */
   boolean mustBreakDeadlock(RequestVote request) {
     return elapsedTicks >= TIMEOUTS_LEFT_TO_VOTERS * deadlineTicks
@@ -176,8 +177,8 @@ final class Election {
   }
 
   /**
-   * Records a vote for this node, whatever the voter said before: its own vote, or a promise in a
-   * pre-vote.
+   * Records a vote for this node, overriding any earlier reply from that voter. Used for this
+   * node's own vote and for granted pre-votes.
    */
   void grant(NodeId voter) {
     votes.put(voter, true);

@@ -28,7 +28,7 @@ final class FollowerLog {
     this.outbox = outbox;
   }
 
-  /** Handles AppendEntries of the present leader. This node must already follow it. */
+  /** Handles AppendEntries from the current leader. This node must already follow it. */
   void onAppendEntries(NodeId from, AppendEntries append) {
     long prevLogIndex = append.prevLogIndex();
     List<LogEntry> entries = append.entries();

@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
  * <p>Only one request is open at a time. Reads that arrive in the meantime share the next one. A
  * request may be sent twice. Either reply is valid, because the leader confirmed its leadership
  * after the first request was sent, and so after all its reads had arrived. A request's number is
- * never reused, not even after a restart, because the first number is a random one of 64 bits. So a
+ * never reused, not even after a restart, because the first number is a random 64-bit value. So a
  * late reply matches no other request.
  *
  * <p>When the node loses its leader or follows another one, the reads fail: {@link #fail}.
@@ -85,7 +85,7 @@ final class FollowerReads {
   }
 
   /**
-   * Whether the first read has waited too long: the leader is silent, or this node's log is far
+   * Whether the oldest read has waited too long: the leader is silent, or this node's log is far
    * behind.
    */
   boolean isOverdue(int limitTicks) {

@@ -63,7 +63,7 @@ final class Followers {
     return progress == null ? 0 : progress.matchIndex();
   }
 
-  /** Whether the leader and the followers ahead of this one are a majority. */
+  /** Whether the leader and the followers ahead of this one form a majority. */
   boolean hasQuorumAheadOf(Progress follower) {
     return Quorum.agrees(
         state.configuration(),
@@ -73,7 +73,7 @@ final class Followers {
         });
   }
 
-  /** Sends every entry at once to a follower for a while. */
+  /** Briefly stops holding entries back from this follower. */
   void hurry(NodeId peer) {
     Progress progress = progressByPeer.get(peer);
     if (progress != null) {

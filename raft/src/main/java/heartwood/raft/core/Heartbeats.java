@@ -5,7 +5,7 @@ import heartwood.raft.message.NodeId;
 
 /**
  * A leader's heartbeats (Raft §5.2). They also tell followers what is committed, and carry the
- * number of the present read round, which followers confirm. Confined to the core.
+ * number of the current read round, which followers confirm. Confined to the core.
  */
 final class Heartbeats {
   private final RaftState state;
@@ -41,7 +41,7 @@ final class Heartbeats {
     elapsedTicks += count;
   }
 
-  /** The next tick will send the commit index, unless entries do so before. */
+  /** Makes the next tick send the new commit index, unless heartbeats are broadcast before then. */
   void onCommitAdvanced() {
     commitNoticeDue = true;
   }

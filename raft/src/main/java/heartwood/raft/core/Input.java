@@ -24,8 +24,8 @@ public sealed interface Input {
   record Tick() implements Input {}
 
   /**
-   * This number of ticks was missed, because the runner was busy or suspended. It only makes a
-   * leader send its next heartbeat sooner, because the followers' clocks did not stop.
+   * The runner missed {@code count} ticks because it was busy or suspended. The only effect is that
+   * a leader sends its next heartbeat sooner, because the followers' clocks did not stop.
    */
   record TicksMissed(int count) implements Input {}
 
@@ -68,7 +68,10 @@ public sealed interface Input {
   /** The runner could not stage a snapshot. The core will ask again later. */
   record SnapshotNotStaged() implements Input {}
 
-  /** A pulled snapshot has durably replaced the state, and the log was reset if it did not fit. */
+  /**
+   * A pulled snapshot has durably replaced the state, and the log was reset if it did not match the
+   * snapshot.
+   */
   record SnapshotInstalled(SnapshotId snapshot, Configuration configuration) implements Input {}
 
   /** The log has deleted its entries up to an index, which becomes the base. */
@@ -80,7 +83,7 @@ public sealed interface Input {
    */
   record TransferLeadership(@Nullable NodeId target) implements Input {}
 
-  /** A write to this node's log takes too long, or has finished after all. */
+  /** A write to this node's log has stalled, or a stalled write has finished. */
   record DiskStalled(boolean isStalled) implements Input {}
 
   /**
@@ -95,7 +98,7 @@ public sealed interface Input {
   /**
    * This node has lost its state and waits for a snapshot. In the meantime the runner does not
    * apply entries. The node still votes only for candidates whose logs are as up to date as its
-   * own. The core still asks the runner to apply committed entries; these wait.
+   * own. The core still asks the runner to apply committed entries; the runner defers them.
    */
   record StateLost() implements Input {}
 
@@ -111,6 +114,8 @@ public sealed interface Input {
    */
   record DiskLow(boolean isLow) implements Input {}
 
-  /** A client waits until all followers have the log, so the leader must not hold entries back. */
+  /**
+   * A client is waiting for all followers to catch up, so the leader must not hold entries back.
+   */
   record ReplicateNow() implements Input {}
 }

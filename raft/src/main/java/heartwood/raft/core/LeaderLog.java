@@ -16,7 +16,7 @@ final class LeaderLog {
 
   /**
    * The index of this leader's first entry. Until it is committed, the leader does not know which
-   * earlier entries are (Raft §8).
+   * earlier entries are committed (Raft §8).
    */
   private long ownTermIndex;
 

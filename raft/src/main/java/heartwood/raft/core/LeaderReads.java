@@ -42,7 +42,7 @@ final class LeaderReads {
   void onRequest(NodeId from, ReadIndexRequest request) {
     if (state.isLeader() && state.configuration().isMember(from)) {
       queue.addRequest(from, request.requestId());
-      followers.hurry(from); // It cannot answer before it has the entries.
+      followers.hurry(from); // The follower needs the entries before it can serve the reads.
     } else {
       outbox.send(
           from,
@@ -53,7 +53,7 @@ final class LeaderReads {
   /**
    * Begins a round once an entry of this term is committed; before that, the commit index may be
    * too low. The round first asks only the followers that completed the last one. If they are
-   * silent now, the next tick asks all.
+   * silent now, the next tick asks all followers.
    */
   void maybeBeginRound() {
     if (queue.canBegin() && leaderLog.knowsCommitted()) {

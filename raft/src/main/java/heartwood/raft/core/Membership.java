@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of the members. While the voters change, both majorities must agree (Raft §6). New
+ * Handles membership changes. While the voters change, both majorities must agree (Raft §6). New
  * members are learners first (thesis §4.2.1). {@link Reconfiguration} computes the new
  * configurations. Confined to the core.
  */
@@ -82,7 +82,7 @@ final class Membership {
   }
 
   /**
-   * Whether the present configuration is committed and not joint, so that no change is in progress.
+   * Whether the current configuration is committed and not joint, so that no change is in progress.
    */
   boolean isSettled() {
     return isCommitted() && !state.configuration().isJoint();
@@ -100,7 +100,7 @@ final class Membership {
     onConfigurationChanged();
   }
 
-  /** Handles a new configuration in force. */
+  /** Called when a new configuration takes effect. */
   void onConfigurationChanged() {
     outbox.add(new Effect.ConfigurationChanged(state.configuration()));
     if (state.isLeader()) {
@@ -143,7 +143,7 @@ final class Membership {
     }
   }
 
-  // ---- What comes with a snapshot, or with a repair ----
+  // ---- Configurations from snapshots and repaired entries ----
 
   /**
    * Adopts the configuration of an installed snapshot.
@@ -158,7 +158,7 @@ final class Membership {
   }
 
   /**
-   * Adopts a configuration that could not be read at the start and is repaired now.
+   * Adopts a configuration that could not be read at startup and has now been repaired.
    *
    * @return whether the configuration in force has changed
    */

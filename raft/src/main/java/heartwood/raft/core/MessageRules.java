@@ -40,26 +40,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The core stops when an invariant is violated. Without these checks a single faulty node could
  * stop every node that receives its messages (redisraft#643 to #651 are such crashes). So the
- * receiver checks each message first and drops it if there is an objection. The sender's next
- * message may be correct again. The checks only compare numbers with each other and with the
- * receiver's term and log. They cannot detect a false message that is plausible: Raft trusts its
- * members (Raft §2).
+ * receiver checks each message first and drops it if a check fails. The sender's next message may
+ * be correct again. The checks only compare numbers with each other and with the receiver's term
+ * and log. They cannot detect a false message that is plausible: Raft trusts its members (Raft §2).
  *
- * <p>Two kinds of messages pass, although they show that a majority has decided twice. Then the
- * core must stop, because every further reply may be wrong: a leader hears from another leader of
- * its own term (§5.2, Election Safety), or an entry differs from one that is committed here
- * (§5.4.3, Leader Completeness). A follower that hears from a second leader of the same term keeps
- * following the first; what it has acknowledged stays true.
+ * <p>Two kinds of messages are let through even though they prove that majorities made conflicting
+ * decisions. The core must then stop, because any further reply may be wrong. Either a leader hears
+ * from another leader of its own term (§5.2, Election Safety), or an entry differs from one that is
+ * committed here (§5.4.3, Leader Completeness). A follower that hears from a second leader of the
+ * same term keeps following the first; what it has acknowledged stays true.
  */
 public final class MessageRules {
-  /**
-   * The largest plausible jump of the term: with an election every 100 ms it takes thirteen years.
-   */
+  /** The largest plausible increase in the term: thirteen years of one election every 100 ms. */
   static final long MAX_TERM_STEP = 1L << 32;
 
   /**
    * The largest plausible index: ten million entries a second for fourteen thousand years. The sum
-   * of two does not overflow.
+   * of two indexes does not overflow.
    */
   static final long MAX_INDEX = 1L << 62;
 
@@ -218,7 +215,7 @@ public final class MessageRules {
     return heartbeat.round() < 0 ? "invalid round" : null;
   }
 
-  /** The commit index in the present leader's reply must meet the same rule as in a heartbeat. */
+  /** The commit index in the current leader's reply must meet the same rule as in a heartbeat. */
   private static @Nullable String objection(RaftCore receiver, ReadIndexReply reply) {
     if (reply.term() == receiver.currentTerm() && !isHeld(receiver, reply.leaderCommit())) {
       return "the commit index is beyond the entries of this node";
@@ -288,7 +285,7 @@ public final class MessageRules {
     return isTerm ? null : "invalid conflict term";
   }
 
-  // ---- Beside the core ----
+  // ---- Messages handled outside the core ----
 
   private static @Nullable String objection(PullSnapshot pull) {
     if (!isSnapshot(pull.snapshot())) {

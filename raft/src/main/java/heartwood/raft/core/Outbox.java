@@ -16,13 +16,13 @@ import java.util.List;
  * the core.
  *
  * <p>Everything a message claims must be durable before the message is sent. So no part of the core
- * sends directly: {@link #send} checks which writes are still open, and attaches the message to the
- * persist that it depends on.
+ * sends directly: {@link #send} checks which writes are still pending, and attaches the message to
+ * the persist that it depends on.
  */
 final class Outbox {
   private final RaftState state;
 
-  // The results of the present step.
+  // The results of the current step.
 
   private List<Effect> effects = new ArrayList<>();
   private List<LogEntry> appended = new ArrayList<>();
@@ -41,9 +41,9 @@ final class Outbox {
    * Persists that are not durable yet: the sequence of each, and the index up to which it makes the
    * log durable.
    *
-   * <p>The ABA case: an entry may be cut and later appended again with the same index and term,
-   * while its first write is still open. So a cut lowers the index of every open persist. Only the
-   * second write proves that the second entry is durable.
+   * <p>The ABA case: an entry may be truncated and later appended again with the same index and
+   * term, while its first write is still pending. So a truncation lowers the index of every pending
+   * persist. Only the second write proves that the second entry is durable.
    */
   private final ArrayDeque<long[]> persists = new ArrayDeque<>();
 
@@ -64,7 +64,7 @@ final class Outbox {
     effects.add(effect);
   }
 
-  /** Sends a message as soon as the present term and vote are durable. */
+  /** Sends a message as soon as the current term and vote are durable. */
   void send(NodeId to, Message message) {
     if (state.hardStateChanged() || hardStateSequence > durableSequence) {
       afterPersist.add(new Send(to, message));
@@ -78,7 +78,7 @@ final class Outbox {
     afterPersist.add(new Send(to, message));
   }
 
-  /** Whether the present term and vote are durable. */
+  /** Whether the current term and vote are durable. */
   boolean isHardStateDurable() {
     return hardStateSequence <= durableSequence;
   }
@@ -88,7 +88,7 @@ final class Outbox {
     appended.add(entry);
   }
 
-  /** Handles a cut of the log at an index: this entry and all later ones are gone. */
+  /** Handles truncation of the log: the entry at {@code fromIndex} and all later ones are gone. */
   void truncate(long fromIndex) {
     state.setDurableIndex(Math.min(state.durableIndex(), fromIndex - 1));
     persists.forEach(persist -> persist[1] = Math.min(persist[1], fromIndex - 1));
@@ -96,7 +96,8 @@ final class Outbox {
   }
 
   /**
-   * Handles the replacement of the log by a snapshot. Open writes prove nothing about the new log.
+   * Handles the replacement of the log by a snapshot. Pending writes prove nothing about the new
+   * log.
    */
   void reset(long index) {
     persists.forEach(persist -> persist[1] = 0);

@@ -1,8 +1,8 @@
 package heartwood.raft.core;
 
 /**
- * What a node knows about its own disk, and what follows for its claims and its role. Confined to
- * the core.
+ * Tracks the health of this node's disk, which limits what the node may acknowledge and whether it
+ * may lead. Confined to the core.
  *
  * <p>A node with a damaged log acknowledges only the entries before the damage, to itself as well
  * as to a leader. It must not become leader either: the missing entries may be committed, and it
@@ -10,8 +10,8 @@ package heartwood.raft.core;
  * that it has ever acknowledged, so that no candidate without those entries is elected.
  *
  * <p>A node that has lost its state must not become leader: it could serve no client and offer no
- * snapshot. It keeps its log and votes by it. It does not accept new entries, because then a
- * candidate would need those, too, to get its vote.
+ * snapshot. It keeps its log and still compares candidates' logs with it. It does not accept new
+ * entries, because then a candidate would need those, too, to get its vote.
  *
  * <p>A node with a stalled disk must not become leader: it could not even store its own vote. It
  * still answers heartbeats, and the others commit without it.
@@ -28,7 +28,8 @@ final class OwnDisk {
   private int damagedTicks;
 
   /**
-   * The index that the node would have acknowledged without the damage, or 0, and the term of that.
+   * The index that the node could not acknowledge because of the damage, or 0. The next field holds
+   * the term in which that happened.
    */
   private long withheldIndex;
 
@@ -70,24 +71,21 @@ final class OwnDisk {
     return damagedTicks >= ticks;
   }
 
-  /**
-   * The index up to which the node may acknowledge its log, given the index up to which it is
-   * written.
-   */
+  /** Limits an index to the undamaged part of the log, which is all the node may acknowledge. */
   long claimable(long index) {
     return Math.min(index, damagedFrom - 1);
   }
 
   /**
-   * Remembers what the node could not acknowledge because of the damage. It does so after the
-   * repair.
+   * Remembers what the node could not acknowledge because of the damage. The node acknowledges it
+   * after the repair.
    */
   void withhold(long index, long term) {
     withheldIndex = term == withheldTerm ? Math.max(index, withheldIndex) : index;
     withheldTerm = term;
   }
 
-  /** The index that could not be acknowledged in a term, or 0. Forgets it. */
+  /** Returns and clears the index that could not be acknowledged in this term; 0 if none. */
   long takeWithheld(long term) {
     long index = term == withheldTerm ? withheldIndex : 0;
     withheldIndex = 0;
@@ -95,8 +93,8 @@ final class OwnDisk {
   }
 
   /**
-   * Whether the node should lead when others could, too. Not with a nearly full disk: it would
-   * refuse writes.
+   * Whether the node should accept a leadership transfer. A node with a nearly full disk should
+   * not, because it would refuse writes.
    */
   boolean shouldLead() {
     return mayLead() && !isLow;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * PROBE sends one empty AppendEntries at a time to find where the logs agree. REPLICATE sends
- * entries without waiting for replies, up to a window of bytes. The window doubles while it is the
- * limit, and is small again after a loss.
+ * entries without waiting for replies, up to a window of bytes. The window doubles when a reply
+ * finds it full, and returns to its initial size after a loss.
  *
  * <p>Invariant: {@code matchIndex < nextIndex}.
  */
@@ -31,7 +31,7 @@ final class Progress {
 
   /**
    * The slowest link or disk that still counts as working, in bytes per tick. Large entries get
-   * this much more time before they count as lost, because sending them again would only take
+   * extra time at this rate before they count as lost, because sending them again would only take
    * longer.
    */
   static final int LEAST_BYTES_PER_TICK = 64 * 1024;
@@ -39,7 +39,10 @@ final class Progress {
   private static final int NEVER = Integer.MAX_VALUE / 2;
   private static final long NOT_WANTED = -1;
 
-  /** At least one whole tick, so that a client that asks again and again never waits for one. */
+  /**
+   * How long {@link #hurry} lasts. It covers at least one whole tick, so that a client with
+   * back-to-back requests never waits for a tick.
+   */
   private static final int HURRY_TICKS = 2;
 
   private final int maxWindowBytes;
@@ -70,8 +73,8 @@ final class Progress {
   private final ArrayDeque<long[]> inflight = new ArrayDeque<>();
 
   /**
-   * Whether a probe is unanswered. The next one follows its reply, or the follower's next heartbeat
-   * reply.
+   * Whether a probe is unanswered. The next one is sent after the reply, or after the follower's
+   * next heartbeat reply.
    */
   private boolean probing;
 
@@ -102,7 +105,7 @@ final class Progress {
   private long commitConfirmed;
 
   /**
-   * The index that a learner must reach in the present round of catching up, and the ticks since
+   * The index that a learner must reach in the current round of catching up, and the ticks since
    * the round began.
    */
   private long roundTarget;
@@ -163,24 +166,32 @@ final class Progress {
     return state == State.REPLICATE && inflightBytes < windowBytes;
   }
 
-  /** Whether the follower has had entries in this tick, and no client waits for it. */
+  /**
+   * Whether entries were already sent to the follower in this tick and no client is waiting for it.
+   */
   boolean mayWaitForTick() {
     return isServedInTick && hurryTicks == 0;
   }
 
-  /** A client waits until this follower has the whole log. */
+  /**
+   * Briefly stops holding entries back, because a client or a leadership transfer needs this
+   * follower to catch up.
+   */
   void hurry() {
     hurryTicks = HURRY_TICKS;
   }
 
-  /** Whether this follower takes entries, and has acknowledged more than another, or sooner. */
+  /**
+   * Whether this follower is in REPLICATE and has a higher match index than the other one, or
+   * reached the same index first.
+   */
   boolean isAheadOf(Progress other) {
     return state == State.REPLICATE
         && (matchIndex > other.matchIndex
             || (matchIndex == other.matchIndex && acknowledgement < other.acknowledgement));
   }
 
-  /** The leader's acknowledgement with this number has advanced the match index. */
+  /** Records the sequence number of the acknowledgement that last advanced the match index. */
   void onAdvanced(long number) {
     acknowledgement = number;
   }
@@ -211,7 +222,7 @@ final class Progress {
     return true;
   }
 
-  /** Handles a rejection and steps back. False if the rejection is outdated. */
+  /** Handles a rejection by moving {@code nextIndex} back. False if the rejection is outdated. */
   boolean maybeStepBack(long rejectedPrevIndex, long agreedAtMost) {
     silentTicks = 0;
     boolean stale =
@@ -240,9 +251,9 @@ final class Progress {
   }
 
   /**
-   * Called each tick for a learner that joins. Whether it reached the former end of the log within
-   * one election timeout, so that it would not delay commits for longer than that (thesis §4.2.1,
-   * rounds).
+   * Whether a joining learner has caught up; called on each tick. In each round the learner must
+   * reach the index at which the log ended when the round began. If that takes at most one election
+   * timeout, the learner would not delay commits for longer than that (thesis §4.2.1).
    */
   boolean catchesUp(long lastIndex, int electionTimeoutTicks) {
     roundTicks++;
@@ -264,8 +275,8 @@ final class Progress {
   }
 
   /**
-   * Called each tick for a removed member. Whether it knows of its removal, or has had enough time
-   * to learn of it.
+   * Whether a removed member knows of its removal, or has had enough time to learn of it. Called on
+   * each tick.
    */
   boolean hasLeft(long configurationIndex, int patienceTicks) {
     leavingTicks++;
@@ -313,7 +324,8 @@ final class Progress {
   }
 
   /**
-   * The follower asks for a snapshot although the log reaches it, because it has lost its state.
+   * Records that the follower asked for a snapshot because it cannot rebuild its state, even though
+   * the leader may still have the entries it lacks.
    */
   void onSnapshotWanted(long fromIndex) {
     wantedIndex = fromIndex;
@@ -331,8 +343,8 @@ final class Progress {
   }
 
   /**
-   * Whether to offer a snapshot now: the follower asked for one, was offered another or none, or
-   * did not react for long.
+   * Whether to offer this snapshot now. True if the follower asked for a snapshot, has not been
+   * offered this one, or has not responded to the offer in time.
    */
   boolean wantsOffer(SnapshotId snapshot, int offerAgainTicks) {
     return wantedIndex != NOT_WANTED

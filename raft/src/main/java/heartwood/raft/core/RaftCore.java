@@ -51,7 +51,7 @@ public final class RaftCore {
   private final FollowerLog followerLog;
   private final ForwardedReads forwardedReads;
 
-  // What only a leader needs.
+  // Parts that only a leader uses.
 
   private final Followers followers;
   private final LeaderLog leaderLog;
@@ -395,7 +395,7 @@ public final class RaftCore {
   }
 
   private void requireNoOtherLeader(NodeId from) {
-    if (state.isLeader()) { // The text is costly, and every message of a leader comes here.
+    if (state.isLeader()) { // Avoids building the costly error text for every leader message.
       ensure(
           false,
           "term " + state.currentTerm() + " has one leader, but " + from + " claims it, too",
@@ -441,8 +441,8 @@ public final class RaftCore {
   // ---- Membership: Raft §6 ----
 
   /**
-   * Continues a change of the members. After the joint configuration the final one is appended.
-   * Once that is committed, a leader that is not part of it hands over to the most up-to-date voter
+   * Continues a membership change. After the joint configuration the final one is appended. Once
+   * that is committed, a leader that is not part of it hands over to the most up-to-date voter
    * (Raft §6).
    */
   private void maybeFinishChange() {
@@ -540,7 +540,7 @@ public final class RaftCore {
     return state.leader();
   }
 
-  /** How many ticks the election timer still has; means nothing of a leader. */
+  /** The ticks left on the election timer; meaningless on a leader. */
   public int electionTicksLeft() {
     return election.ticksLeft();
   }
@@ -615,8 +615,8 @@ public final class RaftCore {
   }
 
   /**
-   * Whether a recently confirmed read round still proves that there is no other leader. Not once
-   * the leader has asked another node of this term to take over.
+   * Whether a recently confirmed read round still proves that there is no other leader. False once
+   * the leader has begun a leadership transfer in this term.
    */
   public boolean mayHoldLease() {
     return state.isLeader() && !transfer.hasHandedOver();

@@ -8,8 +8,8 @@ import java.util.TreeMap;
  * core.
  *
  * <p>Terms never decrease along the log. So a table with the first index of each term gives the
- * term of any entry. Sizes are kept for entries appended since the start. Older ones count as the
- * average size of the log found at the start.
+ * term of any entry. Sizes are kept for entries appended since the start. Older entries are assumed
+ * to have the average entry size of the log at startup.
  *
  * <p>Invariant: {@code baseIndex <= lastIndex}.
  */

@@ -47,7 +47,7 @@ final class RaftState {
 
   /**
    * The highest index up to which this log is durable on this node's disk. Maintained by {@link
-   * Outbox}, which knows the open writes.
+   * Outbox}, which tracks the pending writes.
    */
   private long durableIndex;
 
@@ -133,7 +133,7 @@ final class RaftState {
     return hardStateChanged;
   }
 
-  /** The term and the vote are part of a persist. */
+  /** Records that the current term and vote have been included in a persist. */
   void onHardStateHandedOut() {
     hardStateChanged = false;
   }
@@ -208,8 +208,8 @@ final class RaftState {
   /**
    * Whether this node may start an ordinary election; {@link Election#mustBreakDeadlock} is the
    * exception. A node that is being removed may be the only one that has the entry with the new
-   * configuration. Until that is committed it keeps asking for votes, even if its own vote does not
-   * count (thesis §4.2.2).
+   * configuration. Until that entry is committed, the node keeps asking for votes, even if its own
+   * vote does not count (thesis §4.2.2).
    */
   boolean mayCampaign() {
     return configuration().isVoter(self) || configurations.at(commitIndex).isVoter(self);

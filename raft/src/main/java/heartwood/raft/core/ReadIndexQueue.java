@@ -27,14 +27,14 @@ final class ReadIndexQueue {
    */
   record Round(long readId, long index, Map<NodeId, Long> requestIds) {}
 
-  /** The number of the present or last round. */
+  /** The number of the current or last round. */
   private long round;
 
   private boolean isOut;
   private final Set<NodeId> confirmedBy = new HashSet<>();
 
   /**
-   * What the present round confirms: the highest read id, the followers' requests, and the commit
+   * What the current round confirms: the highest read id, the followers' requests, and the commit
    * index at its start.
    */
   private long roundReadId;
@@ -51,7 +51,7 @@ final class ReadIndexQueue {
     waitingReadId = readId;
   }
 
-  /** Adds a follower's request, unless the present round already includes it. */
+  /** Adds a follower's request, unless the current round already includes it. */
   void addRequest(NodeId from, long requestId) {
     Long asked = isOut ? roundRequestIds.get(from) : null;
     if (asked == null || asked != requestId) {

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the next configuration for a requested change. The present one must not be joint. Pure
+ * Computes the next configuration for a requested change. The current one must not be joint. Pure
  * functions.
  */
 final class Reconfiguration {

@@ -61,8 +61,9 @@ final class Replication {
 
   /**
    * Whether a follower's entries may wait for the next tick, because quicker followers will commit
-   * them. It then takes many entries with one message and one sync. If a quicker follower falls
-   * silent, this one overtakes it after that tick, and gets entries at once from then on.
+   * them. The follower then receives many entries with one message and one sync. If a quicker
+   * follower falls silent, this one overtakes it after that tick, and gets entries at once from
+   * then on.
    */
   private boolean mayHoldBack(Progress progress) {
     if (!progress.hasRoom() || !progress.mayWaitForTick()) {

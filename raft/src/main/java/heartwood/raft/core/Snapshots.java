@@ -48,7 +48,8 @@ final class Snapshots {
     followers.forEach(
         (peer, progress) -> {
           if (!progress.isServedBy(snapshot)) {
-            // The snapshot is too old for this follower. One staged at once would hardly be newer.
+            // The snapshot is too old for this follower, but staging again right away would hardly
+            // produce a newer one.
             pauseStaging();
           }
         });
@@ -59,7 +60,8 @@ final class Snapshots {
    * A follower asks for a snapshot of this index or a later one. The leader can only offer one if
    * it has applied that index. The request also carries the follower's commit index, and the leader
    * adopts it: the leader's log has all committed entries (Raft §5.4.3). A leader that was just
-   * elected with this follower's vote may need it, because it cannot commit without the follower.
+   * elected with this follower's vote may need that commit index, because it cannot commit without
+   * the follower.
    */
   void onWanted(NodeId from, SnapshotWanted wanted) {
     Progress progress = followers.of(from);

@@ -17,8 +17,8 @@ final class Transfer {
   private int elapsedTicks;
 
   /**
-   * Whether a successor was chosen in this term. It may start its election even after the transfer
-   * was given up.
+   * Whether a successor was chosen in this term. The successor may start its election even after
+   * the transfer was abandoned.
    */
   private boolean hasHandedOver;
 
@@ -48,7 +48,7 @@ final class Transfer {
     return hasHandedOver;
   }
 
-  /** Counts a tick. Gives the transfer up if the successor takes too long. */
+  /** Counts a tick. Abandons the transfer if the successor takes too long. */
   void tick() {
     if (successor != null && ++elapsedTicks >= state.options().electionTimeoutTicks()) {
       successor = null;

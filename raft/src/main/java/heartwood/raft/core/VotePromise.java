@@ -9,7 +9,7 @@ package heartwood.raft.core;
  * a newer term, which makes it forget the leader, and after a restart, when it does not know whom
  * it had heard from. The only exception is a candidate that the leader itself has asked to take
  * over, because that leader has given up its lease. Every node keeps the promise, whatever its own
- * read mode, because the leader's mode counts.
+ * read mode, because only the leader's mode decides whether a lease is used.
  *
  * <p>The promise is counted in ticks. The first tick may come at once, so after n ticks only n - 1
  * intervals are sure to have passed.
@@ -17,7 +17,10 @@ package heartwood.raft.core;
 final class VotePromise {
   private int ticksLeft;
 
-  /** Makes the promise: the node has heard from a leader, or may have before a restart. */
+  /**
+   * Makes the promise: the node has heard from a leader, or may have heard from one before a
+   * restart.
+   */
   void give(int ticks) {
     ticksLeft = ticks;
   }

@@ -6,10 +6,11 @@
  *                                                                      Apply, ReadReady, RoleChanged
  * </pre>
  *
- * <p>Must never know a thread, a clock, a file, a socket, a logger or an unseeded random generator.
- * Time is a counted tick. Random numbers come from a seeded {@link heartwood.raft.core.SplitMix64}.
- * If a write must be durable before a message is sent, both are in the same {@link
- * heartwood.raft.core.Effect.Persist}. The core does not keep payloads; the runner does.
+ * <p>This package must never use a thread, a clock, a file, a socket, a logger or an unseeded
+ * random generator. Time is a counted tick. Random numbers come from a seeded {@link
+ * heartwood.raft.core.SplitMix64}. If a write must be durable before a message is sent, both are in
+ * the same {@link heartwood.raft.core.Effect.Persist}. The core does not keep payloads; the runner
+ * does.
  *
  * <p>The core trusts its inputs, and stops if an invariant is violated. So messages from peers must
  * pass {@link heartwood.raft.core.MessageRules} first: a faulty node must not stop the healthy
@@ -23,8 +24,8 @@
  *   <li>{@link heartwood.raft.core.RaftCore}: the rules for servers of figure 2, and the changes of
  *       role. {@code RaftState} is the state of that figure, with {@link
  *       heartwood.raft.core.RaftLog} and {@link heartwood.raft.core.ConfigurationLog}. {@code
- *       Outbox} collects effects and knows the open writes. {@code OwnDisk} knows the condition of
- *       the node's disk.
+ *       Outbox} collects effects and tracks the pending writes. {@code OwnDisk} knows the condition
+ *       of the node's disk.
  *   <li>Elections (§5.2): {@code Election}, {@code VotePromise}, {@link
  *       heartwood.raft.core.Quorum}.
  *   <li>Replication (§5.3): a leader's {@code Replication} and {@code Heartbeats}, with a {@code

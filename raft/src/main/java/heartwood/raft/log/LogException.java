@@ -54,7 +54,7 @@ public class LogException extends RuntimeException {
     }
   }
 
-  /** A directory is missing, in use, already there, or belongs to another node. */
+  /** A directory is missing, in use, already present, or belongs to another node. */
   public static final class WrongDirectory extends LogException {
     private static final long serialVersionUID = 1L;
 

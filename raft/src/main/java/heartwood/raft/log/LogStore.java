@@ -22,7 +22,7 @@ public interface LogStore extends AutoCloseable {
 
   /**
    * The index of the last entry that compaction deleted; 0 if there is none. While a compaction
-   * runs, this is still the former one, though the first entries are gone already.
+   * runs, this is still the old base, even though the first entries are already deleted.
    */
   long baseIndex();
 
@@ -35,13 +35,13 @@ public interface LogStore extends AutoCloseable {
   /**
    * The term of the entry at an index between the base and the last one, both included.
    *
-   * @throws LogException when the index is outside
+   * @throws LogException when the index is outside that range
    */
   long termAt(long index);
 
   /**
    * The first index of each term after the base, ascending. The core builds its table from it at
-   * the start. Costs nothing.
+   * the start. This call is cheap.
    */
   List<TermStart> termStarts();
 
@@ -57,9 +57,9 @@ public interface LogStore extends AutoCloseable {
   List<LogEntry> read(long fromIndex, long toIndex, int maxBytes);
 
   /**
-   * Cuts, appends and replaces the hard state in one atomic step; durable on return. A very long
-   * cut may be done in several steps, from the end. After a crash in between, the log is shorter.
-   * Raft allows that, because entries that are cut were never committed.
+   * Truncates the log, appends entries and replaces the hard state in one atomic step; durable on
+   * return. A very long truncation may be done in several steps, from the end. After a crash in
+   * between, the log is shorter. Raft allows that, because truncated entries were never committed.
    *
    * @throws IllegalArgumentException when the batch does not fit the log; nothing has changed
    * @throws LogException.Full when there is no space left; the store is poisoned
@@ -82,7 +82,7 @@ public interface LogStore extends AutoCloseable {
   void reset(long index, long term);
 
   /**
-   * Replaces a damaged entry with the copy of another node; durable on return. Later entries stay,
+   * Replaces a damaged entry with a copy from another node; durable on return. Later entries stay,
    * because an index and a term identify the same entry on all nodes (Raft §5.3, Log Matching).
    *
    * @throws IllegalArgumentException when the log has no entry with this index and term; nothing

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log in memory, for the simulator and for tests. Behaves like the one in LMDB. {@link
+ * The log in memory, for the simulator and for tests. Behaves like the LMDB log. {@link
  * #failNextWrite} simulates a crash during a write, which is kept or lost. {@link #restart()}
  * returns what a new process finds on the disk.
  *
@@ -203,7 +203,7 @@ public final class MemoryLog implements LogStore, PeerBindings {
         () -> {
           entries.set((int) (entry.index() - 1 - baseIndex), entry);
           damaged.remove(entry.index());
-          undo = null; // An undone repair would leave damage, which a read detects anyway.
+          undo = null; // No undo: it would only restore damage that a read detects anyway.
         });
   }
 

@@ -12,8 +12,8 @@
  *
  * <p>Begin with {@link heartwood.raft.log.LogStore}. LMDB implements it in {@code storage-lmdb},
  * and {@link heartwood.raft.log.MemoryLog} in memory, for the simulator. Both pass the same
- * contract test. One thread, the log thread, writes; any thread reads. Knows {@code raft.message}
- * and no clock.
+ * contract test. One thread, the log thread, writes; any thread reads. This package depends on
+ * {@code raft.message} and uses no clock.
  */
 @NullMarked
 package heartwood.raft.log;

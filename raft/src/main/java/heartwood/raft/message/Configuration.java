@@ -82,7 +82,7 @@ public record Configuration(
     return null;
   }
 
-  /** Adds a learner. If it joins, it becomes a voter once it has caught up. */
+  /** Adds a learner. If {@code joins} is true, it becomes a voter once it has caught up. */
   public Configuration withLearner(Member member, boolean joins) {
     return new Configuration(
         with(members, member),
@@ -97,7 +97,7 @@ public record Configuration(
     return new Configuration(with(members, member), voters, outgoing, learners, joining);
   }
 
-  /** Makes a learner a joining one: it becomes a voter once it has caught up. */
+  /** Marks a learner as joining: it becomes a voter once it has caught up. */
   public Configuration withJoining(NodeId learner) {
     return new Configuration(members, voters, outgoing, learners, plus(joining, learner));
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node of protocol 0 closes the connection when it gets an unknown kind of frame. So newer
  * kinds are only sent to a peer whose frames have shown that it supports them.
  *
- * @param protocol of the sender: 0 or more
+ * @param protocol the sender's protocol level, 0 or more
  * @param body from position to limit; valid as long as the decoded buffer
  */
 public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer body) {
@@ -36,8 +36,9 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
   public static final int MAX_FRAME_BYTES = HEADER_BYTES - 4 + MAX_BODY_BYTES;
 
   /**
-   * The protocol of this version. 0: the original kinds of frames; 1: also news; 2: also published
-   * messages, and entries of cluster version 1; 3: also entries of cluster version 2.
+   * The protocol level of this release. Level 0 has the original kinds of frames. Level 1 adds news
+   * frames. Level 2 adds published messages and entries of cluster version 1. Level 3 adds entries
+   * of cluster version 2.
    */
   public static final int PROTOCOL = 3;
 
@@ -48,7 +49,7 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
   /**
    * Fills in the header of a frame whose body is already in the buffer.
    *
-   * @param frame from position, where the header goes, to limit, where the body ends
+   * @param frame the buffer; the header goes at its position, and the body ends at its limit
    */
   public static void seal(ByteBuffer frame, byte kind, long clusterId, NodeId from) {
     int start = frame.position();

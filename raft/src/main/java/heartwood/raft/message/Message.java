@@ -15,7 +15,7 @@ public sealed interface Message {
    * A candidate asks for a vote (Raft §5.2). With {@code preVote} it only asks whether it would get
    * one (thesis §9.6).
    *
-   * @param transfer whether the present leader asked for this election, so that voters need not
+   * @param transfer whether the current leader asked for this election, so that voters need not
    *     protect that leader
    */
   record RequestVote(
@@ -47,7 +47,7 @@ public sealed interface Message {
   /**
    * The follower's log is durable and equal to the leader's up to {@code matchIndex}.
    *
-   * @param term of the follower, and of the leader it answers
+   * @param term the follower's term, which is also the term of the leader it answers
    */
   record AppendEntriesAccepted(long term, long matchIndex) implements Message {}
 
@@ -94,8 +94,8 @@ public sealed interface Message {
   record PullEntries(long term, long fromIndex, long toIndex) implements Message {}
 
   /**
-   * The requested entries that the sender has undamaged: consecutive, the first at {@code
-   * fromIndex}, perhaps none.
+   * The requested entries of which the sender has undamaged copies. They are consecutive and start
+   * at {@code fromIndex}. The list may be empty.
    */
   record PulledEntries(long term, long fromIndex, List<LogEntry> entries) implements Message {}
 
@@ -107,7 +107,7 @@ public sealed interface Message {
    * §6.4).
    *
    * @param requestId never used before in this term, not even by an earlier process of the sender,
-   *     so that a reply cannot be taken for that to another request
+   *     so that a reply cannot be matched to the wrong request
    */
   record ReadIndexRequest(long term, long requestId) implements Message {}
 

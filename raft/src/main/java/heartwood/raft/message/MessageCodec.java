@@ -159,7 +159,7 @@ public final class MessageCodec {
   }
 
   /**
-   * The same bytes as {@link #encode} writes, in several buffers. The payloads of entries are not
+   * Like {@link #encode}, but returns the bytes in several buffers. The payloads of entries are not
    * copied, and must not be changed.
    */
   public static List<ByteBuffer> encodeInParts(Message message) {
@@ -181,7 +181,7 @@ public final class MessageCodec {
     ByteBuffer first = ByteBuffer.allocate(Math.toIntExact(encodedBytes(head)));
     encode(head, first);
     if (!entries.isEmpty()) {
-      // The header ends with their number.
+      // The last field of the header is the entry count.
       first.putInt(first.position() - Integer.BYTES, entries.size());
     }
     List<ByteBuffer> parts = new ArrayList<>();

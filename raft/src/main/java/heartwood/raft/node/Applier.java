@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * <p>If the state is lost, nothing is applied until a snapshot has replaced it. A damaged entry
  * blocks all later ones until it is repaired, or until a snapshot includes it. In the meantime,
  * reads that need these entries wait for a while and then fail, and proposals of this node have an
- * unknown outcome. Replies carry no number, so the apply thread determines their order. Some
- * outcomes are reported through the loop. They are counted, and nothing else is answered before
- * them.
+ * unknown outcome. Replies carry no sequence number, so the apply thread determines their order.
+ * Some outcomes are reported through the loop. The applier counts these pending reports and sends
+ * no other reply until they are done.
  */
 final class Applier {
   private static final int MAX_APPLY_BYTES = 4 << 20;
   private static final int READ_PATIENCE_TICKS = 150;
 
-  /** More reads than this are left to the apply thread. */
+  /** A batch with more reads than this always runs on the apply thread. */
   private static final int MAX_QUICK_READS = 64;
 
   /** Reads committed entries, as {@link SoundEntries} does. Any thread. */
@@ -45,7 +45,7 @@ final class Applier {
   /** Whether there is no state to apply entries to. */
   private boolean isStateLost;
 
-  /** Whether reads may be waiting for a state that has been installed by now. */
+  /** Whether a newly installed snapshot may have made waiting reads ready. */
   private boolean mayHaveReadyReads;
 
   /** How long entries have been blocked. */
@@ -59,13 +59,16 @@ final class Applier {
    */
   private int reportsInFlight;
 
-  /** Reads that need entries which are not applied yet, and all reads after them. Apply thread. */
+  /**
+   * Reads that need entries which are not applied yet, and all reads after them. Confined to the
+   * apply thread.
+   */
   private final ArrayDeque<Reads> waitingReads = new ArrayDeque<>();
 
   private record Reads(List<ReadRequest> requests, long index) {}
 
   /**
-   * @param own proposals of this node among the entries, by index; apply thread
+   * @param own proposals of this node among the entries, by index; confined to the apply thread
    */
   private record Range(long fromIndex, long toIndex, TreeMap<Long, Proposal> own) {}
 
@@ -82,12 +85,12 @@ final class Applier {
     this.onFailure = onFailure;
   }
 
-  /** Tells the applier that there is no state. Only before the first entry. */
+  /** Tells the applier that there is no state. Call this only before the first entry. */
   void onStateLost() {
     isStateLost = true;
   }
 
-  /** A snapshot of an index was installed. It includes all blocked entries up to there. */
+  /** Handles an installed snapshot, which covers all blocked entries up to its index. */
   void onStateInstalled(long index) {
     isStateLost = false;
     mayHaveReadyReads = true;
@@ -118,7 +121,10 @@ final class Applier {
     }
   }
 
-  /** Adjacent ranges are joined, because many may arrive before the block ends. */
+  /**
+   * Adds a blocked range. Merges adjacent ranges, because many may arrive while applying is
+   * blocked.
+   */
   private void addToBlocked(Range range) {
     Map.Entry<Long, Range> last = blocked.lastEntry();
     if (last == null || last.getValue().toIndex + 1 != range.fromIndex) {
@@ -173,8 +179,8 @@ final class Applier {
   }
 
   /**
-   * Runs a task on the apply thread, or at once if it is quick and that thread is idle. That saves
-   * the client two thread switches.
+   * Runs a task on the apply thread, or on the calling thread if the task is quick and the apply
+   * thread is idle. That saves the client two thread switches.
    */
   private void runApplying(boolean isQuick, Runnable task) {
     boolean isDone =
@@ -186,7 +192,10 @@ final class Applier {
     }
   }
 
-  /** In place of the apply thread. Work that waits may be long, and must not run on the loop. */
+  /**
+   * Runs a task on the raft loop in place of the apply thread. If other work is waiting, queues the
+   * task instead, because that work may be slow and must not run on the loop.
+   */
   private void runUnlessBurdened(Runnable task) {
     if (waitingReads.isEmpty() && stateMachine.isUnburdened()) {
       task.run();
@@ -261,7 +270,7 @@ final class Applier {
         });
   }
 
-  /** Whether this is a single entry of this node that is applied in no time. */
+  /** Whether the range is a single entry that this node proposed and that is quick to apply. */
   private boolean isQuick(Range range) {
     return range.fromIndex == range.toIndex
         && range.own.size() == 1

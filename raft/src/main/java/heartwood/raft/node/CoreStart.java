@@ -64,8 +64,9 @@ record CoreStart(RaftCore core, List<Long> damaged, boolean isStateLost) {
   }
 
   /**
-   * A crash may come between the installation of a snapshot and the reset of the log (Raft §7). So
-   * if the log ends before the state, or has a different entry there, this resets it.
+   * Resets the log if it ends before the state's applied index or has a different entry at that
+   * index. This happens after a crash between installing a snapshot and resetting the log (Raft
+   * §7).
    */
   private static void fitLogToState(LogStore log, StateMachine stateMachine) {
     long index = stateMachine.appliedIndex();
@@ -80,7 +81,7 @@ record CoreStart(RaftCore core, List<Long> damaged, boolean isStateLost) {
     }
     if (index > log.lastIndex() || log.termAt(index) != term) {
       logger.info(
-          "log does not match the state, reset lastIndex={} appliedIndex={}",
+          "log does not match the state, resetting the log lastIndex={} appliedIndex={}",
           log.lastIndex(),
           index);
       log.reset(index, term);

@@ -21,7 +21,7 @@ final class DamageScan {
     return of(log, log.baseIndex() + 1, maxBytes, sound);
   }
 
-  /** Reads all entries from one on. */
+  /** Reads all entries starting at {@code fromIndex}. */
   static List<Long> of(LogStore log, long fromIndex, int maxBytes, Consumer<LogEntry> sound) {
     List<Long> damaged = new ArrayList<>();
     long index = fromIndex;
@@ -34,10 +34,10 @@ final class DamageScan {
         }
         end = Long.MAX_VALUE;
       } catch (LogException.Compacted gone) {
-        index = Math.max(index, log.baseIndex()) + 1; // The base follows when all are deleted.
+        index = Math.max(index, log.baseIndex()) + 1; // Compaction updates the base last.
       } catch (LogException.Corrupt damage) {
         if (damage.index() < index) {
-          throw damage; // Not one of the requested entries is damaged, but something else.
+          throw damage; // The damage is not in one of the requested entries.
         }
         if (damage.index() > index) {
           end = damage.index() - 1; // Read the entries before it first.

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
  * digests, the raft loop reads them.
  */
 public final class DigestRing {
-  /** More entries than are applied while a question and its replies are in flight. */
+  /** Exceeds the number of entries applied during the round trip of a digest request. */
   private static final int CAPACITY = 1 << 14;
 
   private final long[] digests = new long[CAPACITY];
@@ -15,7 +15,8 @@ public final class DigestRing {
   private long lastIndex;
 
   /**
-   * Adds the digest of the next index. If the index is another one, the older digests are dropped.
+   * Adds the digest of the next index. If the index does not follow the last one, the older digests
+   * are dropped.
    */
   public synchronized void put(long index, long digest) {
     if (index != lastIndex + 1) {

@@ -21,7 +21,10 @@ final class DiskFailure {
   private final OpenProposals proposals;
   private final int patienceTicks;
 
-  /** The failure of the log, or null. After it, a leader only continues in order to hand over. */
+  /**
+   * The exception that the log threw, or null. Once it is set, a leader keeps running only to
+   * transfer leadership.
+   */
   private @Nullable LogException failure;
 
   private int ticksSinceFailure;
@@ -40,7 +43,7 @@ final class DiskFailure {
     RaftCore core = node.core();
     if (core.isLeader() && !node.hasFailed()) {
       logger.error(
-          "log write failed, the leader hands over and stops node={}", core.self(), thrown);
+          "log write failed, transferring leadership and stopping node={}", core.self(), thrown);
       node.step(new Input.TransferLeadership(null));
     }
     maybeStop();

@@ -1,7 +1,7 @@
 package heartwood.raft.node;
 
 /**
- * Measures how long the present write to the log takes. Confined to the raft loop.
+ * Measures how long the current write to the log takes. Confined to the raft loop.
  *
  * <p>It counts ticks. A paused process does not make up for missed ticks, so its pause does not
  * count as a pause of the disk.
@@ -12,7 +12,7 @@ final class DiskWatch {
 
   private final int maxWriteTicks;
 
-  /** How long the present write may take. Large writes may take longer. */
+  /** How long the current write may take. Large writes may take longer. */
   private long patienceTicks;
 
   private boolean isBusy;
@@ -54,7 +54,7 @@ final class DiskWatch {
     return isBusy && busyTicks >= patienceTicks;
   }
 
-  /** How long the present write has taken if it is overdue, otherwise 0. */
+  /** How long the current write has taken if it is overdue, otherwise 0. */
   int stalledTicks() {
     return isStalled() ? busyTicks : 0;
   }

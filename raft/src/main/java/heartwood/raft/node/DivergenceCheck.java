@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * <p>From time to time the leader sends the digest of its state to all members. A node with a
  * different digest at that index sends its own to all members and asks for theirs. So every
  * differing node hears from all others, even if it is the leader itself. A digest covers everything
- * before it, so a later question finds a difference that one question misses. If a majority has
- * another digest at the same index, this node fails. If no majority agrees, nobody can tell who is
- * right, and all nodes continue.
+ * before it, so if one check misses a difference, a later check finds it. If a majority agrees on a
+ * different digest at the same index, this node fails. If no majority agrees, there is no way to
+ * tell which state is correct, and all nodes continue.
  *
  * <p>Confined to the raft loop.
  */
@@ -116,8 +116,8 @@ final class DivergenceCheck {
   }
 
   /**
-   * If only two voters differ, nothing resolves it, and every interval detects it again. So this is
-   * logged only now and then.
+   * Logs the mismatch at a limited rate. In a cluster of two voters a mismatch is never resolved,
+   * so every check finds it again.
    */
   private void maybeWarn(NodeId from, StateDigest received, long own) {
     if (ticksSinceWarning >= QUIET_TICKS) {

@@ -72,7 +72,7 @@ final class EntrySender {
       return entries;
     }
     // From the first cached index on, the disk may still have entries that a write in progress will
-    // cut.
+    // truncate.
     long lastIndex = Math.min(toIndex, cache.firstIndex() - 1);
     return SoundEntries.read(log, fromIndex, lastIndex, maxBytes);
   }

@@ -9,19 +9,19 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A voter that confirms a round votes for no other node for an election timeout. So for that
  * time after the round was requested, measured by the voters' clocks, no other leader can be
- * elected. The lease lasts three quarters of it, less a tick: clocks may differ by a seventh in
- * either direction before two leaders could serve reads.
+ * elected. The lease lasts three quarters of (election timeout - one tick), so clocks may run a
+ * seventh fast or slow before two leaders could serve reads.
  *
  * <p>The lease is checked when a read arrives, so a process that was suspended notices that it has
- * expired. A time of day that is wrongly set forward only costs a round; one that is set back has
- * no effect: see {@link NodeClock#nanosSince}.
+ * expired. Setting the wall clock forward only costs an extra round, and setting it back has no
+ * effect: see {@link NodeClock#nanosSince}.
  */
 public final class LeaderLease {
   private final NodeClock clock;
   private final long lengthNanos;
   private final BooleanSupplier isWanted;
 
-  /** The beginning of the lease, and the term of its leader; 0 if there is no lease. */
+  /** When the lease began, and the term it belongs to. The term is 0 if there is no lease. */
   private NodeClock.Moment since = new NodeClock.Moment(0, 0);
 
   private long term;
@@ -55,7 +55,7 @@ public final class LeaderLease {
 
   /**
    * Renews the lease. A majority has confirmed the leader of this term in a round that began after
-   * this moment.
+   * {@code before}.
    */
   void begin(NodeClock.Moment before, long ofTerm) {
     since = before;

@@ -19,7 +19,7 @@ final class LogCompaction {
   /** The share of a full log that is deleted in one step. */
   private static final double LOG_CUT = 1 / 16.0;
 
-  /** How many times its limit the log may reach while a peer is pulling a snapshot. */
+  /** The log may grow to this multiple of its limit while a peer is pulling a snapshot. */
   private static final int MAX_LOG_FACTOR = 4;
 
   private final RaftNode node;
@@ -62,8 +62,8 @@ final class LogCompaction {
       return;
     }
     RaftCore core = node.core();
-    // Delete a small part at a time, so that it does not disturb others; more if that is not
-    // enough.
+    // Delete a small part at a time, so that other work is not held up. Delete more if the log is
+    // far above its limit.
     double part = 1 - (1 - LOG_CUT) * maxLogBytes / log.sizeBytes();
     long cut = core.baseIndex() + (long) Math.ceil(part * (core.lastIndex() - core.baseIndex()));
     // The state may be ahead of this node's durable log, after a snapshot or when others committed

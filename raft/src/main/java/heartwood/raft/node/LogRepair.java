@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A damaged entry is never cut, because it may be committed thanks to this node's
- * acknowledgement. Entries with the same index and term are equal (Raft §5.3, Log Matching), so the
- * copy of any node will do, committed or not.
+ * acknowledgement. Entries with the same index and term are equal (Raft §5.3, Log Matching), so a
+ * copy from any node will do, committed or not.
  */
 final class LogRepair {
   private static final Logger logger = LoggerFactory.getLogger(LogRepair.class);
@@ -38,7 +38,7 @@ final class LogRepair {
   /** After this time the node asks again: a reply was lost, or no member has the entries. */
   private static final int RETRY_TICKS = 20;
 
-  /** How often the members are asked before this node asks for a snapshot instead. */
+  /** How many times the members are asked before this node asks for a snapshot instead. */
   private static final int MAX_FAILED_ROUNDS = 5;
 
   private static final int SCAN_BYTES = 4 << 20;
@@ -73,7 +73,7 @@ final class LogRepair {
     return damaged.size();
   }
 
-  /** Whether an entry is not known to be damaged. */
+  /** True unless the entry is known to be damaged. */
   boolean isSound(long index) {
     return !damaged.contains(index);
   }
@@ -120,7 +120,7 @@ final class LogRepair {
     }
   }
 
-  /** Whether none of the damaged entries is part of the log any more. */
+  /** Forgets damaged entries that are no longer in the log. Returns true if none remain. */
   private boolean forgotten() {
     damaged.removeIf(index -> index <= node.core().baseIndex());
     damaged.tailSet(node.core().lastIndex(), false).clear();
@@ -164,7 +164,10 @@ final class LogRepair {
     return false;
   }
 
-  /** On the snapshot thread. */
+  /**
+   * Reads the entries that a peer requested and has the loop send them. Called on the snapshot
+   * thread.
+   */
   private void answer(NodeId to, PullEntries pull) {
     List<LogEntry> entries;
     try {
@@ -209,7 +212,7 @@ final class LogRepair {
         && entry.index() > node.core().baseIndex();
   }
 
-  /** On the log thread. */
+  /** Overwrites a damaged entry. Called on the log thread. */
   private void repair(LogEntry entry) {
     try {
       node.log().repair(entry);

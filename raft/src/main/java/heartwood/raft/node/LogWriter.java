@@ -33,8 +33,9 @@ final class LogWriter {
   private static final Logger logger = LoggerFactory.getLogger(LogWriter.class);
 
   /**
-   * A follower writes up to this many bytes itself if the log thread is idle, which saves two
-   * thread switches. A leader or candidate never does, since heartbeats must not wait for its disk.
+   * A follower writes up to this many bytes directly on the raft loop if the log thread is idle,
+   * which saves two thread switches. A leader or candidate never does, since heartbeats must not
+   * wait for its disk.
    */
   private static final int MAX_QUICK_BYTES = 32 << 10;
 
@@ -44,10 +45,10 @@ final class LogWriter {
   private final NodeExecutors executors;
   private final DiskWatch disk;
 
-  /** Persists that wait for the present write to end. */
+  /** Persists that wait for the current write to end. */
   private final ArrayDeque<Persist> waiting = new ArrayDeque<>();
 
-  /** The sequences of the last persist from the core and of the last one written. */
+  /** The sequence numbers of the last persist from the core and of the last one written. */
   private long handedOutSequence;
 
   private long writtenSequence;
@@ -73,12 +74,12 @@ final class LogWriter {
     this.disk = new DiskWatch(maxWriteTicks);
   }
 
-  /** Whether any persist waits for the present write to end. */
+  /** Whether any persist waits for the current write to end. */
   boolean hasWaiting() {
     return !waiting.isEmpty();
   }
 
-  /** How long the present write has taken if it is overdue, otherwise 0. */
+  /** How long the current write has taken if it is overdue, otherwise 0. */
   int stalledTicks() {
     return disk.stalledTicks();
   }
@@ -101,8 +102,8 @@ final class LogWriter {
   }
 
   /**
-   * Runs work on the log thread after all present persists are durable, and before later ones, so
-   * that a busy log cannot delay it for ever.
+   * Runs work on the log thread after all pending persists are durable, and before later ones, so
+   * that a busy log cannot delay it forever.
    */
   void afterWrites(Runnable work) {
     afterWrites.addLast(new AfterWrites(handedOutSequence, work));
@@ -200,8 +201,8 @@ final class LogWriter {
   }
 
   /**
-   * Joins several persists into one write. Null if they contain no changes, but only messages in
-   * order.
+   * Joins several persists into one write. Returns null if they carry only messages and there is
+   * nothing to write.
    */
   private static @Nullable LogBatch join(List<Persist> batch) {
     List<LogEntry> entries = new ArrayList<>();

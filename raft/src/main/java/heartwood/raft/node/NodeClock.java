@@ -29,15 +29,15 @@ public interface NodeClock {
   }
 
   /**
-   * The time since a moment, by the clock that shows more. While a machine is suspended, the
-   * monotonic clock may stand still, but the time of day is correct after it wakes.
+   * The time elapsed since a moment, according to whichever clock has advanced more. The monotonic
+   * clock may stop while the machine is suspended, but the wall clock is correct after it wakes.
    */
   default long nanosSince(Moment moment) {
     long wallNanos = (wallMillis() - moment.wallMillis()) * 1_000_000;
     return Math.max(monotonicNanos() - moment.nanos(), wallNanos);
   }
 
-  /** Never goes back. May stand still while the machine is suspended. */
+  /** The monotonic clock. It never goes backwards, but may stop while the machine is suspended. */
   long monotonicNanos();
 
   /** The time of day. It may be set forward or back. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public interface NodeListener {
   void onRoleChanged(Role role, long term, @Nullable NodeId leader);
 
-  /** Another configuration is in force, committed or not. */
+  /** A new configuration is in force, committed or not. */
   void onConfigurationChanged(Configuration configuration);
 
   /** {@link RaftNode#hasProposalSlot} may have become true. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param matchIndexes on a leader, the last index that each member is known to have; otherwise
  *     empty
- * @param diskStalledTicks how long the present write to the log has taken if it is overdue,
+ * @param diskStalledTicks how long the current write to the log has taken if it is overdue,
  *     otherwise 0
  * @param damagedEntries the number of entries of this node's log that are being repaired
  * @param isStateLost whether the node has no state until a snapshot is installed
@@ -31,7 +31,7 @@ public record NodeStatus(
     int damagedEntries,
     boolean isStateLost) {
 
-  /** The present status, from the core and from what the node knows about its disk. */
+  /** The current status, from the core and from what the node knows about its disk. */
   static NodeStatus of(RaftCore core, int stalledTicks, int damagedCount, boolean isStateLost) {
     Map<NodeId, Long> matchIndexes = new TreeMap<>();
     if (core.isLeader()) {

@@ -5,8 +5,8 @@ import heartwood.raft.core.RaftCore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the members that this node began and that is not complete yet. The core allows one at
- * a time. Confined to the raft loop.
+ * A membership change that this node began and that is not complete yet. The core allows one at a
+ * time. Confined to the raft loop.
  */
 final class OpenChange {
   private final RaftCore core;

@@ -56,13 +56,15 @@ final class OpenProposals {
   void add(Effect.Proposed place, Proposal proposal) {
     Pending replaced = byIndex.put(place.index(), new Pending(place.term(), proposal));
     if (replaced != null) {
-      // An entry of this node's former term was cut here. Another node that has it may still commit
-      // it.
+      // This node's entry from an earlier term was truncated at this index. Another node that has
+      // the entry may still commit it.
       replaced.proposal().unknown();
     }
   }
 
-  /** Passes entries on to be applied, and reports the outcomes that this decides. */
+  /**
+   * Passes entries on to be applied, and reports the outcomes of the proposals at those indexes.
+   */
   void apply(Effect.Apply apply) {
     if (byIndex.isEmpty()) {
       applier.apply(apply.fromIndex(), apply.toIndex(), Map.of());
@@ -98,7 +100,7 @@ final class OpenProposals {
     own.values().forEach(Proposal::committed); // Later proposals may be reported from now on.
   }
 
-  /** The node lost the leadership. Other nodes may commit the open proposals or cut them. */
+  /** The node lost the leadership. Other nodes may commit the open proposals or truncate them. */
   void onLeadershipLost() {
     hasOrphans |= !byIndex.isEmpty();
   }

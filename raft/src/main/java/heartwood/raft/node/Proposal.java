@@ -21,8 +21,8 @@ public interface Proposal {
   byte[] payload();
 
   /**
-   * Whether applying it takes less time than a change of threads, so that the raft loop may do it
-   * while the apply thread is idle.
+   * Whether applying the entry takes less time than a thread switch. If so, the raft loop may apply
+   * it while the apply thread is idle.
    */
   default boolean isQuick() {
     return false;

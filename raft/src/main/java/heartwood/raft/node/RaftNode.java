@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode {
   private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
 
-  /** Behind an entry of this size the next one need not wait: larger batches would save little. */
+  /**
+   * After an entry of at least this size, the next one need not wait: larger batches would save
+   * little.
+   */
   private static final int LARGE_ENTRY_BYTES = 128 << 10;
 
   private final NodeId self;
@@ -165,7 +168,7 @@ public final class RaftNode {
   }
 
   /**
-   * Reports that this number of calls of {@link #tick} was missed. Call it before the next tick.
+   * Reports that {@code count} calls to {@link #tick} were missed. Call it before the next tick.
    */
   public void ticksMissed(int count) {
     step(new Input.TicksMissed(count));
@@ -198,8 +201,8 @@ public final class RaftNode {
   }
 
   /**
-   * Whether the node accepts entries now. Not while a snapshot replaces the state, because it may
-   * replace the log, too. Not while the state is lost: see {@link
+   * Whether the node accepts entries now. False while a snapshot is being installed, because the
+   * snapshot may replace the log, too. Also false while the state is lost: see {@link
    * heartwood.raft.core.Input.StateLost}.
    */
   private boolean takesEntries() {
@@ -231,7 +234,7 @@ public final class RaftNode {
       // The sender may be a member in a later configuration, which this log does not have yet.
       step(new Input.Receive(from, message));
       if (message instanceof Message.InstallSnapshot install && applier.isBlocked()) {
-        // The core does not ask for it, because it counts all committed entries as applied.
+        // The core does not ask for this snapshot: it counts all committed entries as applied.
         snapshotPull.onOffered(install.snapshot());
       }
     }
@@ -253,7 +256,7 @@ public final class RaftNode {
    * Whether to propose an entry now. If not, let more commands join it; {@link
    * NodeListener#onProposalSlot} reports the next chance. Normally there is only one uncommitted
    * entry. Commands that arrive in the meantime form the next one, so a busy node writes larger
-   * entries. If a round trip takes long, one more entry per tick is allowed, and so is one behind a
+   * entries. If a round trip takes long, one more entry per tick is allowed, and so is one after a
    * large entry. During a leadership transfer nothing is proposed, because waiting commands may
    * still have to go to the new leader.
    */
@@ -327,7 +330,7 @@ public final class RaftNode {
     repair.onDamage(damage);
   }
 
-  /** Says whether the disk is nearly full. Then this node does not take over the leadership. */
+  /** Sets whether the disk is nearly full. While it is, this node declines leadership transfers. */
   public void setDiskLow(boolean isLow) {
     step(new Input.DiskLow(isLow));
   }
@@ -356,7 +359,7 @@ public final class RaftNode {
     return core.isLeader();
   }
 
-  /** Any thread. */
+  /** The most recent status. May be called from any thread. */
   public NodeStatus status() {
     return status;
   }
@@ -380,7 +383,10 @@ public final class RaftNode {
     return core;
   }
 
-  /** Whether effects are being carried out. Then the applier has not received all of them yet. */
+  /**
+   * Whether effects are being carried out. If so, the applier may not have received all of them
+   * yet.
+   */
   boolean isPerforming() {
     return isPerforming;
   }
@@ -471,7 +477,7 @@ public final class RaftNode {
     cache.evict(core.durableIndex());
   }
 
-  /** Runs work on the log thread after all present persists are durable, and before later ones. */
+  /** Runs work on the log thread after all pending persists are durable, and before later ones. */
   void afterWrites(Runnable work) {
     writer.afterWrites(work);
   }
@@ -483,7 +489,7 @@ public final class RaftNode {
     return compaction.forget(index);
   }
 
-  /** Whether this node needs a snapshot of an index. */
+  /** Whether this node needs a snapshot taken at this index. */
   boolean wantsSnapshot(long index) {
     if (applier.isStateLost()) {
       return index >= core.baseIndex(); // The log must have the entries after it.
@@ -542,15 +548,15 @@ public final class RaftNode {
 
   /**
    * Stops the node: its disk failed, an invariant was violated, or memory ran out. The other nodes
-   * have everything that this node acknowledged. If it went on with half its work, they could not
-   * replace it.
+   * have everything that this node acknowledged. If it kept running in a half-working state, they
+   * could not replace it.
    */
   public void fail(Throwable failure) {
     if (hasFailed) {
       return;
     }
     hasFailed = true;
-    logger.error("node failed and stops: {}", core.describe(), failure);
+    logger.error("node failed, stopping: {}", core.describe(), failure);
     if (failure instanceof RuntimeException) {
       handOverBeforeStop();
     }

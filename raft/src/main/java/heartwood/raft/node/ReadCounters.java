@@ -2,7 +2,10 @@ package heartwood.raft.node;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts how reads were made linearizable since the start. Thread-safe; the raft loop counts. */
+/**
+ * Counts how reads were made linearizable since the start. Thread-safe; the raft loop updates the
+ * counters.
+ */
 public final class ReadCounters {
   private final LongAdder rounds = new LongAdder();
   private final LongAdder leaseReads = new LongAdder();

@@ -1,8 +1,8 @@
 package heartwood.raft.node;
 
 /**
- * Reads that wait until they are linearizable. Exactly one of the first two methods is called,
- * once.
+ * Reads that wait until they are linearizable. Exactly one of {@link #ready} and {@link #failed} is
+ * called, once.
  */
 public interface ReadRequest {
   /**
@@ -14,8 +14,8 @@ public interface ReadRequest {
   void failed();
 
   /**
-   * Whether {@link #ready} takes less time than a change of threads, so that the raft loop may call
-   * it while the apply thread is idle.
+   * Whether {@link #ready} takes less time than a thread switch. If so, the raft loop may call it
+   * while the apply thread is idle.
    */
   default boolean isQuick() {
     return false;

@@ -55,7 +55,7 @@ final class RefusedMessages {
   }
 
   private static String textOf(Message message) {
-    // A record's own text without its brackets: RequestVote term=7, lastLogIndex=12.
+    // The record's toString() without brackets: RequestVote term=7, lastLogIndex=12.
     String text = message.toString().replace('[', ' ').replace("]", "");
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "…";
   }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotPull {
   private static final Logger logger = LoggerFactory.getLogger(SnapshotPull.class);
 
-  /** After this time without a piece, the piece or its request was lost. */
+  /** If no piece arrives for this long, the piece or its request is presumed lost. */
   private static final int RETRY_TICKS = 100;
 
   /** After this time without a piece, the node accepts another offer. */
@@ -53,13 +53,16 @@ final class SnapshotPull {
 
   private @Nullable SnapshotId pulled;
 
-  /** Progress without gaps. Invariant: {@code storedBytes <= arrivedBytes <= askedBytes}. */
+  /**
+   * Bytes stored, received and requested, each counted from the start without gaps. Invariant:
+   * {@code storedBytes <= arrivedBytes <= askedBytes}.
+   */
   private long storedBytes;
 
   private long arrivedBytes;
   private long askedBytes;
 
-  /** Pieces that arrived before an earlier one, by offset. */
+  /** Pieces that arrived out of order, by offset. */
   private final Map<Long, SnapshotChunk> ahead = new HashMap<>();
 
   /** Pieces that have arrived but are not stored yet. */
@@ -97,7 +100,10 @@ final class SnapshotPull {
     }
   }
 
-  /** Any member may become leader, and then needs the log after the snapshot. */
+  /**
+   * Tells all members which snapshot this node is pulling. Any of them may become leader, and would
+   * then need the entries after that snapshot.
+   */
   private void announceToAll(SnapshotId snapshot) {
     for (Member member : node.core().configuration().members()) {
       if (!member.id().equals(node.core().self())) {
@@ -157,7 +163,7 @@ final class SnapshotPull {
     ticksSinceBegun = 0;
     arrived.clear();
     ahead.clear();
-    setBytes(0); // Nothing is requested yet, and the counts of another snapshot do not apply.
+    setBytes(0); // Nothing is requested yet; discard the counts of any earlier snapshot.
     work(
         () -> {
           long received = store.receivedBytes(snapshot);
@@ -179,7 +185,7 @@ final class SnapshotPull {
 
   private void requestPieces(SnapshotId snapshot) {
     if (!snapshot.equals(pulled)) {
-      return; // The pull was given up in the meantime.
+      return; // The pull was abandoned in the meantime.
     }
     if (storedBytes >= snapshot.byteCount()) {
       install(snapshot);
@@ -306,7 +312,7 @@ final class SnapshotPull {
         });
   }
 
-  /** Runs a task on the snapshot thread, and then its result on the loop. */
+  /** Runs a task on the snapshot thread, then runs the callback that it returns on the loop. */
   private void work(Supplier<Runnable> task) {
     isWorking = true;
     work.run(

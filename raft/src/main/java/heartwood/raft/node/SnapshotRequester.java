@@ -7,7 +7,7 @@ import heartwood.raft.core.Input;
  * the raft loop.
  */
 final class SnapshotRequester {
-  /** After this time without an offer, the request or the reply was lost. */
+  /** If no offer arrives for this long, the request or the reply is presumed lost. */
   private static final int RETRY_TICKS = 20;
 
   private final RaftNode node;

@@ -27,12 +27,15 @@ final class SnapshotSource {
   /** After this time without a pull, a snapshot is deleted. */
   private static final int IDLE_TICKS = 60_000;
 
-  /** How long to wait for a checkpoint of the present state before staging. */
+  /** How long to wait for a checkpoint of the current state before staging. */
   private static final int FRESH_TICKS = 500;
 
   private static final int ASK_AGAIN_TICKS = 100;
 
-  /** More than the windows of all followers that a cluster can have. */
+  /**
+   * The limit on queued piece requests. It exceeds the combined windows of all the followers that a
+   * cluster can have.
+   */
   private static final int MAX_WANTED = 64;
 
   private final RaftNode node;
@@ -111,7 +114,7 @@ final class SnapshotSource {
         this::onNotStaged);
   }
 
-  /** Tells the core, so that it can ask again. */
+  /** Tells the core that staging failed, so that it can ask again. */
   private void onNotStaged() {
     isStaging = false;
     node.step(new Input.SnapshotNotStaged());
@@ -145,12 +148,12 @@ final class SnapshotSource {
   }
 
   /**
-   * Stages the durable state. If possible, waits for one that is not much older than now, because
-   * every node that may become leader must keep the log after the snapshot.
+   * Stages the durable state. If possible, waits for a recent checkpoint, because every node that
+   * may become leader must keep the log after the snapshot.
    */
   void stage() {
     if (isStaging) {
-      return; // A staging from an earlier term of this leader will do as well.
+      return; // Staging that began in an earlier term serves this request, too.
     }
     isStaging = true;
     freshIndex = Math.max(1, stateMachine.digests().lastIndex());
@@ -203,7 +206,10 @@ final class SnapshotSource {
     }
   }
 
-  /** Another node's snapshot will do, if this node's log has the entries after it. */
+  /**
+   * Handles a follower that is pulling another node's snapshot. That snapshot is usable if this
+   * node's log has the entries after it.
+   */
   private void onPullElsewhere(NodeId from, PullSnapshot pull) {
     if (pull.snapshot().lastIncludedIndex() >= node.core().baseIndex()) {
       pulledElsewhere = pull.snapshot();
@@ -222,7 +228,7 @@ final class SnapshotSource {
     }
   }
 
-  /** Snapshot thread. */
+  /** Reads a requested piece and has the loop send it. Called on the snapshot thread. */
   private void read(Wanted next, int maxBytes) {
     SnapshotId snapshot = next.piece().snapshot();
     long offset = next.piece().offset();

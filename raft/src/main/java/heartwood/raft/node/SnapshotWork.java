@@ -43,7 +43,7 @@ final class SnapshotWork {
     executors.loop().execute(task);
   }
 
-  /** Logs a repeated failure only once, until a success. */
+  /** Logs a repeated failure only once, until an operation succeeds. */
   private void logOnce(RuntimeException failure) {
     if (!failure.toString().equals(lastLoggedFailure)) {
       lastLoggedFailure = failure.toString();

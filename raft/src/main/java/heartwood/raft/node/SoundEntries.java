@@ -20,7 +20,7 @@ final class SoundEntries {
       return log.read(fromIndex, toIndex, maxBytes);
     } catch (LogException.Corrupt damage) {
       if (damage.index() <= fromIndex) {
-        throw damage; // The first entry is damaged, or something other than an entry.
+        throw damage; // The damage is in the first entry, or not in an entry at all.
       }
       return log.read(fromIndex, damage.index() - 1, maxBytes);
     }

@@ -3,16 +3,16 @@ package heartwood.raft.node;
 import java.util.concurrent.Executor;
 
 /**
- * An executor with a thread of its own, for which another thread may stand in while it is idle. For
- * a task that takes less time than a change of threads does.
+ * A single-threaded executor that, while idle, lets a caller run a task on the caller's own thread.
+ * Meant for tasks that take less time than a thread switch.
  */
 public interface StandInExecutor extends Executor {
   /**
-   * Runs a task on the calling thread, as if this executor's thread did. Tasks still run one at a
+   * Runs a task on the calling thread, in place of this executor's thread. Tasks still run one at a
    * time, and each sees what the ones before it did.
    *
-   * @return false if other tasks run or wait, or if this thread had better not be kept from its own
-   *     work; then the task has not run
+   * @return false if the task was not run, because other tasks are running or queued, or because it
+   *     might delay the calling thread too long
    */
   boolean tryStandIn(Runnable task);
 }

@@ -36,8 +36,8 @@ public interface StateMachine {
   void requestDurable();
 
   /**
-   * Whether an entry would take only its own time now: {@link #apply} would neither wait for room
-   * nor run other work that waits for an entry. Apply thread.
+   * Whether {@link #apply} would do nothing now but apply the entry: it would neither wait for free
+   * space nor run other work that is waiting for an entry. Called on the apply thread.
    */
   default boolean isUnburdened() {
     return false;

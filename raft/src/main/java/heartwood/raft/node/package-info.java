@@ -12,8 +12,8 @@
  *                   └──► Transport
  * </pre>
  *
- * <p>This is the only package of raft with threads and time. Both are passed in: four executors and
- * a {@code tick()}. The simulator passes its own.
+ * <p>This is the only package in the raft module that uses threads and time. Both are passed in:
+ * four executors and a {@code tick()}. The simulator passes its own.
  *
  * <p>In reading order:
  *
@@ -23,7 +23,7 @@
  *       heartwood.raft.node.Transport} and {@link heartwood.raft.node.NodeListener}; its threads
  *       are {@link heartwood.raft.node.NodeExecutors}.
  *   <li>Proposing: {@link heartwood.raft.node.Proposal} and {@code OpenProposals}, which determines
- *       all outcomes; {@code OpenChange} for changes of the members.
+ *       all outcomes; {@code OpenChange} for membership changes.
  *   <li>The log: {@code CoreStart} loads it, {@code LogWriter} writes it while {@code DiskWatch}
  *       measures the disk, {@code EntrySender} sends entries from it and from {@code EntryCache},
  *       and {@code LogCompaction} keeps it short. {@code DiskFailure} shuts down a node that cannot

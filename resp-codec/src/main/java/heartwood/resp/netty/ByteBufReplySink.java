@@ -223,7 +223,8 @@ public class ByteBufReplySink implements ReplySink {
   }
 
   /**
-   * Writes the first bytes of a little-endian word in one access. The next write replaces the rest.
+   * Writes the first bytes of a little-endian word in one access. The next write overwrites the
+   * surplus bytes.
    */
   private void word(long word, int length) {
     out.ensureWritable(Long.BYTES);

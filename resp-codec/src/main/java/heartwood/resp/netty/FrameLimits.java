@@ -1,7 +1,7 @@
 package heartwood.resp.netty;
 
 /**
- * The limits for one request. Above them the connection is closed. Immutable.
+ * The limits for one request. Exceeding one closes the connection. Immutable.
  *
  * @param maxInlineBytes the longest line: an inline request, or a line with a length
  * @param maxArgumentCount the most arguments of one request, the command name included
@@ -35,7 +35,10 @@ public record FrameLimits(
     requirePositive("maxUnauthenticatedBulkBytes", maxUnauthenticatedBulkBytes);
   }
 
-  /** Redis accepts any 64-bit size here. In Heartwood a request never exceeds 2 GiB. */
+  /**
+   * A copy with a different argument size limit. Redis accepts any 64-bit size here. In Heartwood a
+   * request never exceeds 2 GiB.
+   */
   public FrameLimits withMaxBulkBytes(long bytes) {
     return new FrameLimits(
         maxInlineBytes,
@@ -46,7 +49,10 @@ public record FrameLimits(
         maxUnauthenticatedBulkBytes);
   }
 
-  /** Redis accepts any 64-bit size here. In Heartwood a request never exceeds 2 GiB. */
+  /**
+   * A copy with a different request size limit. Redis accepts any 64-bit size here. In Heartwood a
+   * request never exceeds 2 GiB.
+   */
   public FrameLimits withMaxRequestBytes(long bytes) {
     return new FrameLimits(
         maxInlineBytes,

@@ -13,7 +13,7 @@ import io.netty.buffer.Unpooled;
  * \x} with two hexadecimal digits; any other escaped character stands for itself. In single quotes
  * only {@code \'} is an escape. Quotes may begin inside a word, but a blank or the end of the line
  * must follow the closing quote. One difference: a zero byte is an ordinary byte here, while Redis
- * would wait for ever for a line without one.
+ * never finds the end of a line that contains one and waits forever.
  */
 final class InlineRequest {
   static final String UNBALANCED_QUOTES = "Protocol error: unbalanced quotes in request";
@@ -126,7 +126,8 @@ final class InlineRequest {
   }
 
   /**
-   * C's {@code isspace}; but vertical tab and form feed do not end a word, they only precede it.
+   * Like C's {@code isspace}. Vertical tab and form feed are skipped before a word, but do not end
+   * one.
    */
   private static boolean isBlank(byte b) {
     return b == ' ' || (b >= '\t' && b <= '\r');

@@ -38,8 +38,9 @@ final class NumberLine {
   // ---- Reading.
 
   /**
-   * Reads a line with a prefix and one to five digits from its first eight bytes. Returns value and
-   * line length in one number, or a negative one if the line is longer, signed or invalid.
+   * Reads a line with a prefix and one to five digits from its first eight bytes. Returns the value
+   * and the line length packed into one int, or a negative number if the line is longer, signed or
+   * invalid.
    */
   static int decodeShort(long word) {
     long difference = word ^ EVERY_CR; // a byte that was CR is now 0
@@ -95,7 +96,7 @@ final class NumberLine {
     if (in.getByte(position) == '0' && (digitCount > 1 || isNegative)) {
       throw new ProtocolException(fault);
     }
-    long negated = 0; // the negative range has one number more
+    long negated = 0; // accumulate as a negative number, so that Long.MIN_VALUE fits
     for (; position < to; position++) {
       int digit = in.getByte(position) - '0';
       if (digit < 0 || digit > 9) {

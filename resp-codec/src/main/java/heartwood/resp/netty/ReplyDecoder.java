@@ -83,7 +83,10 @@ public final class ReplyDecoder {
     }
   }
 
-  /** Adds a value to the innermost aggregate. If that is now complete, adds it to the next one. */
+  /**
+   * Adds a value to the innermost aggregate. If that is now complete, adds it to the enclosing
+   * aggregate.
+   */
   private @Nullable Reply addToOpen(Reply value) {
     Reply whole = value;
     while (true) {
@@ -242,7 +245,7 @@ public final class ReplyDecoder {
     return switch (text) {
       case "inf" -> Double.POSITIVE_INFINITY;
       case "-inf" -> Double.NEGATIVE_INFINITY;
-      case "nan", "-nan" -> Double.NaN; // older servers print the sign that C gives it
+      case "nan", "-nan" -> Double.NaN; // older servers print NaN with a sign, as C does
       default -> Double.parseDouble(requireMatch(DOUBLE, text, "double"));
     };
   }
@@ -292,7 +295,7 @@ public final class ReplyDecoder {
       this.missing =
           switch (type) {
             case '%' -> 2 * count;
-            case '|' -> 2 * count + 1; // and the reply that they describe
+            case '|' -> 2 * count + 1; // the attributes, plus the reply that they describe
             default -> count;
           };
     }

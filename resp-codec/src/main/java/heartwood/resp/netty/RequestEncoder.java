@@ -29,7 +29,7 @@ public final class RequestEncoder {
     }
   }
 
-  /** Begins a request of that many arguments; as many calls of {@link #argument} must follow. */
+  /** Begins a request. The caller must then call {@link #argument} once for each argument. */
   public static void start(ByteBuf out, int argumentCount) {
     if (argumentCount < 1) {
       throw new IllegalArgumentException("argument count: " + argumentCount + " (expected: > 0)");

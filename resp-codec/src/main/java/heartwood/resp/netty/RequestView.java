@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The present request of a connection. The object is reused, and only stores the position of each
+ * The current request of a connection. The object is reused, and only stores the position of each
  * argument in the buffer, without an object per argument. Confined to the decoder's thread.
  */
 final class RequestView implements Request {

@@ -66,7 +66,10 @@ public final class RespDecoder {
 
   private int maxBulkBytes;
 
-  /** The missing arguments of the unfinished multi-bulk request; 0 between requests. */
+  /**
+   * The number of arguments still missing from the unfinished multi-bulk request; 0 between
+   * requests.
+   */
   private int argumentsMissing;
 
   /**
@@ -78,7 +81,8 @@ public final class RespDecoder {
   private int position;
 
   /**
-   * The offset from the reader index up to which the line at {@code position} is known not to end.
+   * How far the line at {@code position} has been scanned without finding its end, as an offset
+   * from the reader index.
    */
   private int scanned;
 
@@ -100,7 +104,7 @@ public final class RespDecoder {
     applyLimits();
   }
 
-  /** Switches the stricter limits off (true) or on. */
+  /** Sets whether the client is authenticated. Stricter limits apply while it is not. */
   public void authenticated(boolean isAuthenticated) {
     this.isAuthenticated = isAuthenticated;
     applyLimits();

@@ -3,7 +3,7 @@ package heartwood.simulator.platform;
 import org.teavm.extension.spi.substitution.SimpleSubstitutionPolicy;
 import org.teavm.extension.spi.substitution.SubstitutionSink;
 
-/** Tells TeaVM which classes of this package stand for which of the JDK and slf4j. */
+/** Tells TeaVM which JDK and slf4j classes to replace with classes from this package. */
 public final class BrowserSubstitutions extends SimpleSubstitutionPolicy {
   private static final String HERE = "heartwood.simulator.platform";
 

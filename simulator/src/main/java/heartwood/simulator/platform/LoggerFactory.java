@@ -3,7 +3,7 @@ package heartwood.simulator.platform;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
-/** Loggers that say nothing: the page tells what happens. */
+/** Provides no-op loggers, because the page itself shows what happens. */
 public final class LoggerFactory {
   private LoggerFactory() {}
 

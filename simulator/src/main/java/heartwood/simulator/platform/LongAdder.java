@@ -1,6 +1,6 @@
 package heartwood.simulator.platform;
 
-/** A counter. A browser has one thread, so that a plain field does. */
+/** A counter. A browser has one thread, so a plain field is enough. */
 public final class LongAdder {
   private long sum;
 

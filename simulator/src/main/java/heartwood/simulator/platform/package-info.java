@@ -1,6 +1,6 @@
 /**
- * What the JDK and slf4j have and a browser does not: small classes that TeaVM takes in their place
- * while it compiles. They never run on a JVM. Begin with {@link
+ * Small replacements for JDK and slf4j classes that are unavailable in a browser. TeaVM substitutes
+ * them at compile time. They never run on a JVM. Begin with {@link
  * heartwood.simulator.platform.BrowserSubstitutions}.
  */
 @NullMarked
