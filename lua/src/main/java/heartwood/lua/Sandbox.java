@@ -13,20 +13,16 @@ import heartwood.lua.runtime.Numbered;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What every script finds when it starts: Lua's libraries and the host's own functions, all of them
- * read-only. A run gets its own table of globals, so starting one is cheap and nothing that a
- * script does reaches the next. Immutable; thread-safe.
- */
+/** The environment in which every script starts: Lua's libraries and the host's functions, all read-only. Each run gets its own table of globals, so it is cheap to start and cannot affect later runs. Immutable; thread-safe. */
 public final class Sandbox {
-  /** The stack that a thread needs to run any script: the deepest calls take half of it at most. */
+  /** The thread stack size needed to run any script. The deepest calls use at most half of it. */
   public static final int STACK_BYTES = 16 << 20;
 
   private final LuaTable globals = new LuaTable();
   private final LuaTable stringMetatable = new LuaTable();
   private final LuaTable globalsMetatable = new LuaTable();
 
-  /** Values that have their number for {@code tostring}: the same in every run. */
+  /** How many shared values have been numbered for {@code tostring}. Their numbers are the same in every run. */
   private int numbered;
 
   /**
@@ -43,7 +39,7 @@ public final class Sandbox {
     globals.setMetatable(globalsMetatable);
   }
 
-  /** Makes a table and all that it holds read-only, and numbers it. */
+  /** Recursively makes a table read-only, and numbers it and its contents for {@code tostring}. */
   private void protect(LuaTable table) {
     table.makeReadOnly();
     number(table);
@@ -64,9 +60,9 @@ public final class Sandbox {
   }
 
   /**
-   * A run of its own. The host may set more globals, such as KEYS, before it calls a script.
+   * Starts an independent run. The host may set more globals, such as KEYS, before it calls a script.
    *
-   * @param seed what {@code math.random} starts from; Redis takes 0
+   * @param seed the seed for {@code math.random}; Redis uses 0
    */
   public LuaState start(Meter meter, int seed) {
     LuaTable own = globals.copy();

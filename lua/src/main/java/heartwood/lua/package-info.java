@@ -1,6 +1,5 @@
 /**
- * Lua 5.1 as Redis offers it to scripts, made for servers that run each script on every node: what
- * a script does follows from its text, its input and its budget alone.
+ * Lua 5.1 as Redis offers it to scripts, made for servers that run each script on every node. A script's behavior depends only on its text, its input and its budget.
  *
  * <pre>{@code
  * Sandbox sandbox = new Sandbox(host -> host.add("double", call -> call.number(1) * 2)); // once
@@ -12,15 +11,15 @@
  * }</pre>
  *
  * <p>A run ends with its results, with a {@link heartwood.lua.runtime.LuaError}, or with a {@link
- * heartwood.lua.runtime.BudgetExceededException}: no script can catch the last.
+ * heartwood.lua.runtime.BudgetExceededException}, which no script can catch.
  *
  * <ul>
  *   <li>{@link heartwood.lua.compiler}: from text to instructions
- *   <li>{@link heartwood.lua.runtime}: values, the interpreter and what a run may use up
+ *   <li>{@link heartwood.lua.runtime}: values, the interpreter and the budget of a run
  *   <li>{@link heartwood.lua.library}: the functions that scripts call
  * </ul>
  *
- * <p>How deep calls may go is counted, so it is the same on all nodes. The thread that runs a
+ * <p>Call depth is limited by a counter, so the limit is the same on all nodes. The thread that runs a
  * script therefore needs a stack of {@link heartwood.lua.Sandbox#STACK_BYTES}.
  *
  * <p>The module knows only the JDK. It has no threads, no clock and no I/O.

@@ -33,7 +33,7 @@ public final class ChecksummedRow {
   /**
    * The body of a row, in a new buffer.
    *
-   * @throws StorageException.Corrupt when the checksum does not hold
+   * @throws StorageException.Corrupt when the checksum does not match
    * @throws StorageException when the version is not the one expected
    */
   public static ByteBuffer decode(String name, byte expectedVersion, ByteBuffer row) {

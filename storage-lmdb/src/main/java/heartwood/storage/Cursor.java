@@ -3,7 +3,7 @@ package heartwood.storage;
 import java.nio.ByteBuffer;
 
 /**
- * Iterates over rows. A new cursor stands before the first row. Buffers are valid until it moves.
+ * Iterates over rows. A new cursor starts before the first row. Buffers are valid until it moves.
  */
 public interface Cursor extends AutoCloseable {
   /** Moves to the next row; false when there is none. */

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes names in directories as durable as the contents of the files. Stateless. */
+/** Makes directory entries as durable as the contents of the files. Stateless. */
 public final class Directories {
   private Directories() {}
 

@@ -12,12 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Explains a disk error to an operator: what failed, where, how many bytes are free, and what to
  * do. Stateless.
  *
- * <p>Java and LMDB report the system's error only as text. LMDB also reports a write that the disk
- * cut short as an input/output error, so such an error on a disk without free space means a full
+ * <p>Java and LMDB report the system's error only as text. LMDB also reports a write that was cut short as an input/output error, so such an error on a disk without free space means a full
  * disk.
  */
 public final class DiskFault {
-  /** With less free space than this, the disk may have cut a write of LMDB short. */
+  /** With less free space than this, an LMDB write may have been cut short by a full disk. */
   private static final long NO_ROOM_BYTES = 1 << 20;
 
   private DiskFault() {}
@@ -25,7 +24,7 @@ public final class DiskFault {
   /**
    * Describes a failure in a sentence or two if a disk caused it; null otherwise.
    *
-   * @param directory of the node's data
+   * @param directory the node's data directory
    */
   public static @Nullable String told(Path directory, Throwable failure) {
     String room = room(directory);
@@ -102,8 +101,7 @@ public final class DiskFault {
   }
 
   /**
-   * Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if the system does not
-   * say.
+   * Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if unknown.
    */
   public static long freeBytes(Path directory) {
     try {

@@ -22,14 +22,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains an {@code IOException}: the file, what is wrong with it, and what helps. Java's own
+ * Explains an {@code IOException}: the file, what is wrong with it, and how to fix it. Java's own
  * message is often only the file's name, and the error is named only by the exception's class.
  * Stateless.
  */
 public final class FileFault {
   private FileFault() {}
 
-  /** One line. It names the exception's class only if the cause is unknown. */
+  /** Describes a failure in one line. The text names the exception's class only if the cause is unknown. */
   public static String told(Throwable failure) {
     if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       return told(unchecked.getCause());
@@ -104,7 +104,7 @@ public final class FileFault {
     return file + other + ": " + (fault.getReason() == null ? words(fault) : fault.getReason());
   }
 
-  /** The regular file that stands where a directory is needed, or null. */
+  /** The regular file found where the path needs a directory, or null. */
   private static @Nullable Path fileOnTheWay(Path path) {
     for (Path each = path; each != null; each = each.getParent()) {
       if (Files.isRegularFile(each)) {
@@ -114,7 +114,7 @@ public final class FileFault {
     return null;
   }
 
-  /** {@code SomeStrangeException} as "some strange exception", for lack of a message. */
+  /** Turns {@code SomeStrangeException} into "some strange exception". Used when there is no message. */
   private static String words(Throwable failure) {
     String name = failure.getClass().getSimpleName();
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);

@@ -1,11 +1,11 @@
 package heartwood.storage;
 
 /**
- * The space that an LMDB file still has. Immutable.
+ * The space left in an LMDB file. Immutable.
  *
  * @param reusableBytes free pages inside the file, which the next writes use. A value of many pages
- *     needs adjacent ones, so the file may grow all the same
- * @param growableBytes how much the file may grow before its map is full, whatever the disk has
+ *     needs adjacent ones, so the file may still grow
+ * @param growableBytes how much the file may grow before its map is full, regardless of free disk space
  */
 public record FileRoom(long reusableBytes, long growableBytes) {
   /** For a file that is closed or being replaced. */

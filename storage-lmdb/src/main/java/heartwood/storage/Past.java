@@ -66,7 +66,7 @@ public interface Past {
    */
   Changes changes(long after, long to);
 
-  /** Iterates over the versions of one row. A new one stands before the first version. */
+  /** Iterates over the versions of one row. A new iterator starts before the first version. */
   interface Versions extends AutoCloseable {
     /** The {@link #died()} of a version that is still present. */
     long ALIVE = Long.MAX_VALUE;
@@ -86,7 +86,7 @@ public interface Past {
     void close();
   }
 
-  /** Iterates over changes. A new one stands before the first change. */
+  /** Iterates over changes. A new iterator starts before the first change. */
   interface Changes extends AutoCloseable {
     boolean next();
 

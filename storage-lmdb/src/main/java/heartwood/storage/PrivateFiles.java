@@ -124,12 +124,12 @@ public final class PrivateFiles {
         }
       }
     } catch (IOException | UncheckedIOException | UnsupportedOperationException e) {
-      return; // The file belongs to another user or is gone, or the disk has no modes. The node can
-      // start.
+      return; // The file belongs to another user or is gone, or the file system has no permissions.
+      // None of these prevents the node from starting.
     }
   }
 
-  /** The system refuses changes to other users' files, except for root: root must check. */
+  /** Checks ownership when running as root. For other users, the system itself refuses to change files they do not own. */
   private static boolean isOurs(PosixFileAttributes found) {
     return !"root".equals(System.getProperty("user.name"))
         || found.owner().getName().equals("root");

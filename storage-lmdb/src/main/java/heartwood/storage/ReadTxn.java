@@ -22,6 +22,6 @@ public interface ReadTxn {
    */
   Cursor scan(byte[] from, byte[] to);
 
-  /** The same rows in descending order. */
+  /** Like {@link #scan}, but in descending order. */
   Cursor scanReverse(byte[] from, byte[] to);
 }

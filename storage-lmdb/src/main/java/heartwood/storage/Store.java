@@ -25,18 +25,18 @@ public interface Store extends AutoCloseable {
   }
 
   /**
-   * The present state, for the apply thread. It shows later commits of that thread, too. Buffers of
+   * The current state, for the apply thread. It shows later commits of that thread, too. Buffers of
    * its rows are valid until the next commit or {@link #applied(Applied)}.
    */
   ReadTxn read();
 
-  /** The store's history, since the horizon. Apply thread. */
+  /** The store's history, since the horizon. Called on the apply thread. */
   Past past();
 
   /**
    * Drops the history before a revision, so that it can no longer be read. A revision that is not
-   * committed yet counts as the last committed one. A horizon lower than the present one changes
-   * nothing. The rows are removed from disk later. Apply thread, between transactions.
+   * committed yet counts as the last committed one. A horizon lower than the current one changes
+   * nothing. The rows are removed from disk later. Called on the apply thread, between transactions.
    */
   void raiseHorizon(long revision);
 

@@ -3,7 +3,7 @@ package heartwood.storage;
 import java.nio.ByteBuffer;
 
 /**
- * Iterates over the rows of one table. Every move returns whether the cursor now stands on a row.
+ * Iterates over the rows of one table. Every move returns whether the cursor is now on a row.
  * Buffers are read-only and valid until the next move. Confined to the thread of its transaction.
  */
 public interface TableCursor extends AutoCloseable {
@@ -17,10 +17,10 @@ public interface TableCursor extends AutoCloseable {
   /** Moves to the last row whose key is less than the given one. */
   boolean seekBefore(ByteBuffer key);
 
-  /** Moves to the next row. Only allowed while the cursor stands on a row. */
+  /** Moves to the next row. Only allowed while the cursor is on a row. */
   boolean next();
 
-  /** Moves to the previous row. Only allowed while the cursor stands on a row. */
+  /** Moves to the previous row. Only allowed while the cursor is on a row. */
   boolean previous();
 
   ByteBuffer key();

@@ -14,7 +14,7 @@ public interface TablesView extends AutoCloseable {
    */
   @Nullable ByteBuffer get(Table table, ByteBuffer key);
 
-  /** A cursor that does not stand on a row yet. Close it before this view. */
+  /** Opens a cursor that is not positioned on a row yet. Close it before this view. */
   TableCursor cursor(Table table);
 
   @Override

@@ -9,7 +9,7 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
   long revision();
 
   /**
-   * Says which operation the writes that follow belong to, if the revision has several. {@link
+   * Sets the operation for subsequent writes, if the revision has several. {@link
    * Past.Changes#operation} returns the one that wrote a row last.
    */
   void operation(int operation);
@@ -22,8 +22,7 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
 
   /**
    * Like {@link #put(byte[], byte[])}, but {@code isFormerKept} says whether the former version can
-   * be read from the history afterwards. If this revision has already written the row, its first
-   * choice counts.
+   * be read from the history afterwards. If this revision has already written the row, the flag of the first write applies.
    */
   void put(byte[] key, byte[] value, boolean isFormerKept);
 

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The instructions, constants and registers of one function while it is compiled. */
 final class Code {
-  /** As in Lua 5.1: it also limits what a call costs. */
+  /** Lua 5.1's register limit. It also bounds the cost of a call. */
   private static final int MAX_REGISTERS = 250;
 
-  /** Stands for nil among the constants' keys. */
+  /** The key that represents nil in the map of constants. */
   private static final Object NIL = new Object();
 
-  /** Jumps to a place that is not known yet. */
+  /** A jump target whose position is not known yet. */
   static final class Label {
     private final List<Integer> jumps = new ArrayList<>();
   }
@@ -31,7 +31,7 @@ final class Code {
   private final Map<Object, Integer> constantPositions = new HashMap<>();
   private int registerCount = 2;
 
-  /** The first register that holds nothing. */
+  /** The first unused register. */
   int free;
 
   /** Registers below this belong to variables; those from here to {@link #free} are temporary. */
@@ -46,7 +46,7 @@ final class Code {
     return allocate(1);
   }
 
-  /** Registers in a row; returns the first. */
+  /** Allocates consecutive registers and returns the first. */
   int allocate(int count) {
     int first = free;
     free += count;
@@ -74,7 +74,7 @@ final class Code {
     size++;
   }
 
-  /** The operand that stands for a constant. */
+  /** Returns the operand that refers to a constant, adding the constant if it is new. */
   int constant(@Nullable Object value) {
     Object key = value == null ? NIL : value;
     Integer known = constantPositions.get(key);
@@ -94,7 +94,7 @@ final class Code {
     return size;
   }
 
-  /** A jump forward, to be placed by {@link #here}. */
+  /** Emits a forward jump. {@link #here} sets its target later. */
   void jump(int line, int op, Label label, int b, int c) {
     label.jumps.add(size);
     emit(line, op, 0, b, c);

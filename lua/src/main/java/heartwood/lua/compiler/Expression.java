@@ -4,7 +4,7 @@ import heartwood.lua.runtime.LuaString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What has a value. A line is the one that messages name. */
+/** An expression in the syntax tree. Its line, if it has one, is the line reported in error messages. */
 sealed interface Expression {
   /** nil, a boolean, a number or a string. */
   record Constant(@Nullable Object value) implements Expression {}
@@ -23,7 +23,7 @@ sealed interface Expression {
   record Call(Expression callee, @Nullable LuaString method, List<Expression> arguments, int line)
       implements Expression {}
 
-  /** {@code (f())}: one value, whatever is inside. */
+  /** A parenthesized expression such as {@code (f())}, which always yields exactly one value. */
   record Single(Expression inner) implements Expression {}
 
   record Unary(Token operator, Expression operand, int line) implements Expression {}
@@ -32,10 +32,10 @@ sealed interface Expression {
   record Binary(Token operator, Expression left, Expression right, int line)
       implements Expression {}
 
-  /** {@code a and b and c}, or the same with {@code or}: the parser adds part after part. */
+  /** A chain such as {@code a and b and c} or {@code a or b or c}. The parser appends the parts one by one. */
   record Logical(boolean isAnd, List<Expression> parts) implements Expression {}
 
-  /** {@code a .. b .. c}, all at once. */
+  /** A chain such as {@code a .. b .. c}, concatenated in one operation. */
   record Concat(List<Expression> parts, int line) implements Expression {}
 
   /**
@@ -49,7 +49,7 @@ sealed interface Expression {
       FunctionScope scope, List<Variable> parameters, List<Statement> body, int line, int lastLine)
       implements Expression {}
 
-  /** May have any number of values. */
+  /** Whether the expression can yield any number of values. */
   default boolean isOpen() {
     return this instanceof Call || this instanceof Vararg;
   }

@@ -5,12 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * Makes instructions of expressions. What a script can write in any length, such as {@code a+b+c+…}
- * and {@code a.b.c…}, is compiled in a loop: recursion follows only what the parser has counted.
- */
+/** Compiles expressions to instructions. Chains of unlimited length, such as {@code a+b+c+…} and {@code a.b.c…}, are compiled in a loop. Recursion is used only for nesting whose depth the parser limits. */
 final class ExpressionCompiler {
-  /** List items that wait in registers before they are put into their table. */
+  /** The maximum number of list items held in registers before they are stored in their table. */
   private static final int ITEMS_AT_ONCE = 50;
 
   private static final int MAX_SIZE_HINT = 1 << 18;
@@ -23,11 +20,9 @@ final class ExpressionCompiler {
     this.code = code;
   }
 
-  // ---- Places of values ----
+  // ---- Operands and registers ----
 
-  /**
-   * Where an instruction can read the value: a constant, a variable or a new temporary register.
-   */
+  /** Compiles an expression and returns its operand: a constant, a variable or a new temporary register. */
   int operand(Expression expression) {
     if (expression instanceof Expression.Constant constant) {
       return code.constant(constant.value());
@@ -37,7 +32,7 @@ final class ExpressionCompiler {
     return register(expression);
   }
 
-  /** The same, but always a register. */
+  /** Compiles an expression and returns the register that holds its value. */
   int register(Expression expression) {
     if (expression instanceof Expression.Local local && function.isPlainLocal(local.variable())) {
       return local.variable().register;
@@ -54,10 +49,7 @@ final class ExpressionCompiler {
     return register;
   }
 
-  /**
-   * Two operands, in the order in which Lua reads them: a variable on the left is read when the
-   * instruction runs, so it has what functions on the right have assigned to it.
-   */
+  /** Compiles two operands in Lua's evaluation order. A local variable on the left is read only when the instruction runs, so it reflects assignments made by calls on the right. */
   private int[] operands(Expression left, Expression right) {
     if (left instanceof Expression.Local local && function.isOwnCell(local.variable())) {
       int later = operand(right);
@@ -67,7 +59,7 @@ final class ExpressionCompiler {
     return new int[] {first, operand(right)};
   }
 
-  /** Puts the value into a register: a variable's own, or a temporary one. */
+  /** Compiles an expression into the target register, which may be a variable or a temporary. */
   void into(Expression expression, int target) {
     int mark = code.free;
     if (needsTemporary(expression) && !(code.isTemporary(target) && target == mark - 1)) {
@@ -105,7 +97,7 @@ final class ExpressionCompiler {
     code.free = mark;
   }
 
-  /** The target is written before all is read, so it must not be a variable. */
+  /** Whether the expression writes its target before it has read all its inputs. If so, the target must not be a variable. */
   private static boolean needsTemporary(Expression expression) {
     return expression instanceof Expression.Logical
         || expression instanceof Expression.Table
@@ -135,7 +127,7 @@ final class ExpressionCompiler {
 
   // ---- Indices and calls ----
 
-  /** {@code a.b(c).d}: from the inside out. */
+  /** Compiles a chain of indexes and calls such as {@code a.b(c).d}, innermost first. */
   private void suffixes(Expression outermost, int target) {
     Deque<Expression> suffixes = new ArrayDeque<>();
     Expression root = outermost;
@@ -182,7 +174,7 @@ final class ExpressionCompiler {
     }
   }
 
-  /** Puts the function, and the object of a method, into registers from {@code base} on. */
+  /** Loads the function into register {@code base}. For a method call, loads the object into the next register. */
   private void callee(Expression.Call call, Expression callee, int base) {
     if (call.method() == null) {
       into(callee, base);
@@ -194,7 +186,7 @@ final class ExpressionCompiler {
     code.free = self + 1;
   }
 
-  /** The same for an object or function that is in {@code base} already. */
+  /** Prepares a call whose function or object is already in register {@code base}. */
   private void callee(Expression.Call call, int base) {
     if (call.method() != null) {
       code.allocate();
@@ -202,7 +194,7 @@ final class ExpressionCompiler {
     }
   }
 
-  /** Calls, and leaves so many results (or an open list) in registers from the returned one on. */
+  /** Compiles a call that yields {@code wanted} results, or an open list. Returns the register of the first result. */
   int call(Expression.Call call, int wanted) {
     int base = code.allocate();
     callee(call, call.callee(), base);
@@ -229,7 +221,7 @@ final class ExpressionCompiler {
     return count == Opcode.OPEN || call.method() == null ? count : count + 1;
   }
 
-  /** All values in new registers in a row; returns how many, or OPEN if the last has any number. */
+  /** Compiles expressions into new consecutive registers. Returns their count, or OPEN if the last one can yield any number of values. */
   int openList(List<Expression> expressions) {
     for (int i = 0; i < expressions.size(); i++) {
       Expression expression = expressions.get(i);
@@ -242,7 +234,7 @@ final class ExpressionCompiler {
     return expressions.size();
   }
 
-  /** Exactly so many values in new registers in a row; returns the first. */
+  /** Compiles expressions into exactly {@code wanted} new consecutive registers and returns the first. */
   int closedList(List<Expression> expressions, int wanted) {
     int first = code.free;
     for (int i = 0; i < expressions.size(); i++) {
@@ -365,7 +357,7 @@ final class ExpressionCompiler {
     code.here(end);
   }
 
-  /** Jumps if the condition is as {@code when} says, else goes on. */
+  /** Emits code that jumps if the condition's truth value equals {@code when}, and falls through otherwise. */
   void jump(Expression condition, boolean when, Code.Label to) {
     int mark = code.free;
     if (condition instanceof Expression.Constant constant) {
@@ -439,9 +431,7 @@ final class ExpressionCompiler {
     }
   }
 
-  /**
-   * Lua 5.1 keeps sizes with four bits of precision, rounded up: it shows in {@code #} of holes.
-   */
+  /** Rounds a size up to four bits of precision, as Lua 5.1 does. This affects {@code #} on tables with holes. */
   private static int sizeHint(int size) {
     int mantissa = size;
     int exponent = 0;

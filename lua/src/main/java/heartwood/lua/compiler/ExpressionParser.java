@@ -4,7 +4,7 @@ import heartwood.lua.runtime.LuaString;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Expressions of Lua 5.1's grammar, by the binding powers of their operators. */
+/** Parses Lua 5.1 expressions, using the binding power of each operator. */
 final class ExpressionParser {
   private static final int UNARY_POWER = 8;
 
@@ -30,7 +30,7 @@ final class ExpressionParser {
     return expression(0);
   }
 
-  /** Operators that bind more strongly than {@code limit}. */
+  /** Parses an expression whose operators bind more tightly than {@code limit}. */
   private Expression expression(int limit) {
     parser.enter();
     Expression left;
@@ -111,7 +111,7 @@ final class ExpressionParser {
     return new Expression.Logical(isAnd, new ArrayList<>(List.of(left, right)));
   }
 
-  /** A constant on the left that always leads to the right side: Lua leaves it out. */
+  /** Whether the left operand is a constant that never short-circuits. Lua omits such an operand. */
   private static boolean isDecided(boolean isAnd, Expression left) {
     return left instanceof Expression.Constant constant
         && (constant.value() != null && !Boolean.FALSE.equals(constant.value())) == isAnd;
@@ -147,7 +147,7 @@ final class ExpressionParser {
     return constant;
   }
 
-  /** A name or an expression in parentheses, with all indices and calls behind it. */
+  /** Parses a name or a parenthesized expression, and all indexes and calls that follow it. */
   Expression primary() {
     Lexer lexer = lexer();
     Expression expression;

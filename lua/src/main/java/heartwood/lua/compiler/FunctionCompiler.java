@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the instructions of one function: its statements, variables and upvalues. */
+/** Compiles one function: its statements, variables and upvalues. */
 final class FunctionCompiler {
   private final String chunk;
   private final Expression.Function function;
@@ -17,7 +17,7 @@ final class FunctionCompiler {
   private final List<Prototype> functions = new ArrayList<>();
   private final List<Prototype.Local> locals = new ArrayList<>();
 
-  /** Variables in scope, and the instruction from which on each has its register. */
+  /** The variables in scope, each with the instruction at which its scope starts. */
   private final List<Declared> declared = new ArrayList<>();
 
   private Code.Label loopEnd = new Code.Label();
@@ -89,9 +89,7 @@ final class FunctionCompiler {
     return scope.upvalues.indexOf(variable);
   }
 
-  /**
-   * From here on the variables have the registers from {@code first} on, which hold their values.
-   */
+  /** Brings variables into scope. Their values are in consecutive registers starting at {@code first}. */
   private void declare(List<Variable> variables, int first) {
     int register = first;
     for (Variable variable : variables) {
@@ -209,7 +207,7 @@ final class FunctionCompiler {
 
   // ---- Assignments ----
 
-  /** A target whose table and key, if it has them, have been read. */
+  /** An assignment target whose table and key, if any, have been evaluated. */
   private record Target(Expression expression, int object, int key) {}
 
   private void assign(Statement.Assign assign) {
@@ -270,7 +268,7 @@ final class FunctionCompiler {
 
   // ---- Loops ----
 
-  /** Compiles the body; returns its breaks, which lead behind the loop's last instruction. */
+  /** Compiles a loop body. Returns the label of its breaks, which the caller places after the loop. */
   private Code.Label loopBody(List<Statement> body) {
     Code.Label outerEnd = loopEnd;
     Code.Label breaks = new Code.Label();
@@ -333,7 +331,7 @@ final class FunctionCompiler {
     code.here(breaks);
   }
 
-  /** A body with variables that are new in each round; returns its breaks. */
+  /** Compiles a loop body whose variables are fresh in each iteration. Returns the label of its breaks. */
   private Code.Label rounds(List<Variable> variables, List<Statement> body) {
     int firstTemporary = code.firstTemporary;
     int count = declared.size();

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The names that are visible at a place in a function, while it is parsed. */
+/** The names visible at the parser's current position in a function. */
 final class FunctionScope {
   private static final int MAX_LOCALS = 200;
   private static final int MAX_UPVALUES = 60;
@@ -13,12 +13,12 @@ final class FunctionScope {
   final int line;
   final boolean isVararg;
 
-  /** The function reads {@code ...} itself, so it needs no table {@code arg}. */
+  /** Whether the function uses {@code ...} directly and so needs no {@code arg} table. */
   boolean usesVararg;
 
   int loopDepth;
 
-  /** Variables of outer functions that this one or those inside it use. */
+  /** Variables of outer functions that are used by this function or its nested functions. */
   final List<Variable> upvalues = new ArrayList<>();
 
   private final List<Variable> visible = new ArrayList<>();
@@ -29,7 +29,7 @@ final class FunctionScope {
     this.isVararg = isVararg;
   }
 
-  /** Where to return to at the end of a block. */
+  /** The number of visible variables. Pass it to {@link #hideFrom} at the end of a block. */
   int visibleCount() {
     return visible.size();
   }

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the bytes of a chunk into tokens, and knows the current one and the next. */
+/** Splits a chunk into tokens. Holds the current token and can look one token ahead. */
 final class Lexer {
   private static final int END = -1;
 
@@ -20,7 +20,7 @@ final class Lexer {
   private int position;
   private int lineNumber = 1;
 
-  /** The current token, its value if it is a name, string or number, and the last one's line. */
+  /** The current token, its value if it is a name, string or number, and the line of the previous token. */
   Token token = Token.END_OF_FILE;
 
   @Nullable Object value;
@@ -36,7 +36,7 @@ final class Lexer {
     this.source = source;
   }
 
-  /** The line at which the lexer has arrived. */
+  /** The lexer's current line. */
   int line() {
     return lineNumber;
   }
@@ -185,7 +185,7 @@ final class Lexer {
     return Token.NAME;
   }
 
-  /** One value for all strings of a chunk with the same bytes: finding them in tables is quick. */
+  /** Interns a string, so that equal strings in a chunk share one object. This speeds up table lookups. */
   private LuaString shared(byte[] bytes) {
     LuaString string = LuaString.wrap(bytes);
     LuaString known = strings.putIfAbsent(string, string);
@@ -237,7 +237,7 @@ final class Lexer {
     }
   }
 
-  /** At a {@code [}: the number of = before another one; -1 for a lone bracket, else -2. */
+  /** Returns the level of the long bracket at the current {@code [}: the number of equals signs before the second bracket. Returns -1 for a lone bracket and -2 for a malformed long bracket. */
   private int longBracketLevel() {
     int i = position + 1;
     while (i < source.length && source[i] == '=') {

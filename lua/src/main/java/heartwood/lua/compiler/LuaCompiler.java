@@ -8,16 +8,16 @@ public final class LuaCompiler {
   private LuaCompiler() {}
 
   /**
-   * A function without parameters that runs the text.
+   * Compiles source text into a function without parameters.
    *
    * @param chunk the name that error messages show before the line
-   * @throws LuaError if the text is no program: with Lua's message
+   * @throws LuaError with Lua's message, if the text is not a valid program
    */
   public static Prototype compile(String chunk, byte[] source) {
     return compile(chunk, chunk, source);
   }
 
-  /** The same with a name of its own for errors of the text, where Lua shows more of long names. */
+  /** Like {@link #compile(String, byte[])}, but uses a separate chunk name in syntax errors, where Lua shows more of a long name. */
   public static Prototype compile(String chunk, String chunkInErrors, byte[] source) {
     Expression.Function main = Parser.parse(chunkInErrors, source);
     return new FunctionCompiler(chunk, main, null).compile();

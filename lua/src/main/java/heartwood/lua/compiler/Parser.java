@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Statements of Lua 5.1's grammar, by recursive descent; names are resolved on the way. */
+/** Parses Lua 5.1 statements by recursive descent, resolving names as it goes. */
 final class Parser {
   private static final int MAX_DEPTH = 200;
 
@@ -228,7 +228,7 @@ final class Parser {
 
   // ---- Functions ----
 
-  /** From the parameters to the end. */
+  /** Parses a function from its parameter list to its {@code end}. */
   Expression.Function functionBody(boolean isMethod, int line) {
     expect(Token.LEFT_PAREN);
     List<String> names = new ArrayList<>();
@@ -251,7 +251,7 @@ final class Parser {
     FunctionScope outer = scope;
     scope = new FunctionScope(outer, line, isVararg);
     if (isVararg) {
-      names.add("arg"); // Lua 5.0's way, which 5.1 keeps where a function does not use the new one
+      names.add("arg"); // Lua 5.0's varargs table; 5.1 keeps it unless the function uses "..."
     }
     List<Variable> parameters = names.stream().map(this::declare).toList();
     List<Statement> body = block();
@@ -270,7 +270,7 @@ final class Parser {
 
   // ---- Tokens ----
 
-  /** Every construct that can hold itself counts, so that Java's stack has room for all. */
+  /** Counts one level of nesting. Every recursive construct calls this, so that the Java stack cannot overflow. */
   void enter() {
     if (++depth > MAX_DEPTH) {
       throw lexer.plainError("chunk has too many syntax levels");

@@ -3,7 +3,7 @@ package heartwood.lua.compiler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What does something. */
+/** A statement in the syntax tree. */
 sealed interface Statement {
   /** The line at which the statement starts. */
   int line();

@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Kinds of tokens. Where the text is fixed, it is the kind's own. */
+/** The kinds of tokens. Keywords and symbols carry their source text. */
 enum Token {
   AND("and"),
   BREAK("break"),
@@ -57,7 +57,7 @@ enum Token {
   NAME("<name>"),
   STRING("<string>"),
   END_OF_FILE("<eof>"),
-  /** A byte that starts no token: the parser refuses it where it stands. */
+  /** A byte that cannot start a token. The parser reports an error when it reaches it. */
   UNKNOWN("");
 
   static final Map<String, Token> KEYWORDS = new HashMap<>();

@@ -5,10 +5,10 @@ final class Variable {
   final String name;
   final FunctionScope owner;
 
-  /** An inner function uses the variable too, so it lives in a cell. */
+  /** Whether an inner function also uses the variable. If so, it is stored in a cell. */
   boolean isCaptured;
 
-  /** Set when code is made for the variable's declaration. */
+  /** The variable's register, assigned when its declaration is compiled. */
   int register = -1;
 
   Variable(String name, FunctionScope owner) {

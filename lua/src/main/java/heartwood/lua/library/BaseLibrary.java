@@ -15,17 +15,15 @@ import heartwood.lua.runtime.Values;
 import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The functions that have no table: {@code pairs}, {@code pcall}, {@code tostring} and so on. */
+/** The global functions: {@code pairs}, {@code pcall}, {@code tostring} and so on. */
 final class BaseLibrary {
   private static final LuaString METATABLE = LuaString.of("__metatable");
   private static final LuaString TO_STRING = LuaString.of("__tostring");
 
-  /**
-   * What a compiled byte costs: about the size of its instructions, and the work of making them.
-   */
+  /** The charge for compiling one byte of source. It roughly covers the size of the instructions and the work of generating them. */
   private static final int BYTES_PER_SOURCE_BYTE = 16;
 
-  /** As Lua's stack, which has room for so many values of one call. */
+  /** The maximum number of values in one call, matching Lua's stack limit. */
   static final int MAX_VALUES = 8000;
 
   private BaseLibrary() {}
@@ -237,7 +235,7 @@ final class BaseLibrary {
     }
   }
 
-  /** There is no garbage to collect here: the answers are those of a collector that is done. */
+  /** Implements {@code collectgarbage} without collecting anything. It responds as if a collection had just finished. */
   private static Object collectGarbage(Arguments call) {
     String option = call.string(1, LuaString.of("collect")).toString();
     return switch (option) {

@@ -5,9 +5,9 @@ import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import java.util.function.IntBinaryOperator;
 
-/** {@code bit}: numbers as 32 bits, with a sign where they come out. */
+/** The {@code bit} library: bitwise operations on 32-bit integers, with signed results. */
 final class BitLibrary {
-  /** Added to a number, it moves its lowest 32 bits, rounded, to the end of the mantissa. */
+  /** Adding this to a number rounds it and leaves its low 32 bits at the low end of the mantissa. */
   private static final double INTEGER_IN_MANTISSA = 0x1.8p52;
 
   private BitLibrary() {}
@@ -41,7 +41,7 @@ final class BitLibrary {
     return result;
   }
 
-  /** The last digits, as many as the second argument says; capitals if it is negative. */
+  /** Formats a number in hexadecimal. The second argument is the number of low digits to show; a negative count selects upper case. */
   private static Object toHex(Arguments call) {
     int value = bits(call, 1);
     int wanted = call.isAbsent(2) ? 8 : bits(call, 2);

@@ -5,7 +5,7 @@ import heartwood.lua.runtime.Meter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Bytes that become a string. Every byte is paid for before it takes memory. */
+/** Builds a string from bytes. The meter is charged before memory is allocated. */
 final class ByteBuilder {
   private final Meter meter;
   private byte[] bytes = new byte[32];
@@ -29,7 +29,7 @@ final class ByteBuilder {
     return append(text.unsafeArray(), 0, text.length());
   }
 
-  /** Text without characters above 255. */
+  /** Appends text, which must have no characters above 255. */
   ByteBuilder append(String text) {
     byte[] source = text.getBytes(StandardCharsets.ISO_8859_1);
     return append(source, 0, source.length);

@@ -1,6 +1,6 @@
 package heartwood.lua.library;
 
-/** Kinds of bytes, as in C's own locale. */
+/** Character classes as defined in the C locale. */
 final class Characters {
   private Characters() {}
 

@@ -1,8 +1,8 @@
 package heartwood.lua.library;
 
-/** How messages show the name that a script gives to a text that it compiles. */
+/** Formats the name of a chunk that a script compiles, for use in error messages. */
 final class ChunkNames {
-  /** Room for a name, as in Lua: in errors of a running script, and in those of the compiler. */
+  /** Lua's size limits for a chunk name: one for runtime errors and one for compile errors. */
   static final int RUNNING = 60;
 
   static final int COMPILING = 80;

@@ -12,7 +12,7 @@ import heartwood.lua.runtime.Values;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** {@code coroutine}. */
+/** The {@code coroutine} library. */
 final class CoroutineLibrary {
   private CoroutineLibrary() {}
 

@@ -5,7 +5,7 @@ import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.NumberText;
 import java.util.Locale;
 
-/** {@code string.format}: C's printf. */
+/** Implements {@code string.format}, which follows C's printf. */
 final class Format {
   private static final String FLAGS = "-+ #0";
 
@@ -76,7 +76,7 @@ final class Format {
     }
   }
 
-  /** At most two digits; -1 if there is none. */
+  /** Reads a number of at most two digits. Returns -1 if there is none. */
   private int readNumber() {
     int number = -1;
     for (int i = 0; i < 2 && Characters.isDigit(peek()); i++) {
@@ -119,7 +119,7 @@ final class Format {
     pad(sign + digits, sign.length(), precision < 0);
   }
 
-  /** As C on x86-64 converts a double: numbers from 2^63 on keep their value, others wrap. */
+  /** Converts the argument to an unsigned integer as C does on x86-64. Numbers from 2^63 up to 2^64 keep their value, and negative ones wrap. */
   private long unsignedArgument() {
     double number = call.number(argument);
     if (number >= 0x1p63 && number < 0x1p64) {
@@ -165,7 +165,7 @@ final class Format {
     pad(Characters.isUpper(conversion) ? text.toUpperCase(Locale.ROOT) : text, sign, isFinite);
   }
 
-  /** Zeros, where they are allowed, go behind the sign or prefix. */
+  /** Appends text padded to the width. Zero padding, where allowed, goes after the sign or prefix. */
   private void pad(String text, int prefix, boolean allowsZeros) {
     int missing = Math.max(0, width - text.length());
     if (has('-')) {
@@ -179,7 +179,7 @@ final class Format {
 
   // ---- Strings ----
 
-  /** C ends a string at its first zero; Lua keeps long ones whole. */
+  /** Appends a string up to its first zero byte, as C does. As in Lua, a long string is appended whole if no precision is given. */
   private void string(LuaString text) {
     if (precision < 0 && text.length() >= 100) {
       result.append(text);

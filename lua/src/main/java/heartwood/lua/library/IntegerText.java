@@ -3,13 +3,13 @@ package heartwood.lua.library;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Whole numbers in any base, as C's strtoul reads them. */
+/** Parses integers in any base, as C's strtoul does. */
 final class IntegerText {
   private static final BigInteger RANGE = BigInteger.ONE.shiftLeft(64);
 
   private IntegerText() {}
 
-  /** Null if the text is no number in that base. */
+  /** Returns null if the text is not a number in that base. */
   static @Nullable Double parse(String text, int base) {
     String digits = text.strip();
     boolean isNegative = digits.startsWith("-");

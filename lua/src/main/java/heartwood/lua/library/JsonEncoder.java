@@ -10,7 +10,7 @@ import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.NumberText;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a value as JSON. A table whose keys are all whole numbers from 1 on is a list. */
+/** Writes a value as JSON. A table whose keys are all positive integers is a list. */
 final class JsonEncoder {
   private final Arguments call;
   private final JsonSettings settings;
@@ -60,7 +60,7 @@ final class JsonEncoder {
     }
   }
 
-  /** The highest key; -1 if the table is no list, or one that is mostly holes. */
+  /** Returns the highest key, or -1 if the table is not a list or is too sparse. */
   private long listLength(LuaTable table) {
     double max = 0;
     long count = 0;

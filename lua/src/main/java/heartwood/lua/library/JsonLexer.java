@@ -6,9 +6,9 @@ import heartwood.lua.runtime.NumberParser;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts JSON into tokens. */
+/** Splits JSON into tokens. */
 final class JsonLexer {
-  /** Their names are in messages. */
+  /** The kinds of tokens. Their names appear in error messages. */
   enum Token {
     OBJ_BEGIN,
     OBJ_END,
@@ -43,7 +43,7 @@ final class JsonLexer {
     return token;
   }
 
-  /** Of a string, number or boolean. */
+  /** The value of the current token, if it is a string, number or boolean. */
   @Nullable Object value() {
     return value;
   }
@@ -61,7 +61,7 @@ final class JsonLexer {
     return peek(0);
   }
 
-  /** 0 behind the end, as C's strings have it. */
+  /** Returns the byte at a distance ahead, or 0 past the end, as in a C string. */
   private int peek(int distance) {
     return position + distance < json.length ? json[position + distance] & 0xff : 0;
   }
@@ -148,7 +148,7 @@ final class JsonLexer {
 
   // ---- Numbers ----
 
-  /** What C can read and JSON does not allow. */
+  /** Whether the next token is a number that C accepts but JSON does not. */
   private boolean isInvalidNumber() {
     if (peek() == '+') {
       return true;
@@ -267,7 +267,7 @@ final class JsonLexer {
     };
   }
 
-  /** A code point, or two that are the halves of one, as UTF-8. */
+  /** Decodes a Unicode escape or a surrogate pair, and appends it as UTF-8. */
   private boolean unicode(ByteBuilder text) {
     int code = hexadecimal(2);
     int length = 6;

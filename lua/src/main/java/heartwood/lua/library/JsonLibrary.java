@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** {@code cjson}: what scripts set is gone when their run ends. */
+/** The {@code cjson} library. Settings that a script changes last only until its run ends. */
 final class JsonLibrary {
-  /** Where a function finds its settings: in the run, or with the table that it is in. */
+  /** Finds the settings for a call. They belong either to the run or to this instance of the library. */
   private final Function<Arguments, JsonSettings> settings;
 
   private JsonLibrary(Function<Arguments, JsonSettings> settings) {
@@ -64,7 +64,7 @@ final class JsonLibrary {
     }
   }
 
-  // ---- Settings: each function returns what is set, after it has set it ----
+  // ---- Settings: each function updates a setting and returns its new value ----
 
   private static void requireAtMost(Arguments call, int count) {
     if (call.count() > count) {

@@ -1,8 +1,8 @@
 package heartwood.lua.library;
 
-/** What a script can set in {@code cjson}, for its own run. */
+/** The {@code cjson} settings that a script can change for its own run. */
 final class JsonSettings {
-  /** What becomes of infinity and NaN, which JSON does not have. */
+  /** How to encode infinity and NaN, which JSON cannot represent. */
   enum InvalidNumbers {
     OFF,
     ON,

@@ -4,7 +4,7 @@ import heartwood.lua.runtime.LuaTable;
 
 /** All libraries that Redis opens for its scripts. */
 public final class Libraries {
-  /** What {@code os.clock} takes for a second: scripts see no real clock. */
+  /** The number of steps that {@code os.clock} counts as one second. Scripts cannot see a real clock. */
   private static final double STEPS_PER_SECOND = 1e8;
 
   private Libraries() {}

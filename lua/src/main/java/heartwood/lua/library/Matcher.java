@@ -6,14 +6,11 @@ import heartwood.lua.runtime.Meter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lua's patterns, by backtracking: a pattern with many {@code .-} can take time without end, so
- * each step is paid for. Confined to one call.
- */
+/** Matches Lua patterns by backtracking. A pattern with many {@code .-} items can run almost indefinitely, so every step is charged to the meter. Confined to one call. */
 final class Matcher {
   private static final int MAX_CAPTURES = 32;
 
-  /** Items of a pattern that wait for those behind them: limits Java's stack. */
+  /** The maximum recursion depth of a match. It protects the Java stack. */
   private static final int MAX_DEPTH = 200;
 
   private static final int NO_MATCH = -1;
@@ -44,7 +41,7 @@ final class Matcher {
 
   // ---- Captures ----
 
-  /** A capture by its number from 0; the whole match if the pattern has none. */
+  /** Returns a capture by its zero-based number, or the whole match if the pattern has no captures. */
   Object capture(int number, int matchStart, int matchEnd) {
     if (number >= count) {
       if (number == 0) {
@@ -61,7 +58,7 @@ final class Matcher {
     return cut(starts[number], starts[number] + lengths[number]);
   }
 
-  /** All captures, or the whole match if there are none and it is wanted. */
+  /** Returns all captures. If there are none and {@code wantsMatch} is set, returns the whole match. */
   @Nullable Object[] captures(boolean wantsMatch, int matchStart, int matchEnd) {
     @Nullable Object[] captures = new @Nullable Object[count == 0 && wantsMatch ? 1 : count];
     for (int i = 0; i < captures.length; i++) {
@@ -261,7 +258,7 @@ final class Matcher {
 
   // ---- Classes ----
 
-  /** Behind the single character, class or set that starts at {@code start}. */
+  /** Returns the position after the single character, class or set that starts at {@code start}. */
   private int classEnd(int start) {
     int p = start;
     int c = pattern[p++];
@@ -325,9 +322,7 @@ final class Matcher {
     return !isIncluded;
   }
 
-  /**
-   * {@code %a} and the like; an upper-case name is the opposite, and other names are themselves.
-   */
+  /** Whether a character is in a class such as {@code %a}. An upper-case name negates the class. A name that is not a class matches itself. */
   private static boolean isInClass(int c, int name) {
     boolean isIn;
     switch (name | 0x20) {

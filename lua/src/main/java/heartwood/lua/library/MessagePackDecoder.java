@@ -6,9 +6,9 @@ import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import org.jspecify.annotations.Nullable;
 
-/** Reads MessagePack as far as Redis' library knows it: without binary and extension types. */
+/** Decodes the subset of MessagePack that Redis supports, which excludes binary and extension types. */
 final class MessagePackDecoder {
-  /** Values inside one another: limits Java's stack. */
+  /** The maximum nesting depth of values. It protects the Java stack. */
   private static final int MAX_NESTING = 1000;
 
   private final Arguments call;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes values as MessagePack, each in its shortest form. */
 final class MessagePackEncoder {
-  /** Tables inside so many others become nil: so a table that holds itself has an end. */
+  /** Tables nested inside this many others are encoded as nil, so that encoding a cyclic table terminates. */
   private static final int MAX_NESTING = 16;
 
   private final Meter meter;
@@ -46,7 +46,7 @@ final class MessagePackEncoder {
     }
   }
 
-  /** A length: in the first byte if it is small, else in the 2 or 4 bytes after it. */
+  /** Writes a header. A small length goes in the type byte, a larger one in the next 2 or 4 bytes. */
   private void header(int length, int small, int smallLimit, int large) {
     if (length < smallLimit) {
       packed.append(small | length);
@@ -83,7 +83,7 @@ final class MessagePackEncoder {
     }
   }
 
-  /** Whether the keys are the numbers from 1 on without a gap. */
+  /** Whether the keys are consecutive integers starting at 1. */
   private boolean isList(LuaTable table) {
     int count = 0;
     double max = 0;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code cmsgpack}. */
+/** The {@code cmsgpack} library. */
 final class MessagePackLibrary {
   private MessagePackLibrary() {}
 
@@ -36,7 +36,7 @@ final class MessagePackLibrary {
     return encoder.packed();
   }
 
-  /** All values if limit and offset are 0; else so many, and before them where to go on. */
+  /** Returns all values if limit and offset are both 0. Otherwise returns the next offset, followed by up to {@code limit} values. */
   private static Object unpack(Arguments call, long limit, long offset) {
     LuaString data = call.string(1);
     if (offset < 0 || limit < 0) {

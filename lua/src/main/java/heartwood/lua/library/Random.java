@@ -1,9 +1,6 @@
 package heartwood.lua.library;
 
-/**
- * The numbers that Redis gives to scripts: those of POSIX' lrand48, from a seed that is 0 unless
- * the host or the script sets another one. Confined to its run.
- */
+/** Generates the same random numbers that Redis gives to scripts, using POSIX lrand48. The seed is 0 unless the host or the script sets it. Confined to its run. */
 public final class Random {
   private static final long MULTIPLIER = 0x5DEECE66DL;
   private static final long MASK = (1L << 48) - 1;
@@ -18,7 +15,7 @@ public final class Random {
     state = ((long) seed << 16 | 0x330E) & MASK;
   }
 
-  /** A number from 0 to less than 1. */
+  /** Returns a number from 0 (inclusive) to 1 (exclusive). */
   double next() {
     state = state * MULTIPLIER + 0xB & MASK;
     return (double) ((state >>> 17) % Integer.MAX_VALUE) / Integer.MAX_VALUE;

@@ -6,10 +6,7 @@ import heartwood.lua.runtime.LuaFunction;
 import heartwood.lua.runtime.LuaTable;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lua 5.1's quicksort. The order of equal items, and what an order function without sense leads to,
- * follow from the algorithm: so it is the same one.
- */
+/** Lua 5.1's quicksort. The algorithm must match Lua's, because it determines the order of equal items and the effect of an inconsistent order function. */
 final class Sorter {
   private final Arguments call;
   private final LuaTable table;
@@ -25,7 +22,7 @@ final class Sorter {
     sort(1, length);
   }
 
-  /** Recursion takes the smaller part, so it is never deep. */
+  /** Sorts a range. It recurses only into the smaller partition, so the stack stays shallow. */
   private void sort(int first, int last) {
     int low = first;
     int high = last;
@@ -57,7 +54,7 @@ final class Sorter {
     }
   }
 
-  /** Moves what is less than the pivot, which is at {@code high - 1}, before the returned place. */
+  /** Partitions a range around the pivot at {@code high - 1}. Smaller items end up before the returned index. */
   private int partition(int low, int high, @Nullable Object pivot) {
     int i = low;
     int j = high - 1;

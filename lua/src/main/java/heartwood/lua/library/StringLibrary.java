@@ -9,7 +9,7 @@ import heartwood.lua.runtime.NativeFunction;
 import heartwood.lua.runtime.Values;
 import org.jspecify.annotations.Nullable;
 
-/** {@code string}. */
+/** The {@code string} library. */
 final class StringLibrary {
   private static final String SPECIAL = "^$*+?.([%-";
 
@@ -38,7 +38,7 @@ final class StringLibrary {
 
   // ---- Bytes ----
 
-  /** A position from 1, or from the end if negative; 0 and less if before the start. */
+  /** Resolves a one-based position; a negative one counts from the end. Returns 0 if it is before the start. */
   private static long position(long position, int length) {
     return position < 0 ? Math.max(0, position + length + 1) : position;
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code struct}: numbers and strings as C's structures hold them.
+ * The {@code struct} library: packs and unpacks numbers and strings in C struct layout.
  *
  * <pre>
  *   &gt; &lt;    byte order        b B h H l L T i[n] I[n]   integers: 1, 2, 8, 8 and n (4) bytes
@@ -91,7 +91,7 @@ final class StructLibrary {
       return position < format.length() && Characters.isDigit(format.byteAt(position));
     }
 
-    /** Zeros before a value that starts at this offset. */
+    /** The number of padding bytes needed to align a value at this offset. */
     int padding(long offset) {
       if (size == 0 || option == 'c') {
         return 0;
@@ -108,7 +108,7 @@ final class StructLibrary {
       return Characters.isLower(option);
     }
 
-    /** An option that stands for no value. */
+    /** Handles a format option that has no value, such as byte order or alignment. */
     void control() {
       switch (option) {
         case ' ' -> {}
@@ -159,7 +159,7 @@ final class StructLibrary {
     return packed.toLuaString();
   }
 
-  /** As C on x86-64 converts: a negative number keeps its bits, one from 2^63 on its value. */
+  /** Converts to an integer as C does on x86-64. Negative numbers use two's complement, and numbers from 2^63 up to 2^64 keep their unsigned value. */
   private static long integer(double number) {
     return number >= 0x1p63 && number < 0x1p64
         ? (long) (number - 0x1p63) ^ Long.MIN_VALUE

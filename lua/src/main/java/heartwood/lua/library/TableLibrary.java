@@ -8,7 +8,7 @@ import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Values;
 import org.jspecify.annotations.Nullable;
 
-/** {@code table}. */
+/** The {@code table} library. */
 final class TableLibrary {
   private TableLibrary() {}
 

@@ -1,8 +1,7 @@
 /**
- * The libraries that scripts find: Lua's own, and those that Redis adds. One class for each table
- * of functions, and classes for what is more than a function: patterns, formats, JSON.
+ * The libraries available to scripts: Lua's own, and those that Redis adds. Each library has one class. Larger features have classes of their own: patterns, formats, JSON.
  *
- * <p>Where Lua 5.1 or the libraries of Redis do something odd, so do these: scripts rely on it.
+ * <p>The quirks of Lua 5.1 and the Redis libraries are reproduced, because scripts rely on them.
  */
 @NullMarked
 package heartwood.lua.library;

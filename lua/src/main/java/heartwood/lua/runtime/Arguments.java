@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a native function is called with. Arguments are numbered from 1, as in Lua's messages; one
+ * The arguments of a call to a native function. Arguments are numbered from 1, as in Lua's messages; one
  * that is missing reads as nil. The typed readers convert as Lua's own library does, and raise its
  * errors. Valid until the function returns.
  */
@@ -37,7 +37,7 @@ public final class Arguments {
     return number <= count ? source[from + number - 1] : null;
   }
 
-  /** The arguments from a number on, as an array of their own. */
+  /** Copies the arguments, starting at the given number, into a new array. */
   public @Nullable Object[] from(int number) {
     return number > count
         ? new @Nullable Object[0]
@@ -80,7 +80,7 @@ public final class Arguments {
     return value;
   }
 
-  /** A number without its fraction. */
+  /** Returns a numeric argument truncated to an integer. */
   public long integer(int number) {
     return Conversions.toLong(number(number));
   }
@@ -110,7 +110,7 @@ public final class Arguments {
     return error(number, expected + " expected, got " + actual);
   }
 
-  /** {@code bad argument #1 to 'name' (message)}. */
+  /** Creates an error of the form {@code bad argument #1 to 'name' (message)}. */
   public LuaError error(int number, String message) {
     Frame frame = state.frame();
     if (frame != null) {
@@ -129,12 +129,12 @@ public final class Arguments {
     return error("bad argument #" + shown + " to '" + name + "' (" + message + ")");
   }
 
-  /** The same for a text that a script gave. */
+  /** Like {@link #error(String)}, but for a message supplied by a script. */
   public LuaError error(LuaString message) {
     return state.error(message, 1);
   }
 
-  /** An error of the function, with the position of its caller. */
+  /** Creates an error that reports the position of the function's caller. */
   public LuaError error(String message) {
     return state.error(message, 1);
   }

@@ -2,7 +2,7 @@ package heartwood.lua.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** A local variable that functions inside its scope use too. */
+/** Holds a local variable that inner functions have captured. */
 final class Cell {
   @Nullable Object value;
 

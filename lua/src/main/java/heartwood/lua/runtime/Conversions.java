@@ -2,12 +2,12 @@ package heartwood.lua.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Between Lua's types, by the rules that operators and library functions share. */
+/** Converts between Lua's types, by the rules that operators and library functions share. */
 public final class Conversions {
-  /** What it costs to write a number that is not whole. */
+  /** The steps charged for formatting a non-integer number. */
   public static final int FRACTION_STEPS = 16;
 
-  /** Bytes of a number that are read for the price of one step. */
+  /** The bytes of a numeric string that are parsed per step charged. */
   private static final int PARSED_PER_STEP = 4;
 
   private Conversions() {}
@@ -35,7 +35,7 @@ public final class Conversions {
     return "userdata";
   }
 
-  /** The value as a number, if it is one or a string that reads like one; else null. */
+  /** Converts a number or a numeric string to a number. Returns null for any other value. */
   public static @Nullable Double toNumber(@Nullable Object value, Meter meter) {
     if (value instanceof Double number) {
       return number;
@@ -46,7 +46,7 @@ public final class Conversions {
     return null;
   }
 
-  /** The value as a string, if it is one or a number; else null. */
+  /** Converts a string or a number to a string. Returns null for any other value. */
   public static @Nullable LuaString toLuaString(@Nullable Object value, Meter meter) {
     if (value instanceof LuaString string) {
       return string;
@@ -61,12 +61,12 @@ public final class Conversions {
     return text;
   }
 
-  /** As C on x86-64 converts: towards zero, and what does not fit is the smallest number. */
+  /** Truncates towards zero, as C does on x86-64. A value out of range becomes {@code Long.MIN_VALUE}. */
   public static long toLong(double number) {
     return number >= -0x1p63 && number < 0x1p63 ? (long) number : Long.MIN_VALUE;
   }
 
-  /** Without metamethods. */
+  /** Compares two values for equality without calling metamethods. */
   public static boolean rawEquals(@Nullable Object a, @Nullable Object b) {
     if (a == b) {
       return !(a instanceof Double number) || !number.isNaN();

@@ -11,7 +11,7 @@ public final class Coroutine extends Numbered {
   public enum Status {
     SUSPENDED,
     RUNNING,
-    /** It resumed another one. */
+    /** The coroutine has resumed another one and is waiting for it. */
     NORMAL,
     DEAD
   }
@@ -33,10 +33,10 @@ public final class Coroutine extends Numbered {
   /** The coroutine that resumed this one. */
   @Nullable Coroutine resumer;
 
-  /** Depth of Java's stack at the resume: only there can the coroutine yield. */
+  /** The native call depth when the coroutine was resumed. It can yield only at that depth. */
   int nativeDepth = -1;
 
-  /** The most memory that the stack has had, in bytes. */
+  /** The peak size of the stack, in bytes. */
   long stackBytes;
 
   Coroutine(@Nullable Closure body) {

@@ -14,25 +14,25 @@ final class Frame {
   /** The next instruction; up to date whenever something can fail or look at the stack. */
   int pc;
 
-  /** Behind the last register of an open list of values. */
+  /** The index after the last register of an open list of values. */
   int top;
 
-  /** The frame that is below on the stack, whether or not it called this one itself. */
+  /** The next frame down the stack. It may have called this one indirectly. */
   final @Nullable Frame caller;
 
-  /** Script functions on the stack, this one included. */
+  /** The number of script functions on the stack, this one included. */
   final int depth;
 
-  /** What the stack up to here costs. */
+  /** The bytes charged for the stack up to and including this frame. */
   long stackBytes;
 
-  /** True: the interpreter's loop returns to Java when this frame does. */
+  /** Whether the interpreter loop returns to Java when this frame returns. */
   final boolean isEntry;
 
   /** How many native functions run directly above this frame. */
   int natives;
 
-  /** How many calls this frame replaced: the levels that tail calls lose. */
+  /** The number of stack levels that tail calls have replaced in this frame. */
   int tailCalls;
 
   Frame(Closure closure, @Nullable Frame caller, boolean isEntry) {
@@ -66,7 +66,7 @@ final class Frame {
             + (long) Sizes.ARRAY_SLOT * registers.length;
   }
 
-  /** Replaces the function by the one that it calls last. */
+  /** Reuses this frame for a tail call. */
   void replaceBy(Closure callee, @Nullable Object[] source, int from, int count) {
     closure = callee;
     registers = new @Nullable Object[callee.prototype.registerCount()];
@@ -77,7 +77,7 @@ final class Frame {
     tailCalls++;
   }
 
-  /** Puts values into the registers from {@code to} on, as an open list: the top is behind it. */
+  /** Stores an open list of values in the registers starting at {@code to}, and sets {@link #top} just past it. */
   void setOpen(int to, @Nullable Object[] source, int from, int count) {
     if (to + count > registers.length) {
       registers = Arrays.copyOf(registers, to + count);

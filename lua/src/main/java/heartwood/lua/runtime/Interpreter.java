@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * loop, so the depth of a script's recursion does not depend on Java's stack, and a coroutine is
  * stopped by leaving the loop.
  *
- * <p>{@link #execute} must stay below 8000 bytes of bytecode: HotSpot compiles no longer method.
- * What is rare is therefore done by {@link Operations}.
+ * <p>{@link #execute} must stay below 8000 bytes of bytecode: HotSpot does not compile larger methods. Rare cases are therefore handled by {@link Operations}.
  */
 final class Interpreter {
   private final LuaState state;
@@ -23,7 +22,7 @@ final class Interpreter {
   }
 
   /**
-   * Runs until the first frame that {@link Frame#isEntry} returns, and gives its result: a value,
+   * Runs until a frame marked {@link Frame#isEntry} returns. The result is a value,
    * {@link Values}, or {@link Coroutine#YIELDED}.
    */
   @Nullable Object execute(Frame newest) {

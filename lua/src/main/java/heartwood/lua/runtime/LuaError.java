@@ -8,7 +8,7 @@ public final class LuaError extends RuntimeException {
   private final @Nullable String chunk;
   private final int line;
 
-  /** An error without a place, such as one that a compiler reports. */
+  /** An error without a source position, such as one that a compiler reports. */
   public LuaError(@Nullable Object value) {
     this(value, null, 0);
   }

@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a script: its globals, its budget and its calls. Native functions get it with their
- * {@link Arguments}. Confined to one thread; nothing of it outlives the run.
+ * {@link Arguments}. Confined to one thread; none of its state outlives the run.
  */
 public final class LuaState {
-  /** As in Lua 5.1, which has room for so many calls and no more. */
+  /** The maximum call depth, as in Lua 5.1. */
   private static final int MAX_CALLS = 16381;
 
-  /** Calls from Java into a script and back, one inside the other: limits Java's stack. */
+  /** The maximum depth of nested calls from Java into a script. It protects the Java stack. */
   private static final int MAX_NATIVE_DEPTH = 200;
 
-  /** Calls that an error handler may make above these limits. */
+  /** The extra call depth that an error handler may use beyond these limits. */
   private static final int HANDLER_CALLS = 20;
 
-  /** Values that a call may pass for the price of one step. */
+  /** The number of values that a call can pass per step charged. */
   private static final int VALUES_PER_STEP = 8;
 
-  /** Characters of a message that are converted for the price of one step. */
+  /** The number of message characters converted per step charged. */
   private static final int CHARACTERS_PER_STEP = 8;
 
   final LuaTable globals;
@@ -41,8 +41,8 @@ public final class LuaState {
 
   /**
    * @param globals the run's own table: the script may change it
-   * @param stringMetatable what {@code ("x"):upper()} looks into
-   * @param lastNumber the highest number of a value that the run shares with others
+   * @param stringMetatable the metatable of strings, used by calls such as {@code ("x"):upper()}
+   * @param lastNumber the highest number assigned to a value shared between runs
    */
   public LuaState(
       LuaTable globals, @Nullable LuaTable stringMetatable, Meter meter, int lastNumber) {
@@ -68,19 +68,19 @@ public final class LuaState {
     return operations;
   }
 
-  /** Gives native functions something of the host's, found by its class. */
+  /** Attaches a host object that native functions can look up by its class. */
   public <T> void attach(Class<T> type, T attachment) {
     attachments.put(type, attachment);
   }
 
-  /** What was attached, or is now: a library's settings for this run, for example. */
+  /** Returns the attachment of a class, creating it if needed. An example is a library's settings for this run. */
   public <T> T attachment(Class<T> type, Supplier<T> initial) {
     return type.cast(attachments.computeIfAbsent(type, key -> initial.get()));
   }
 
   // ---- Calls ----
 
-  /** A function without upvalues: a chunk. */
+  /** Turns a compiled chunk into a function without upvalues. */
   public LuaFunction load(Prototype chunk) {
     return new Closure(chunk, new Cell[0]);
   }
@@ -90,7 +90,7 @@ public final class LuaState {
     return Values.list(invoke(function, arguments));
   }
 
-  /** Like {@link #call}, for the first result alone: nil if there is none. */
+  /** Like {@link #call}, but returns only the first result, or nil if there is none. */
   public @Nullable Object callForOne(@Nullable Object function, @Nullable Object... arguments) {
     return Values.first(invoke(function, arguments));
   }
@@ -150,7 +150,7 @@ public final class LuaState {
     return frame;
   }
 
-  /** A stack is paid for where it grows beyond what it ever was. */
+  /** Charges for stack growth beyond the previous peak. */
   private void chargeStack(Frame frame) {
     if (frame.stackBytes > current.stackBytes) {
       meter.allocate(frame.stackBytes - current.stackBytes);
@@ -169,7 +169,7 @@ public final class LuaState {
     return frame.caller;
   }
 
-  /** Many values are paid for: they are copied, and each frame keeps its own. */
+  /** Charges for a long list of values, because each frame keeps its own copy. */
   void chargeArguments(int count) {
     if (count >= VALUES_PER_STEP) {
       meter.steps(count / VALUES_PER_STEP);
@@ -206,7 +206,7 @@ public final class LuaState {
 
   // ---- Errors ----
 
-  /** Where a protected call began, to go on from there after an error. */
+  /** The state at the start of a protected call, restored after an error. */
   private record Mark(Coroutine coroutine, @Nullable Frame frame, int natives, int nativeDepth) {}
 
   /** Something that may raise an error. */
@@ -215,13 +215,13 @@ public final class LuaState {
     @Nullable Object[] run();
   }
 
-  /** Makes the second result of a failed call, while the stack is as the error left it. */
+  /** Produces the second result of a failed call. It runs before the stack is unwound. */
   @FunctionalInterface
   public interface ErrorHandler {
     @Nullable Object handle(LuaError error);
   }
 
-  /** Runs the call: true and its results, or false and what the handler makes of the error. */
+  /** Runs a protected call. Returns true and the call's results, or false and the handler's result. */
   public Values protect(ProtectedCall call, ErrorHandler handler) {
     Frame frame = current.frame;
     Mark mark = new Mark(current, frame, frame == null ? 0 : frame.natives, nativeDepth);
@@ -238,7 +238,7 @@ public final class LuaState {
     }
   }
 
-  /** Where the stack is full, the handler still has some room. */
+  /** Runs the handler with raised depth limits, so that it works even after a stack overflow. */
   private @Nullable Object handle(LuaError error, ErrorHandler handler) {
     maxCalls = MAX_CALLS + HANDLER_CALLS;
     maxNativeDepth = MAX_NATIVE_DEPTH + HANDLER_CALLS;
@@ -262,18 +262,18 @@ public final class LuaState {
     nativeDepth = mark.nativeDepth;
   }
 
-  /** An error of the running function: with its position, if that is a script's. */
+  /** Creates an error in the running function. It includes the position if that is a script function. */
   public LuaError fault(String message) {
     return error(message, 0);
   }
 
-  /** An error whose position is that of a caller: 1 is the running function's caller. */
+  /** Creates an error that reports a caller's position. Level 1 is the running function's caller. */
   public LuaError error(String message, int level) {
     meter.steps(message.length() / CHARACTERS_PER_STEP);
     return error(LuaString.of(message), level);
   }
 
-  /** The same for a text of any bytes. */
+  /** Like {@link #error(String, int)}, but the message may contain any bytes. */
   public LuaError error(LuaString message, int level) {
     byte[] place = where(level).getBytes(StandardCharsets.UTF_8);
     if (place.length == 0) {
@@ -285,7 +285,7 @@ public final class LuaState {
     return error(LuaString.wrap(text));
   }
 
-  /** An error with any value, as it is. */
+  /** Creates an error that carries the given value unchanged. */
   public LuaError error(@Nullable Object value) {
     Frame frame = current.frame;
     return frame == null
@@ -293,7 +293,7 @@ public final class LuaState {
         : new LuaError(value, frame.closure.prototype.chunk(), frame.line());
   }
 
-  /** {@code chunk:line: } of a level of the stack; empty for native functions and lost levels. */
+  /** Returns the {@code chunk:line: } prefix for a stack level. It is empty for native functions and for levels lost to tail calls. */
   public String where(int level) {
     int rest = level;
     for (Frame frame = current.frame; frame != null; frame = frame.caller) {
@@ -335,7 +335,7 @@ public final class LuaState {
     return function instanceof NativeFunction;
   }
 
-  /** Runs a suspended coroutine until it yields or ends, and returns the values of either. */
+  /** Runs a suspended coroutine until it yields or ends, and returns the values that it yielded or returned. */
   public @Nullable Object[] resume(Coroutine coroutine, @Nullable Object[] arguments) {
     int outerDepth = nativeDepth;
     enterNative();
@@ -373,7 +373,7 @@ public final class LuaState {
     return isYield ? coroutine.transfer : Values.list(result);
   }
 
-  /** What a native function returns to stop its coroutine. */
+  /** Prepares a yield. A native function returns the result to suspend its coroutine. */
   public Object suspend(@Nullable Object[] values) {
     if (current.nativeDepth != nativeDepth) {
       throw fault("attempt to yield across metamethod/C-call boundary");

@@ -3,11 +3,11 @@ package heartwood.lua.runtime;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A string of Lua: bytes of any content. Immutable; ordered by its unsigned bytes. */
+/** A Lua string: a sequence of arbitrary bytes. Immutable; ordered by its unsigned bytes. */
 public final class LuaString implements Comparable<LuaString> {
   public static final LuaString EMPTY = new LuaString(new byte[0]);
 
-  /** From this length on, comparing two strings is work to pay for. */
+  /** Comparing strings of at least this length is charged to the meter. */
   private static final int LONG = 256;
 
   private final byte[] bytes;
@@ -24,7 +24,7 @@ public final class LuaString implements Comparable<LuaString> {
     return new LuaString(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Takes the array over instead of copying it: the caller must not write to it any more. */
+  /** Takes ownership of the array without copying it. The caller must not modify it afterwards. */
   public static LuaString wrap(byte[] bytes) {
     return bytes.length == 0 ? EMPTY : new LuaString(bytes);
   }
@@ -37,7 +37,7 @@ public final class LuaString implements Comparable<LuaString> {
     return bytes.length;
   }
 
-  /** The byte at a position from 0, as 0 to 255. */
+  /** Returns the unsigned byte at a zero-based position. */
   public int byteAt(int position) {
     return bytes[position] & 0xff;
   }
@@ -83,7 +83,7 @@ public final class LuaString implements Comparable<LuaString> {
     return h;
   }
 
-  /** The bytes read as UTF-8; what is not UTF-8 becomes U+FFFD. */
+  /** Decodes the bytes as UTF-8. Invalid sequences become U+FFFD. */
   @Override
   public String toString() {
     return new String(bytes, StandardCharsets.UTF_8);

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  * same on every node.
  *
  * <p>Keys move between the parts only when a new key finds the hash part full, by Lua 5.1's own
- * rule: the array part takes the largest n, a power of two, of which more than half the slots are
- * in use. So the length of a list with holes is Lua's, too.
+ * rule: the array part is sized to the largest power of two for which more than half the slots are
+ * in use. So the length of a list with holes also matches Lua.
  *
- * <p>A removed key keeps its slot until then, which is why a traversal may remove what it meets.
+ * <p>A removed key keeps its slot until then, which is why a traversal may remove the keys that it visits.
  */
 public final class LuaTable extends Numbered {
   private static final @Nullable Object[] NO_SLOTS = new @Nullable Object[0];
 
-  /** Up to so many keys are searched one by one. */
+  /** A hash part with up to this many keys is searched linearly. */
   private static final int INDEXED_FROM = 8;
 
   private static final int MAX_ARRAY_BITS = 26;
@@ -26,7 +26,7 @@ public final class LuaTable extends Numbered {
   private @Nullable Object[] keys = NO_SLOTS;
   private @Nullable Object[] values = NO_SLOTS;
 
-  /** Position in {@link #keys} plus 1, by the key's hash; null for small tables. */
+  /** Maps a key's hash to its position in {@link #keys} plus 1. Null for small tables. */
   private int @Nullable [] index;
 
   /** Slots of the hash part in use, those of removed keys included. */
@@ -46,14 +46,14 @@ public final class LuaTable extends Numbered {
     }
   }
 
-  /** A list of the values, from key 1; takes the array over. */
+  /** Creates a list of the values, starting at key 1. Takes ownership of the array without copying it. */
   public static LuaTable listOf(@Nullable Object... values) {
     LuaTable table = new LuaTable();
     table.array = values;
     return table;
   }
 
-  /** A table of its own with the same content and metatable. It is not read-only. */
+  /** Returns a writable shallow copy with the same metatable. */
   public LuaTable copy() {
     LuaTable copy = new LuaTable();
     copy.array = array.clone();
@@ -73,13 +73,13 @@ public final class LuaTable extends Numbered {
     this.metatable = metatable;
   }
 
-  /** Scripts cannot change the table any more. */
+  /** Prevents scripts from changing the table. */
   public LuaTable makeReadOnly() {
     readOnly = true;
     return this;
   }
 
-  /** A set needs no more than {@link #set}: no metatable, not read-only. */
+  /** Whether an assignment can call {@link #set} directly: the table is writable and has no metatable. */
   boolean isPlain() {
     return metatable == null && !readOnly;
   }
@@ -127,7 +127,7 @@ public final class LuaTable extends Numbered {
     return slot < 0 ? null : values[slot];
   }
 
-  /** A border: a key n whose value is there, while that of n + 1 is not. */
+  /** Returns a border: a key n that has a value while n + 1 has none. */
   public int length() {
     int n = array.length;
     if (n > 0 && array[n - 1] == null) {
@@ -228,7 +228,7 @@ public final class LuaTable extends Numbered {
 
   // ---- Traversal: slots of the array part, then those of the hash part ----
 
-  /** The first slot from {@code slot} on that has a value; -1 if none has. */
+  /** Returns the first slot at or after {@code slot} that has a value, or -1 if there is none. */
   public int nextSlot(int slot) {
     int i = slot;
     for (; i < array.length; i++) {
@@ -248,9 +248,7 @@ public final class LuaTable extends Numbered {
     return array.length + used;
   }
 
-  /**
-   * The slot after a key's, where a traversal goes on; 0 for nil, -1 if the key was never there.
-   */
+  /** Returns the slot where a traversal continues after a key: 0 for nil, or -1 if the key has no slot. */
   public int slotAfter(@Nullable Object key) {
     if (key == null) {
       return 0;
@@ -313,7 +311,7 @@ public final class LuaTable extends Numbered {
     return a instanceof Boolean && a.equals(b);
   }
 
-  /** Decides where a key is looked for, never the order of a traversal. */
+  /** Hashes a key for lookup. The hash never affects traversal order. */
   private static int hash(Object key) {
     if (key instanceof Double number) {
       long bits = Double.doubleToLongBits(number + 0.0); // -0.0 and 0.0 are one key
@@ -413,7 +411,7 @@ public final class LuaTable extends Numbered {
         + Sizes.HASH_SLOT * Math.max(0, keys.length - oldKeys.length);
   }
 
-  /** Makes the array part hold at least so many slots; returns by how many bytes it grew. */
+  /** Grows the array part to at least {@code size} slots. Returns the number of bytes added. */
   public int reserveArray(int size) {
     if (size <= array.length) {
       return 0;

@@ -3,27 +3,25 @@ package heartwood.lua.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a script may still use up: steps and bytes. One step is one instruction, or a piece of work
- * of like size inside a library function; bytes are those of all strings, tables and functions that
+ * Tracks a script's remaining budget of steps and bytes. One step is one instruction, or a similar amount of work inside a library function. The byte count covers all strings, tables and functions that
  * were created, whether or not they are still in use.
  *
- * <p>The counts depend on the script and its input alone, so every node stops at the same place. A
- * change of any cost changes the place where scripts stop. So it needs a new version of the log's
+ * <p>The counts depend on the script and its input alone, so every node stops at the same place. Changing any cost changes where scripts stop, so it requires a new version of the log's
  * commands.
  */
 public final class Meter {
   /** Bytes that a library function copies or compares for the price of one step. */
   private static final int BYTES_PER_STEP = 32;
 
-  /** The longest string: longer ones end the run, whatever its budget. */
+  /** The maximum string length. A longer string ends the run regardless of its budget. */
   public static final int MAX_STRING = Integer.MAX_VALUE - 64;
 
   private final long stepLimit;
 
-  /** Steps until the watch is called next; without a watch, those of the whole budget. */
+  /** The steps left until the next call of the watch. Without a watch, this is the whole remaining budget. */
   long stepsLeft;
 
-  /** Steps of the budget after {@link #stepsLeft}. */
+  /** The steps left in the budget in addition to {@link #stepsLeft}. */
   private long reserve;
 
   private long stepsPerLook;
@@ -41,7 +39,7 @@ public final class Meter {
   /**
    * Calls the watch regularly, so that a host can end a run for reasons of its own.
    *
-   * @param watch may throw, but no {@link LuaError}: the run then ends with that exception
+   * @param watch may end the run by throwing an exception, which must not be a {@link LuaError}
    */
   public void watch(long everySteps, Runnable watch) {
     reserve += stepsLeft;
@@ -58,7 +56,7 @@ public final class Meter {
     return byteLimit - bytesLeft;
   }
 
-  /** Pays for work. */
+  /** Charges for work. */
   public void steps(long count) {
     stepsLeft -= count;
     if (stepsLeft < 0) {
@@ -66,7 +64,7 @@ public final class Meter {
     }
   }
 
-  /** Pays for memory, before it is allocated. */
+  /** Charges for memory, before it is allocated. */
   public void allocate(long bytes) {
     bytesLeft -= bytes;
     if (bytesLeft < 0) {
@@ -74,7 +72,7 @@ public final class Meter {
     }
   }
 
-  /** Pays for a string of so many bytes, and for the work of writing it. */
+  /** Charges for a string of the given length, and for the work of writing it. */
   public void string(long length) {
     if (length > MAX_STRING) {
       throw new BudgetExceededException("script made a string of more than 2 GB");
@@ -83,18 +81,18 @@ public final class Meter {
     steps(length / BYTES_PER_STEP);
   }
 
-  /** A table that is paid for. */
+  /** Creates a table and charges for it. */
   public LuaTable table() {
     allocate(Sizes.TABLE);
     return new LuaTable();
   }
 
-  /** Pays for reading so many bytes. */
+  /** Charges for reading the given number of bytes. */
   public void scan(long length) {
     steps(length / BYTES_PER_STEP);
   }
 
-  /** Pays for finding a value: among long strings, that means reading them. */
+  /** Charges for looking up a value. Only long strings cost anything, because they must be read. */
   public void find(@Nullable Object value) {
     if (value instanceof LuaString string && string.isLong()) {
       scan(string.length());

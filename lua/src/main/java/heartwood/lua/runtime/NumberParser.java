@@ -3,11 +3,11 @@ package heartwood.lua.runtime;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Text as C's strtod reads it, since Lua 5.1 does: decimal, hexadecimal, inf and nan. */
+/** Parses numbers like C's strtod, which Lua 5.1 uses: decimal, hexadecimal, inf and nan. */
 public final class NumberParser {
   private NumberParser() {}
 
-  /** The number, or null if the text, without the blanks around it, is none. */
+  /** Parses a number, ignoring surrounding whitespace. Returns null if the text is not a number. */
   public static @Nullable Double parse(byte[] text) {
     int start = 0;
     int end = text.length;
@@ -84,7 +84,7 @@ public final class NumberParser {
     return text.equalsIgnoreCase("nan") ? (Double) Double.NaN : null;
   }
 
-  /** Digits, a point and an exponent of two; Java's own reader rounds them, as C does. */
+  /** Parses hexadecimal digits with an optional point and binary exponent. Java's parser rounds them as C does. */
   private static @Nullable Double hexadecimal(byte[] text, int start, int end) {
     int digits = 0;
     boolean hasPoint = false;

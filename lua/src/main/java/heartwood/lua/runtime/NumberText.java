@@ -4,13 +4,13 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/** Numbers as C's printf writes them: exact, and rounded half to even. */
+/** Formats numbers as C's printf does: the exact value is rounded half to even. */
 public final class NumberText {
   private static final int DIGITS = 14;
 
   private NumberText() {}
 
-  /** {@code %.14g}, Lua's own way. */
+  /** Formats a number with {@code %.14g}, Lua's default format. */
   public static String of(double number) {
     long integer = (long) number;
     if (integer == number && Math.abs(integer) < 100_000_000_000_000L) {
@@ -87,11 +87,7 @@ public final class NumberText {
     return sign(number) + withPoint(digits, exponent + 1, keepZeros);
   }
 
-  /**
-   * The number with so many significant digits. Java's own text of a number is so near to it that
-   * it rounds to the same digits, unless what is cut off is about half a unit: then the exact
-   * value, which is slow to find, decides.
-   */
+  /** Rounds a number to the given number of significant digits. Java's decimal form is close enough to round to the same digits, unless the discarded part is about half a unit. In that case the exact value is used, which is slower to compute. */
   private static BigDecimal round(double number, int significant) {
     double magnitude = Math.abs(number);
     MathContext rounding = new MathContext(significant, RoundingMode.HALF_EVEN);

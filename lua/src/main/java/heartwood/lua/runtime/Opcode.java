@@ -47,7 +47,7 @@ public final class Opcode {
   public static final int JUMP_AT_MOST = 31; // go to a if V[b] <= V[c]
   public static final int JUMP_NOT_AT_MOST = 32;
   public static final int CALL = 33; // R[a], .. c results = R[a](b arguments); both may be OPEN
-  public static final int TAIL_CALL = 34; // the same, c is OPEN, and a RETURN follows
+  public static final int TAIL_CALL = 34; // like CALL, but c is OPEN and a RETURN follows
   public static final int RETURN = 35; // return b values from R[a]; b may be OPEN
   public static final int FOR_PREPARE = 36; // R[b], R[b+1], R[b+2]: start, limit, step; go to a
   public static final int FOR_LOOP = 37; // R[b] += R[b+2]; if in range, R[b+3] = R[b], go to a
@@ -56,10 +56,10 @@ public final class Opcode {
   public static final int VARARG = 40; // R[a] .. b values = ...; b may be OPEN
   public static final int VARARG_TABLE = 41; // R[a] = {n = number of values, ...}
 
-  /** A count that is only known when the script runs: up to the frame's top. */
+  /** Marks a count known only at run time: the values extend to the frame's top. */
   public static final int OPEN = (1 << 19) - 1;
 
-  /** In b and c: a constant, not a register. */
+  /** A flag in operand b or c: the operand is a constant, not a register. */
   public static final int CONSTANT = 1 << 18;
 
   public static final int MAX_A = (1 << 18) - 1;

@@ -3,12 +3,9 @@ package heartwood.lua.runtime;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What operators do, with conversions, metamethods and errors. An operand is the place of a value
- * in the current instruction, for its name in messages; -1 if it has none.
- */
+/** Implements the operators, including conversions, metamethods and errors. An {@code operand} parameter locates a value in the current instruction, so that error messages can name it. It is -1 if the value is not an operand. */
 public final class Operations {
-  /** Metatables that one access may go through. */
+  /** The maximum number of metatables that one access may go through. */
   private static final int MAX_CHAIN = 100;
 
   private static final int NO_OPERAND = -1;
@@ -81,7 +78,7 @@ public final class Operations {
     throw state.fault("loop in settable");
   }
 
-  /** Sets a value without metamethods, for a script: checks what it may do, and charges it. */
+  /** Sets a value for a script without calling metamethods. Checks that the write is allowed, and charges for it. */
   public void rawSet(LuaTable table, @Nullable Object key, @Nullable Object value) {
     requireWritable(table);
     if (key == null) {
@@ -172,7 +169,7 @@ public final class Operations {
 
   // ---- Strings ----
 
-  /** Joins registers. From the right, as metamethods expect; strings in a row at once. */
+  /** Concatenates registers from right to left, as metamethods expect. Adjacent strings are joined in one step. */
   @Nullable Object concat(@Nullable Object[] registers, int first, int last) {
     LuaString[] parts = new LuaString[last - first + 1];
     Object right = registers[last];
@@ -269,7 +266,7 @@ public final class Operations {
     return !Conversions.isTrue(state.callForOne(handler, b, a));
   }
 
-  /** Two values are only compared by a metamethod that both have. */
+  /** Returns the comparison metamethod that both values share, or null. */
   private @Nullable Object comparison(@Nullable Object a, @Nullable Object b, LuaString event) {
     if (!(a instanceof LuaTable) || !(b instanceof LuaTable)) {
       return null;
@@ -306,7 +303,7 @@ public final class Operations {
     return number;
   }
 
-  /** One round of a generic loop: the values for its variables go behind its three hidden ones. */
+  /** Runs one iteration of a generic for loop. The loop variables are stored after its three hidden registers. */
   void iterate(@Nullable Object[] registers, int base, int count) {
     int to = base + 3;
     Object iterator = registers[base];
@@ -341,7 +338,7 @@ public final class Operations {
 
   // ---- Metamethods and errors ----
 
-  /** What to call for a value that is no function. */
+  /** Returns the {@code __call} metamethod of a value that is not a function. */
   Object callMetamethod(@Nullable Object value, int operand) {
     Object handler = metamethod(value, Events.CALL);
     if (!(handler instanceof LuaFunction)) {

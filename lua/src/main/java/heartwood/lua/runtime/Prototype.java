@@ -3,15 +3,14 @@ package heartwood.lua.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled function: what the compiler makes and closures share. Immutable by agreement, so that
- * any number of runs use it at a time.
+ * A compiled function, shared by its closures. Immutable by convention, so any number of runs can use it at once.
  *
  * @param code instructions, see {@link Opcode}
  * @param constants numbers, strings, booleans and null for nil
  * @param functions the functions inside this one
- * @param captures for each upvalue where its cell is when the closure is made: a register of the
+ * @param captures the location of each upvalue's cell when the closure is created: a register of the
  *     outer function, or {@code ~i} for the outer function's upvalue i
- * @param lines for each instruction its line in the source
+ * @param lines the source line of each instruction
  * @param locals names of registers, for error messages
  */
 public record Prototype(

@@ -1,6 +1,6 @@
 package heartwood.lua.runtime;
 
-/** What a value costs in bytes. Agreed numbers near to those of a JVM, not measured ones. */
+/** The bytes charged for each kind of value. These are fixed approximations of JVM sizes, not measurements. */
 final class Sizes {
   static final int STRING = 40;
   static final int TABLE = 64;

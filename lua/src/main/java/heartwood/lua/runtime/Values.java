@@ -2,7 +2,7 @@ package heartwood.lua.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a native function returns when it is not exactly one value. Immutable by agreement. */
+/** The results of a native function that returns no value or several. Immutable by convention. */
 public final class Values {
   /** No value at all, which is not the same as one nil. */
   public static final Values NONE = new Values();
@@ -13,12 +13,12 @@ public final class Values {
     this.list = list;
   }
 
-  /** Takes the array over. */
+  /** Takes ownership of the array without copying it. */
   public static Values of(@Nullable Object... list) {
     return new Values(list);
   }
 
-  /** The values of what a function returned: one value, or a {@code Values}. */
+  /** Converts a function's result, either a single value or a {@code Values}, to an array. */
   static @Nullable Object[] list(@Nullable Object result) {
     return result instanceof Values values ? values.list : new @Nullable Object[] {result};
   }

@@ -94,7 +94,7 @@ final class CheckedCursor implements TableCursor {
     return RowChecksum.valueOf(row);
   }
 
-  /** The cursor stands on another row, which is not checked yet. */
+  /** Records that the cursor has moved to a row that is not checked yet. */
   private void moved() {
     isChecked = false;
     unclaimed = null;

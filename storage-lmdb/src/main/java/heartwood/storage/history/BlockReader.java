@@ -20,7 +20,7 @@ final class BlockReader {
   private int valueOffset;
   private int valueLength;
 
-  /** Copies a block and stands before its first version. */
+  /** Copies a block and positions the reader before its first version. */
   void open(ByteBuffer block) {
     length = block.remaining();
     if (bytes.length < length || bytes.length > 64 * Block.TARGET_BYTES) {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Lists the listed rows that each revision wrote, in the table {@code changes}. A segment fills a
+ * Records which listed rows each revision wrote, in the table {@code changes}. A segment fills a
  * page.
  *
  * <pre>
@@ -129,7 +129,7 @@ public final class ChangeList {
     return new Reader(view.cursor(segments.table()), after, last);
   }
 
-  /** Iterates over changes. A new reader stands before the first one. */
+  /** Iterates over changes. A new reader starts before the first one. */
   public static final class Reader implements AutoCloseable {
     private final TableCursor cursor;
     private final long after;

@@ -16,8 +16,7 @@ public final class Floors {
   private long highest;
 
   /**
-   * Adds a floor: versions under this prefix that died at or before it must be removed. Only to
-   * fill.
+   * Adds a floor: versions under this prefix that died at or before it must be removed. Call it only while building this object.
    */
   public void add(byte[] beginning, long floor) {
     byBeginning.put(beginning, floor);

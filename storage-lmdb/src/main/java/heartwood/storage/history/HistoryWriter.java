@@ -122,7 +122,7 @@ public final class HistoryWriter {
   }
 
   /**
-   * Ends the history of a checkpoint. Its run counts from the commit on. Runs whose versions all
+   * Ends the history of a checkpoint. Its run becomes valid when the transaction commits. Runs whose versions all
    * died at or before the horizon are deleted.
    */
   public void endCheckpoint(TablesWriter writer, long horizon) {
@@ -187,7 +187,7 @@ public final class HistoryWriter {
     throw new IllegalStateException("all " + RunTables.SLOTS + " tables for runs are in use");
   }
 
-  /** Whether there are so many runs that merging should go on without pauses. */
+  /** Whether there are so many runs that merging should continue without pauses. */
   public boolean isMergeUrgent() {
     return list.runs().size() >= RunPolicy.CROWDED - RunPolicy.FAN_IN;
   }
@@ -207,7 +207,7 @@ public final class HistoryWriter {
     }
   }
 
-  /** The floors set last. */
+  /** The most recently set floors. */
   public Floors floors() {
     return floors;
   }
@@ -310,7 +310,7 @@ public final class HistoryWriter {
     stats = new HistoryStats(list.runs().size(), versions, list.byteCount(), mergedBytes);
   }
 
-  /** Any thread. */
+  /** The current statistics. Any thread may call this. */
   public HistoryStats stats() {
     return stats;
   }

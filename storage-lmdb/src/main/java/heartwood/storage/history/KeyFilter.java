@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Tells that a run does not contain a key, for most keys that it does not contain. It is a Bloom
+ * Rules out most of the keys that a run does not contain. It is a Bloom
  * filter in blocks of one cache line, so a query costs one memory access (Putze, Sanders, Singler:
  * "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). With ten bits per key, about one answer
- * in fifty is a false yes.
+ * in fifty is a false positive.
  *
  * <p>Immutable once filled.
  */

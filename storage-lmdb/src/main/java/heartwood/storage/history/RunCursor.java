@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /**
  * Iterates over the versions of a run, ordered by key, then by death. Every move returns whether
- * the cursor stands on a version. Buffers are valid until the next move. Confined to one thread.
+ * the cursor is on a version. Buffers are valid until the next move. Confined to one thread.
  */
 final class RunCursor implements AutoCloseable {
   private final TableCursor cursor;

@@ -19,7 +19,7 @@ final class RunPolicy {
 
   private static final int LARGEST_SHARE = 16;
 
-  /** From this number of runs on, runs are merged whatever their size. */
+  /** With this many runs or more, runs are merged regardless of their size. */
   static final int CROWDED = RunTables.SLOTS - 2 * FAN_IN;
 
   private RunPolicy() {}

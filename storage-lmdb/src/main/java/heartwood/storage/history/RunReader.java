@@ -87,9 +87,7 @@ public final class RunReader implements AutoCloseable {
     return new RunCursor(view.cursor(tables.slot(runs.get(run).slot())));
   }
 
-  /**
-   * Opens a walk over the rows as they were at a revision for each run that may have some of them.
-   */
+  /** Opens one walk for each run that may contain rows visible at a revision. */
   public List<RunWalk> walks(long revision) {
     return IntStream.range(firstAfter(revision), runs.size())
         .mapToObj(run -> new RunWalk(openCursor(run), revision))

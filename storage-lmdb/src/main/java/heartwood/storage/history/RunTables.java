@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * <p>Thread-safe.
  */
 public final class RunTables {
-  /** More than are ever needed: {@link RunPolicy} merges runs long before. */
+  /** The number of run tables. {@link RunPolicy} merges runs long before all are in use. */
   static final int SLOTS = 64;
 
   private final Table list;

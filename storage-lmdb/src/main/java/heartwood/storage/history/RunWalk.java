@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Iterates over the rows of a run to find those that were visible at a revision. Every move returns
- * whether the walk stands on a row, and {@link #isVisible} says whether that row was visible. It
+ * whether the walk is on a row, and {@link #isVisible} says whether that row was visible. It
  * also stops at invisible rows, because a caller that merges several walks may not need to look
  * further. An empty key means no bound. Confined to one thread.
  */

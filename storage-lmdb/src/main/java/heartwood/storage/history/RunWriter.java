@@ -52,7 +52,7 @@ final class RunWriter {
     }
   }
 
-  /** Writes the block in memory. It is durable once the transaction commits. */
+  /** Writes the buffered block. It is durable once the transaction commits. */
   void flush() {
     if (block.isEmpty()) {
       return;

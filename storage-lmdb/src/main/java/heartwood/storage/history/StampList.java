@@ -118,7 +118,7 @@ public final class StampList {
   /**
    * The first stamp whose last revision is at or after a revision; null if there is none.
    *
-   * @param last the last revision to consider, as above
+   * @param last the last revision to consider, as in {@link #atOrBefore}
    */
   public @Nullable Stamp ofRevision(TablesView view, long revision, long last) {
     return firstWritten(view, revision, 0, last);
@@ -128,7 +128,7 @@ public final class StampList {
    * The first stamp whose last revision is at or after a revision, and at which at least this many
    * bytes had been written; null if there is none.
    *
-   * @param last the last revision to consider, as above
+   * @param last the last revision to consider, as in {@link #atOrBefore}
    */
   public @Nullable Stamp firstWritten(
       TablesView view, long revision, long writtenBytes, long last) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the versions of one row in all runs, the newest first. A new walk stands before the
+ * Iterates over the versions of one row in all runs, the newest first. A new walk starts before the
  * first version. Confined to one thread.
  */
 public final class VersionWalk implements AutoCloseable {
@@ -59,7 +59,7 @@ public final class VersionWalk implements AutoCloseable {
 
   private BlockReader requireOn() {
     if (cursor == null) {
-      throw new IllegalStateException("the walk does not stand on a version");
+      throw new IllegalStateException("the walk is not positioned on a version");
     }
     return cursor.version();
   }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The caller may also keep a full file, and read parts of its records later. Such files are not
  * overwritten, and have no records for {@link #recover}.
  *
- * <p>Like every write-ahead log, the journal cannot tell a last record that has decayed from one
+ * <p>Like every write-ahead log, the journal cannot tell a last record that was damaged on disk from one
  * that was never finished. It also assumes that a torn write of a page leaves those 512-byte blocks
  * intact whose contents did not change.
  */
@@ -109,10 +109,10 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * Goes on in another file and overwrites it.
+   * Switches to another file and overwrites it.
    *
    * @param kept the files that must stay. The records of all others must be saved elsewhere by now,
-   *     except for those of the present file
+   *     except for those of the current file
    */
   public void turn(Set<Integer> kept) throws IOException {
     int next = files.free(with(kept, number));
@@ -122,7 +122,7 @@ public final class Journal implements AutoCloseable {
     position = BLOCK_BYTES;
   }
 
-  /** The same for a caller that keeps no files. */
+  /** Like {@link #turn(Set)}, for a caller that keeps no files. */
   public void turn() {
     try {
       turn(Set.of());
@@ -154,7 +154,7 @@ public final class Journal implements AutoCloseable {
   /**
    * Writes a record and waits until it is durable.
    *
-   * @param record room for the header at position 0, then the body, up to the limit; best a direct
+   * @param record room for the header at position 0, then the body, up to the limit; preferably a direct
    *     buffer
    * @return the sequence number of the record
    */
@@ -163,9 +163,9 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * The same without a copy.
+   * Like {@link #append(ByteBuffer)}, but avoids copying the record.
    *
-   * @param encoder puts such a record into the buffer from which it is written, and sets the limit
+   * @param encoder puts the record directly into the write buffer and sets the limit
    */
   public long append(Consumer<ByteBuffer> encoder) throws IOException {
     JournalWriter writer = Objects.requireNonNull(file);
@@ -191,10 +191,7 @@ public final class Journal implements AutoCloseable {
     return bodyPosition;
   }
 
-  /**
-   * The sequence number of the last record, or the one from which {@link #recover} made the journal
-   * go on.
-   */
+  /** The sequence number of the last record. Right after {@link #recover}, it is the number that recovery skipped. */
   public long lastSequence() {
     return lastSequence;
   }
@@ -212,8 +209,7 @@ public final class Journal implements AutoCloseable {
    * unfinished record may have it.
    *
    * @param kept files that only have records up to the safe number
-   * @return the number up to which the caller must have saved the records before it writes the
-   *     first
+   * @return the number up to which the caller must have saved the records before its first write
    * @throws StorageException.Corrupt when a record that was durable is missing or damaged
    */
   public long recover(long safeSequence, Set<Integer> kept, Consumer<ByteBuffer> bodies) {
@@ -239,7 +235,7 @@ public final class Journal implements AutoCloseable {
     return lastSequence;
   }
 
-  /** The same for a caller that keeps no files. It may write without a {@link #turn}. */
+  /** Like {@link #recover(long, Set, Consumer)}, for a caller that keeps no files. The caller may then write without calling {@link #turn}. */
   public long recover(long safeSequence, Consumer<ByteBuffer> bodies) {
     long sequence = recover(safeSequence, Set.of(), bodies);
     turn();

@@ -29,7 +29,7 @@ final class JournalFiles {
   private static final String UNFINISHED = ".new";
   private static final int ALWAYS_THERE = 2;
 
-  /** This many free files always stay. */
+  /** The number of free files that are never deleted as surplus. */
   private static final int MIN_FREE = 2;
 
   private final Path directory;
@@ -104,7 +104,7 @@ final class JournalFiles {
       }
       file.force(true);
     } catch (IOException e) {
-      Files.deleteIfExists(unfinished); // A full disk needs the room.
+      Files.deleteIfExists(unfinished); // The disk may be full, so free the space.
       throw e;
     }
     Directories.rename(unfinished, path(directory, number));
@@ -121,7 +121,7 @@ final class JournalFiles {
     return fileBytes;
   }
 
-  /** All files but some, in ascending order. */
+  /** The numbers of all files except the given ones, in ascending order. */
   Set<Integer> except(Set<Integer> some) {
     Set<Integer> others = new TreeSet<>(numbers);
     others.removeAll(some);
@@ -162,7 +162,7 @@ final class JournalFiles {
     }
   }
 
-  /** Opens a file to be overwritten. The writer before must be closed. */
+  /** Opens a file to be overwritten. The previous writer must be closed. */
   JournalWriter openForWriting(int number) throws IOException {
     return new JournalWriter(
         path(directory, number), writeBuffer.clear().put(firstBlock(owner)), direct);

@@ -1,7 +1,7 @@
 package heartwood.storage.journal;
 
 /**
- * Where some bytes lie in a journal.
+ * The location of a byte range in a journal.
  *
  * @param file the number of the file
  * @param position of the first byte

@@ -19,7 +19,7 @@ public final class JournalReader implements AutoCloseable {
   }
 
   /**
-   * @throws IOException when the file is gone or cannot be read, or the place is outside
+   * @throws IOException when the file is gone or cannot be read, or the range is outside the file
    */
   public byte[] read(JournalPlace place) throws IOException {
     int length = place.length();
@@ -50,7 +50,7 @@ public final class JournalReader implements AutoCloseable {
       try {
         last.close();
       } catch (IOException e) {
-        return; // It was only read.
+        return; // Nothing is lost: the file was only read.
       }
     }
   }

@@ -28,7 +28,7 @@ final class JournalWriter implements AutoCloseable {
   /** Writes begin and end at multiples of this. */
   private final int unitBytes;
 
-  /** From its beginning to its position: the file's bytes from {@link #bufferOffset} on. */
+  /** Holds the file's bytes starting at {@link #bufferOffset}. They end at the buffer's position. */
   private final ByteBuffer buffer;
 
   private long bufferOffset;
@@ -51,7 +51,7 @@ final class JournalWriter implements AutoCloseable {
     return ByteBuffer.allocateDirect(fileBytes + 2 * PAGE_BYTES).alignedSlice(PAGE_BYTES);
   }
 
-  /** The option that writes past the page cache; null if this JVM or file does not allow it. */
+  /** The option that bypasses the page cache; null if this JVM or file does not allow it. */
   static @Nullable OpenOption directOption(Path path) {
     try {
       // The option is not part of Java SE, and a runtime may be built without its module.
@@ -68,7 +68,7 @@ final class JournalWriter implements AutoCloseable {
     }
   }
 
-  /** The place for the next record, which begins at a block. */
+  /** The buffer space for the next record, which starts on a block boundary. */
   ByteBuffer room() {
     return buffer.slice();
   }

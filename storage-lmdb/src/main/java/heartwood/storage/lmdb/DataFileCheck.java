@@ -132,7 +132,7 @@ final class DataFileCheck {
    * Counts the free pages at or after a page number, from the table of free pages. Its values are
    * lists: a count, followed by that many page numbers.
    *
-   * @return too few if the table itself is damaged
+   * @return the count, which is too low if the table itself is damaged
    */
   private long freePagesFrom(long firstPage, ByteBuffer meta) throws IOException {
     long free = 0;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry that is durable in the journal.
  *
- * @param place where its payload may stay; null if LMDB must get a copy
+ * @param place the location of its payload in the journal; null if LMDB must get a copy
  */
 record JournaledEntry(LogEntry entry, @Nullable JournalPlace place) {
   static List<JournaledEntry> toCopy(List<LogEntry> entries) {

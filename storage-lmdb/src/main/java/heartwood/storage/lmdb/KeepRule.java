@@ -4,11 +4,10 @@ import heartwood.raft.message.LogEntry;
 import java.util.List;
 
 /**
- * Which payloads stay in the journal, instead of being copied to LMDB. A file stays whole, so it
- * must be worth it: otherwise many small entries would lie on the disk twice.
+ * Decides which payloads stay in the journal, instead of being copied to LMDB. A file can only be kept whole, so enough of it must be large payloads. Otherwise many small entries would be stored twice.
  *
- * @param leastPayloadBytes LMDB would need whole pages for such a payload
- * @param leastShare the share of a file that such payloads must have
+ * @param leastPayloadBytes the smallest payload that may stay; LMDB would need whole pages for such a payload
+ * @param leastShare the share of a file that such payloads must fill
  */
 record KeepRule(int leastPayloadBytes, double leastShare) {
   static final KeepRule USUAL = new KeepRule(2048, 0.5);

@@ -156,7 +156,7 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /**
-   * The space that the file still has. Never blocks.
+   * The space left in the file. Never blocks.
    *
    * @param tables all tables of the environment
    */
@@ -176,7 +176,7 @@ final class LmdbEnvironment implements AutoCloseable {
           usedPages += pagesOf(table.stat(txn));
         }
       }
-      // LMDB's own list of free pages counts as free: it takes only a five hundredth of them.
+      // LMDB's own free list is counted as free: it takes only 1/500 of the free pages.
       long freePages = Math.max(0, info.lastPageNumber + 1 - usedPages);
       long growable = info.mapSize - (info.lastPageNumber + 1) * names.pageSize;
       return new FileRoom(freePages * names.pageSize, growable);

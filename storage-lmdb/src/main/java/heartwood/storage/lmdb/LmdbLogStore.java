@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /**
  * Raft's log in LMDB, with a journal in front. A write is durable once it is in the journal. When
- * the journal goes on in another file, a background thread moves the writes to LMDB, many in one
+ * the journal switches to another file, a background thread moves the writes to LMDB, many in one
  * commit. Large payloads may stay in the journal's file: see {@link KeepRule}.
  *
  * <pre>
@@ -182,7 +182,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /**
    * Lets large payloads stay in the journal instead of copying them to LMDB.
    *
-   * @param when asked before each move. Releases without this feature cannot open such a log
+   * @param when checked before each move. Releases without this feature cannot open such a log
    */
   public void keepInJournal(BooleanSupplier when) {
     keepInJournal(when, KeepRule.USUAL);
@@ -213,7 +213,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     isDirty = false;
   }
 
-  /** The space that LMDB's file still has. Never blocks. */
+  /** The space left in LMDB's file. Never blocks. */
   public FileRoom room() {
     return table.room();
   }
@@ -374,7 +374,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     return index >= tailFirst ? inTail : inTail + table.bytesBetween(index, tailFirst - 1);
   }
 
-  /** Lets the journal go on in another file, once LMDB has the entries of the file before. */
+  /** Switches the journal to another file, after waiting for the previous move to LMDB to finish. */
   private void turn() {
     awaitMoved();
     List<JournaledEntry> entries = dirtyEntries();
@@ -399,7 +399,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
 
   /**
    * @param full the journal's file that has the entries
-   * @param next the file where the journal goes on
+   * @param next the file that the journal has switched to
    */
   private void move(
       List<JournaledEntry> entries, HardState hardState, long sequence, int full, int next) {
@@ -422,7 +422,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     }
   }
 
-  /** False if there is no room for another file of the journal. LMDB may still have some. */
+  /** Prepares the next journal file. Returns false if the disk has no room for it; LMDB's file may still have free space. */
   private boolean isTurnPrepared(int full, int next) {
     try {
       journal.prepareTurn(keptFilesAnd(full, next));

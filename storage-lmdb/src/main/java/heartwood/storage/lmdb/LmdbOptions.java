@@ -9,7 +9,7 @@ package heartwood.storage.lmdb;
  *     MapSize}
  * @param maxReaders read transactions that can be open at one time
  * @param readAhead whether the kernel reads ahead: good for a log, bad for random reads of a state
- *     that is larger than memory reads of a state that exceeds memory
+ *     that is larger than memory
  */
 public record LmdbOptions(
     long mapSizeBytes, boolean growsWithDisk, int maxReaders, boolean readAhead) {

@@ -16,8 +16,7 @@ final class LmdbReader implements TablesReader {
   private final KeyBuffer keyBuffer = new KeyBuffer();
 
   /**
-   * The cursor that was closed last. It is reused: most scans are short, and a new cursor costs
-   * more.
+   * The most recently closed cursor, kept for reuse. Most scans are short and cost less than opening a cursor.
    */
   private @Nullable Cursor<ByteBuffer> idleCursor;
 

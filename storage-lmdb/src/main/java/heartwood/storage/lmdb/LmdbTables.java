@@ -28,7 +28,7 @@ public final class LmdbTables implements Tables {
   private final AtomicInteger openTxns = new AtomicInteger();
   private final WriterTurn turn = new WriterTurn();
 
-  /** By name. Opening a table a second time would wait for the writer. */
+  /** The open tables, by name. Opening a table a second time would wait for the writer. */
   private final Map<String, Table> opened = new ConcurrentHashMap<>();
 
   private LmdbTables(LmdbEnvironment environment) {
@@ -113,7 +113,7 @@ public final class LmdbTables implements Tables {
 
   /**
    * Copies the last commit into an empty directory, without free pages. Blocks until the copy is
-   * complete. Writes go on, but cannot reuse freed pages. The copy is not synced.
+   * complete. Writes continue, but cannot reuse freed pages. The copy is not synced.
    */
   public void copyTo(Path emptyDirectory) {
     environment.copyTo(emptyDirectory);
@@ -124,7 +124,7 @@ public final class LmdbTables implements Tables {
     return environment.usedBytes();
   }
 
-  /** The space that the file still has, computed from the tables that were opened. Never blocks. */
+  /** The space left in the file, computed from the tables that were opened. Never blocks. */
   public FileRoom room() {
     return environment.room(
         opened.values().stream().map(table -> ((LmdbTable) table).dbi()).toList());

@@ -35,7 +35,7 @@ final class LmdbWriter implements TablesWriter {
     this.onClose = onClose;
   }
 
-  /** Uses the cursor for writes, so that a put of the same key finds it in place. */
+  /** Reads through the write cursor, so that it is already positioned for a put of the same key. */
   @Override
   public @Nullable ByteBuffer get(Table table, ByteBuffer key) {
     try {
@@ -71,7 +71,7 @@ final class LmdbWriter implements TablesWriter {
     }
   }
 
-  /** Reserved space lies in LMDB's own page, so the value is copied only once. */
+  /** Reserved space is in LMDB's own page, so the value is copied only once. */
   private void reserve(Table table, ByteBuffer key, ByteBuffer value, PutFlags... flags) {
     int length = value.remaining();
     ByteBuffer room = cursorOn(table).reserve(keyBuffer.of(key), length, flags);

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  *   chain of the base: the value in its former row; after a reset, mix(index, term)
  * </pre>
  *
- * <p>Version 1 has the payload. Version 2 says where it lies in the journal: file(4) position(4)
+ * <p>Version 1 contains the payload. Version 2 contains its location in the journal: file(4) position(4)
  * length(4).
  *
  * <p>The checksum detects a damaged entry. The chain detects an intact entry that does not belong
@@ -77,7 +77,7 @@ final class LogRow {
     }
   }
 
-  /** The length of the payload, wherever it lies. */
+  /** The length of the payload, whether it is in the row or in the journal. */
   static int payloadBytes(ByteBuffer row) {
     boolean isInJournal = row.get(row.position()) == IN_JOURNAL;
     return isInJournal && row.remaining() == HEADER_BYTES + PLACE_BYTES

@@ -60,7 +60,7 @@ final class LogTable implements AutoCloseable {
   /** Chain value of the last entry, or of the base if there are no entries; guarded by this. */
   private long lastChain;
 
-  /** Never frees a file before {@link #view} is without its entries. */
+  /** The journal files in use. A file is released only after its entries have left {@link #view}. */
   private volatile KeptFiles files;
 
   /** Set once a write has failed, here or in the journal. Then all later writes fail. */
@@ -288,7 +288,7 @@ final class LogTable implements AutoCloseable {
         }
         chain = LogRow.chain(chain, entry);
         ByteBuffer key = keyOf(writeKey, entry.index());
-        // Reserved space lies in LMDB's own page, so the payload is copied only once.
+        // Reserved space is in LMDB's own page, so the payload is copied only once.
         ByteBuffer row = cursor.reserve(key, LogRow.sizeOf(each), PutFlags.MDB_APPEND);
         LogRow.encode(each, chain, row);
       }

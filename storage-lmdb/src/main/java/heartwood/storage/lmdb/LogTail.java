@@ -17,7 +17,7 @@ final class LogTail {
 
   private long firstIndex;
 
-  /** How often entries were cut that were already in LMDB. */
+  /** The number of truncations that removed entries already in LMDB. */
   private long cuts;
 
   /**
@@ -32,10 +32,7 @@ final class LogTail {
     return firstIndex;
   }
 
-  /**
-   * Adds entries, the first at most one after the last of the log. Cuts the entries from that index
-   * on.
-   */
+  /** Adds entries, replacing all entries at or after the first new index. That index must not leave a gap in the log. */
   synchronized void put(List<JournaledEntry> added) {
     long first = added.get(0).entry().index();
     if (first <= firstIndex) {
@@ -94,7 +91,7 @@ final class LogTail {
     }
   }
 
-  /** Drops all entries. The log goes on at the given index. */
+  /** Drops all entries. The log continues at the given index. */
   synchronized void clear(long nextIndex) {
     cuts++;
     entries.clear();

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads LMDB's native library and leaves no file behind. The binding unpacks the library into a
- * temporary file, and deletes that only when the JVM ends in order. So each crash would leave one.
+ * temporary file, and deletes it only when the JVM exits normally. Each crash would therefore leave a file behind.
  *
  * <p>Thread-safe.
  */
@@ -25,7 +25,7 @@ final class NativeLibrary {
 
   private NativeLibrary() {}
 
-  /** Does nothing if the user has chosen a directory. */
+  /** Loads the library once. Does nothing if the user has chosen a directory to unpack it in. */
   static synchronized void load() {
     if (isLoaded || System.getProperty(PROPERTY) != null) {
       return;
@@ -34,7 +34,7 @@ final class NativeLibrary {
     try {
       loadThrough(Files.createTempDirectory("heartwood-lmdb-"));
     } catch (IOException | UncheckedIOException e) {
-      logger.debug("the binding of LMDB must manage its temporary file itself", e);
+      logger.debug("cannot create or delete the temporary directory for the LMDB library", e);
     }
   }
 

@@ -67,7 +67,7 @@ final class MemoryCursor implements TableCursor {
 
   private Map.Entry<byte[], byte[]> row() {
     if (row == null) {
-      throw new IllegalStateException("the cursor does not stand on a row");
+      throw new IllegalStateException("the cursor is not positioned on a row");
     }
     return row;
   }

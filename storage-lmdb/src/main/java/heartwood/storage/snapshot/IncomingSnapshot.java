@@ -39,7 +39,7 @@ public final class IncomingSnapshot implements AutoCloseable {
   private final Sync sync;
   private long syncedBytes;
 
-  /** Begins with what an earlier process has received; {@link #verify} checks that part, too. */
+  /** Includes bytes received by an earlier process; {@link #verify} checks those too. */
   private long receivedBytes;
 
   private boolean isVerified;
@@ -69,7 +69,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     return id;
   }
 
-  /** The offset of the next chunk. An interrupted pull goes on from here. */
+  /** The offset of the next chunk. An interrupted pull resumes from here. */
   public long receivedBytes() {
     return receivedBytes;
   }

@@ -48,7 +48,7 @@ public final class StateDirectory implements AutoCloseable {
   private final DirectoryLock lock;
   private volatile Path current;
 
-  /** The snapshot that was offered to peers when the directory was opened. */
+  /** The snapshot that was on offer to peers when the directory was opened. */
   private @Nullable StagedSnapshot offered;
 
   /** The snapshot that was being received when the directory was opened. */
@@ -203,7 +203,7 @@ public final class StateDirectory implements AutoCloseable {
     LmdbTables.readThrough(current);
   }
 
-  /** The snapshot that was offered when the directory was opened, or null. */
+  /** The snapshot that was on offer when the directory was opened, or null. */
   public @Nullable StagedSnapshot offered() {
     return offered;
   }
@@ -222,7 +222,7 @@ public final class StateDirectory implements AutoCloseable {
    * Copies the last checkpoint of the state, without free pages, to offer it to peers. The copy may
    * also contain slices of the next checkpoint, which are undone when the copy is opened. Every row
    * of the copy is checked, because a damaged row must not reach a peer. Blocks until the file is
-   * copied and read. Checkpoints go on in the meantime.
+   * copied and read. Checkpoints continue in the meantime.
    *
    * @param node the node that offers it
    * @throws StorageException.Full when the disk has too little free space; nothing was written

@@ -69,7 +69,7 @@ final class CheckpointDriver {
   /** Why a checkpoint or a merge has failed. Never reset. */
   private volatile @Nullable Throwable failure;
 
-  /** Rolls back a checkpoint that a crash interrupted, then reads how far the tables reach. */
+  /** Rolls back a checkpoint that a crash interrupted, then reads how far the log has been applied in the tables. */
   CheckpointDriver(
       Tables tables,
       RunTables runTables,
@@ -187,7 +187,7 @@ final class CheckpointDriver {
     return merged;
   }
 
-  /** Whether merging should go on without pauses. Checkpoint thread. */
+  /** Whether merging should continue without pauses. Checkpoint thread. */
   boolean isMergeUrgent() {
     return history.isMergeUrgent();
   }

@@ -15,10 +15,7 @@ import org.slf4j.LoggerFactory;
 final class CheckpointThread implements Runnable {
   private static final Logger logger = LoggerFactory.getLogger(CheckpointThread.class);
 
-  /**
-   * How long to wait before asking again whether the log is durable. Usually the first answer is
-   * yes.
-   */
+  /** How often to poll whether the log is durable. It usually is at the first check. */
   private static final long LOG_POLL_NANOS = 500_000;
 
   /**
@@ -43,7 +40,7 @@ final class CheckpointThread implements Runnable {
   private long workingSince;
 
   /**
-   * @param isBehind whether a checkpoint that has completed this fraction must go on without rests
+   * @param isBehind whether a checkpoint that has completed this fraction must continue without pauses
    */
   CheckpointThread(CheckpointDriver driver, DoublePredicate isBehind) {
     this.driver = driver;
@@ -129,7 +126,7 @@ final class CheckpointThread implements Runnable {
         left = changed.awaitNanos(left);
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // Never expected. The thread goes on without a rest.
+      Thread.currentThread().interrupt(); // Not expected. The thread skips the pause.
     } finally {
       lock.unlock();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a checkpoint to the tables: the newest version of every row, in key order; the versions
  * that died in the meantime and are still in the history; the changes and stamps of the revisions;
- * and, with the last slice, how far all this reaches.
+ * and, with the last slice, the log position that the checkpoint covers.
  *
  * <p>It writes in slices, each in its own transaction. A single commit would keep disk and
  * processor busy for half a second and delay every other sync. Until the last slice is committed,
@@ -204,7 +204,7 @@ final class CheckpointWriter implements AutoCloseable {
     return !isOnRow && goesOn();
   }
 
-  /** Whether the slice may go on with the next kind of data. The last slice must be small. */
+  /** Whether the slice may continue with the next kind of data. The last slice must be small. */
   private boolean goesOn() {
     return !isSliced || sliceBytes == 0;
   }
@@ -257,7 +257,7 @@ final class CheckpointWriter implements AutoCloseable {
     return true;
   }
 
-  /** Saves the row's version in the tables, and lists its versions in the overlay. */
+  /** Preserves the version of the row that the tables hold, and collects its versions from the overlay. */
   private void beginRow(TablesWriter writer, byte[] key) {
     boolean hasPast = isRemembered && target.kinds.hasPast(key);
     versionsLeft = 0;
@@ -318,8 +318,7 @@ final class CheckpointWriter implements AutoCloseable {
   }
 
   /**
-   * Writes a version that another one has replaced, if the history keeps it. Returns whether it
-   * does.
+   * Writes a version that another one has replaced, if the history keeps it. Returns whether it was written.
    */
   private boolean writeDead(
       TablesWriter writer, int endedBy, byte[] key, long born, ByteBuffer value) {

@@ -24,7 +24,7 @@ record FloorTable(Table current, RowKinds kinds) implements FloorSource {
 
     private long floor;
 
-    /** The prefix of the first floor after the key. The cursor stands on it. */
+    /** The prefix of the first floor after the key. The cursor is on it. */
     private byte[] next = {};
 
     private boolean hasNext;

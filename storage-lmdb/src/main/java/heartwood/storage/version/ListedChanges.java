@@ -64,7 +64,7 @@ final class ListedChanges implements Past.Changes {
     enter(sealed == null ? layers.active() : sealed);
   }
 
-  /** Stands before the first change that has not been returned yet. */
+  /** Positions the iterator before the first change that has not been returned yet. */
   private void enter(@Nullable Overlay next) {
     overlay = next;
     if (next != null) {
@@ -75,7 +75,7 @@ final class ListedChanges implements Past.Changes {
   private Overlay requireOverlay() {
     Overlay present = overlay;
     if (present == null) {
-      throw new IllegalStateException("the walk does not stand on a change");
+      throw new IllegalStateException("the walk is not positioned on a change");
     }
     return present;
   }

@@ -158,7 +158,7 @@ final class MergeCursor implements Cursor {
 
   private Layer onRow() {
     if (top == null) {
-      throw new IllegalStateException("the cursor does not stand on a row");
+      throw new IllegalStateException("the cursor is not positioned on a row");
     }
     return top;
   }

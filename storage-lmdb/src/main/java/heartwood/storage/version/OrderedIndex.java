@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * Keeps row numbers in the order of their keys: a tree of two levels in arrays, insert only. Not
- * thread-safe by itself. With {@link #stableSequence} and {@link #isUnchanged}, other threads than
+ * thread-safe by itself. With {@link #stableSequence} and {@link #isUnchanged}, threads other than
  * the writer can read without a lock.
  */
 final class OrderedIndex {
@@ -131,7 +131,7 @@ final class OrderedIndex {
     SEQUENCE.setRelease(this, before + 2);
   }
 
-  /** Moves the rows from a slot on to a new leaf after this one. */
+  /** Splits a leaf: all rows after the first {@code keep} move to a new leaf that follows it. */
   private void split(int at, int keep) {
     growIfFull();
     int leaf = order[at];

@@ -223,7 +223,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return version;
   }
 
-  /** The addresses of a row's key (upper half) and newest version. Only when sealed. */
+  /** The addresses of a row's key (upper half) and newest version. The overlay must be sealed. */
   long head(int row) {
     return heads[row];
   }

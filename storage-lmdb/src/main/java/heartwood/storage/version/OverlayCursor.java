@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Iterates over an overlay at a revision, even while its writer goes on. Rows newer than the
+ * Iterates over an overlay at a revision, even while it is being written. Rows newer than the
  * revision are not visible. If rows have moved, the cursor finds its place again by its key.
  *
  * <p>Confined to one thread, which may differ from the overlay's writer.

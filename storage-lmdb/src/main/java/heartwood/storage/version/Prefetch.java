@@ -12,12 +12,12 @@ package heartwood.storage.version;
  * <p>Confined to the checkpoint thread.
  */
 final class Prefetch {
-  /** So many rows are fetched together. They must still be in the cache when they are used. */
+  /** The number of rows fetched together. They must still be in the cache when they are used. */
   static final int ROWS = 64;
 
   private static final int CACHE_LINE_BYTES = 64;
 
-  /** Versions that lie deeper than this belong to a few busy keys, so few waits would overlap. */
+  /** The number of versions fetched per row at most. Only a few hot keys have more, so few waits would overlap. */
   private static final int MAX_DEPTH = 32;
 
   private final int[] rows = new int[ROWS];
@@ -29,7 +29,7 @@ final class Prefetch {
   @SuppressWarnings("unused")
   private int sum;
 
-  /** Fetches the keys of the changes from a position of the overlay's log on. */
+  /** Prefetches the keys of the changes, starting at a position in the overlay's log. */
   void changedKeys(Overlay overlay, int fromChange) {
     OverlayLog log = overlay.log();
     count = Math.min(ROWS, log.changeCount() - fromChange);
@@ -39,7 +39,7 @@ final class Prefetch {
     fetchKeys(overlay);
   }
 
-  /** Fetches the keys and the versions of the rows from a cursor on. The cursor stays. */
+  /** Prefetches the keys and versions of the rows, starting at a cursor. The cursor does not move. */
   void allVersions(Overlay overlay, OverlayCursor from) {
     count = from.peekRows(rows);
     fetchKeys(overlay);
@@ -64,7 +64,7 @@ final class Prefetch {
     read(overlay, keys, CACHE_LINE_BYTES / 2);
   }
 
-  /** Reads the beginning, the middle and the end of so many bytes at each address. */
+  /** Reads the start, middle and end of a range of the given length at each address. */
   private void read(Overlay overlay, int[] addresses, int bytes) {
     int read = 0;
     for (int i = 0; i < count; i++) {

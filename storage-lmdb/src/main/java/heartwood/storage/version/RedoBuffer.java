@@ -18,7 +18,7 @@ final class RedoBuffer {
   private static final int INDEX_ABOVE_ROWS = 12;
   private static final int KEEP_ROWS = 1024;
 
-  /** What a row needs besides its key and value, here and in the overlay. */
+  /** The memory overhead of a row in addition to its key and value, here and in the overlay. */
   private static final int ROW_BYTES = 128;
 
   private byte[][] keys = new byte[16][];

@@ -152,7 +152,7 @@ final class RowVersions implements Past.Versions {
   @Override
   public ByteBuffer value() {
     if (value == null) {
-      throw new IllegalStateException("the walk does not stand on a version");
+      throw new IllegalStateException("the walk is not positioned on a version");
     }
     return value;
   }

@@ -48,7 +48,7 @@ final class UnfinishedCheckpoint {
     }
   }
 
-  /** The first slices may have written only one of these. */
+  /** Whether a checkpoint was interrupted. Checks every kind of data, because the first slices may have written only one kind. */
   private static boolean isThere(Tables tables, CheckpointWriter.Target target) {
     try (TablesView view = tables.read()) {
       long revision = MetaRows.applied(view, target.meta()).revision();

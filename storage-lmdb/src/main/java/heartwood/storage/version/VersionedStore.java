@@ -34,19 +34,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VersionedStore implements Store {
   /**
-   * Each of the two overlays gets half of it: 64 MiB hold about 270,000 rows of 100 bytes. A
+   * The default memory limit for overlays. Each of the two gets half: 64 MiB hold about 270,000 rows of 100 bytes. A
    * checkpoint of that many random rows writes each page of a table of a million rows once. A
    * smaller overlay would write as many pages for fewer rows.
    */
   public static final long DEFAULT_OVERLAY_BYTES = 128L << 20;
 
-  /** The last {@link #rules} that this program knows. */
+  /** The newest version of the {@link #rules} that this program knows. */
   public static final int LAST_RULES = 2;
 
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
 
-  /** Stands for the hash of the value when a deletion is added to the digest. */
+  /** Used in place of the value's hash when a deletion is added to the digest. */
   private static final long DELETED = 0x7f4a7c159e3779b9L;
 
   private static final Applied NOTHING = new Applied(0, 0, 0, 0, 0, new byte[0]);
@@ -191,7 +191,7 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * The same without a thread, for the simulation. Its driver must call {@link #maybeCheckpoint}
+   * Like {@link #open}, but without a thread, for the simulation. Its driver must call {@link #maybeCheckpoint}
    * and {@link #maybeMerge}.
    */
   public static VersionedStore openStepped(
@@ -417,10 +417,7 @@ public final class VersionedStore implements Store {
     return rules;
   }
 
-  /**
-   * Takes later rules, from the entry that is being applied. A checkpoint follows at once, so that
-   * an earlier program finds out before it replays such an entry. Apply thread.
-   */
+  /** Switches to newer rules, starting with the entry being applied. A checkpoint follows at once, so that an older release detects the change before it replays such an entry. Called on the apply thread. */
   public void takeRules(int newRules) {
     if (newRules < rules || newRules > LAST_RULES) {
       throw new IllegalArgumentException(
@@ -570,7 +567,7 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * Whether a checkpoint that has completed this fraction must go on without rests. It should be
+   * Whether a checkpoint that has completed this fraction must continue without pauses. It should be
    * complete when the next overlay has used four fifths of its share. Any thread.
    */
   private boolean isBehind(double done) {
