@@ -40,7 +40,10 @@ final class AccessRules {
     this.members = members;
   }
 
-  /** Whether the request was made for this node. One without Host comes from no browser. */
+  /**
+   * Whether the request is addressed to this node. A request without a Host header is not from a
+   * browser.
+   */
   boolean isForThisNode(HttpHeaders headers) {
     String host = headers.get(HttpHeaderNames.HOST);
     if (host == null) {
@@ -60,7 +63,7 @@ final class AccessRules {
             .anyMatch(name::equalsIgnoreCase);
   }
 
-  /** Whether no page of another site made the request. */
+  /** Returns false if a page from another site made the request. */
   boolean isFromThisCluster(HttpHeaders headers) {
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (origin == null) {
@@ -78,7 +81,10 @@ final class AccessRules {
             .anyMatch(member -> place.equals(place(member.host(), member.adminPort())));
   }
 
-  /** The names of loopback are one place: pages are opened by any of them. */
+  /**
+   * Joins host and port. All loopback names count as one host, because a page may be opened under
+   * any of them.
+   */
   private static String place(String host, int port) {
     String name = host.toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
     boolean isLoopback =
@@ -99,7 +105,10 @@ final class AccessRules {
     }
   }
 
-  /** Whether the request brings the token, if one is needed: as a bearer or as a password. */
+  /**
+   * Whether the request carries the token, as a bearer token or a password. True if no token is
+   * needed.
+   */
   boolean hasToken(HttpHeaders headers) {
     if (tokenHash == null) {
       return true;

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers the requests of one connection. Confined to the admin loop.
  *
- * <p>HTTP/1.1 wants the answers in the order of the requests, and some answers take time. So a
- * request waits until the one before it was answered.
+ * <p>HTTP/1.1 requires answers in request order, and some answers take time. So a
+ * request waits until the one before it has been answered.
  */
 final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger logger = LoggerFactory.getLogger(AdminHandler.class);
@@ -50,7 +50,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final String COMMAND = "/v1/command";
   private static final String FAULT = "/v1/fault";
 
-  /** So many waiting requests are enough: the connection reads no more until they are answered. */
+  /** When this many requests are waiting, the connection stops reading until they are answered. */
   private static final int MAX_WAITING = 16;
 
   private static final String LAST_EVENT_ID = "last-event-id";
@@ -65,7 +65,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Requests that a client has sent without waiting for the answers to earlier ones. */
   private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
 
-  /** Whether the answer to a request is still to come. Events never end. */
+  /** Whether an answer is pending. Stays true for an event stream, which never ends. */
   private boolean isAnswering;
 
   AdminHandler(
@@ -93,7 +93,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
-  /** Takes the next request after an answer. */
+  /** Handles the next waiting request once an answer is complete. */
   private void takeNext(ChannelHandlerContext context) {
     isAnswering = false;
     FullHttpRequest next = waiting.pollFirst();
@@ -155,7 +155,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static boolean isWellFormed(String address) {
     try {
       QueryStringDecoder uri = new QueryStringDecoder(address);
-      return uri.path() != null && uri.parameters() != null; // Both are decoded only now.
+      return uri.path() != null && uri.parameters() != null; // These calls do the decoding.
     } catch (IllegalArgumentException e) {
       return false;
     }
@@ -269,12 +269,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream");
     setCommonHeaders(request.headers(), response.headers());
-    HttpUtil.setKeepAlive(response, false); // It ends with the connection: no chunks are needed.
+    HttpUtil.setKeepAlive(response, false); // Closing ends the stream, so no chunks are needed.
     context.write(response);
     events.subscribe(context.channel(), request.headers().get(LAST_EVENT_ID));
   }
 
-  /** A browser asks before its page sends a token to another member. */
+  /**
+   * Answers the CORS preflight that a browser makes before a page sends a token to another member.
+   */
   private void allow(ChannelHandlerContext context, FullHttpRequest request) {
     FullHttpResponse response = response(HttpResponseStatus.NO_CONTENT, TEXT, "");
     response
@@ -356,7 +358,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException)) { // That the other side is gone is nothing to tell.
+    if (!(cause instanceof IOException)) { // A client that disconnects is not worth logging.
       logger.warn("a request to the admin port failed", cause);
     }
     context.close();

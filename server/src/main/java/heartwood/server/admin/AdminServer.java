@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Listens on the admin port. Opened and closed once, by one thread.
  *
- * <p>A node without it serves its clients all the same, so a port that cannot be bound stops
- * nothing.
+ * <p>A node can serve clients without an admin port, so a failure to bind the port is not fatal.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(AdminServer.class);
@@ -40,7 +39,7 @@ public final class AdminServer implements AutoCloseable {
   private static final int MAX_BODY_BYTES = 8 * 1024;
   private static final int SAMPLE_MILLIS = 1000;
 
-  /** A subscriber's missing frames are noticed when this much waits for it. */
+  /** A subscriber starts to miss frames when its unsent data exceeds the high water mark. */
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(64 * 1024, 256 * 1024);
 
@@ -53,7 +52,7 @@ public final class AdminServer implements AutoCloseable {
   private final Faults faults;
   private final ProxyCaller proxy;
 
-  /** Faults may wait for the end or the start of a process. */
+  /** Runs faults, which may block until a process has stopped or started. */
   private final ExecutorService faultThreads =
       Executors.newCachedThreadPool(new DefaultThreadFactory("faults", true));
 
@@ -79,7 +78,7 @@ public final class AdminServer implements AutoCloseable {
     this.metrics = new Metrics(reporter, view, statistics);
   }
 
-  /** Listens where the configuration says; does nothing if it says no port. */
+  /** Listens on the configured addresses. Does nothing if no admin port is configured. */
   public void open() {
     int wanted = config.get(Directives.ADMIN_PORT);
     if (wanted == 0) {
@@ -94,10 +93,10 @@ public final class AdminServer implements AutoCloseable {
       var bound = bootstrap.bind(host, wanted).awaitUninterruptibly();
       if (bound.isSuccess()) {
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-        logger.info("{} tells its status at http://{}:{}/", node, shown(host), port);
+        logger.info("{} serves its status at http://{}:{}/", node, shown(host), port);
       } else if (!isOptional) {
         logger.warn(
-            "{} has no admin port: {} on {} cannot be bound: {}",
+            "{} has no admin port: cannot bind port {} on {}: {}",
             node,
             wanted,
             host,
@@ -111,7 +110,7 @@ public final class AdminServer implements AutoCloseable {
     return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }
 
-  /** A failure must not end the samples to come. */
+  /** Takes a sample. Catches failures so that later samples still run. */
   private void sample() {
     try {
       reporter.sample();
@@ -154,12 +153,12 @@ public final class AdminServer implements AutoCloseable {
             });
   }
 
-  /** Where it listens; 0: nowhere. */
+  /** The port that the server listens on, or 0 if it is not listening. */
   public int port() {
     return port;
   }
 
-  /** Ends every connection. */
+  /** Closes every connection. */
   @Override
   public void close() {
     faultThreads.shutdown();

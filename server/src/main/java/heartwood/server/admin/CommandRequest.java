@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to {@code POST /v1/command}. It is a form: {@code word=GET&word=key}, with optional
- * fields {@code database}, {@code at} (a moment) and {@code password} (of the data). Immutable.
+ * fields {@code database}, {@code at} (a moment) and {@code password} (the password for Redis clients). Immutable.
  *
  * @param commands the commands to run in this order; the reply is that of the last one
  */
 record CommandRequest(List<List<String>> commands) {
 
-  /** Null if the request is no form, or has no command in it. */
+  /** Parses a request. Returns null if it is not a form or contains no command. */
   static @Nullable CommandRequest of(FullHttpRequest request) {
     String form = request.content().toString(StandardCharsets.UTF_8);
     Map<String, List<String>> fields;
     try {
-      // Each field has two bytes at least: no word of the command is left out.
+      // The field limit exceeds the form's length, so no word of the command is dropped.
       fields =
           new QueryStringDecoder(form, StandardCharsets.UTF_8, false, form.length() + 1)
               .parameters();
@@ -58,7 +58,10 @@ record CommandRequest(List<List<String>> commands) {
     return "{\"reply\":" + JsonText.of(value(reply)) + "}";
   }
 
-  /** Maps and sets come as lists, as to any client that has not asked for RESP3. */
+  /**
+   * Converts a reply to a JSON value. Maps and sets arrive as lists, as they do for any RESP2
+   * client.
+   */
   private static @Nullable Object value(Reply reply) {
     if (reply instanceof Reply.Null) {
       return null;

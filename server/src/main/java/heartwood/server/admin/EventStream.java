@@ -36,7 +36,7 @@ final class EventStream {
   /** The number of frames that a subscriber can get after it has reconnected. */
   private static final int KEPT_FRAMES = 100;
 
-  /** After so many frames without progress, a subscriber is disconnected. */
+  /** After this many frames without progress, a subscriber is disconnected. */
   private static final int STUCK_FRAMES = 600;
 
   private final EventLoop loop;
@@ -111,7 +111,10 @@ final class EventStream {
     }
   }
 
-  /** The loop would not call this again after an exception. */
+  /**
+   * Sends the next frame. Catches exceptions, because the event loop would otherwise cancel this
+   * task.
+   */
   private void tick() {
     try {
       sendChanges();
@@ -182,12 +185,12 @@ final class EventStream {
     return frame;
   }
 
-  /** The report as of the last frame, so that the next one fits. */
+  /** The report as of the last frame, so that the changes in the next frame apply to it. */
   private byte[] wholeReport() {
     return frame("state", joined(sent));
   }
 
-  /** An object of members that are JSON already. */
+  /** Builds a JSON object from members whose values are already JSON. */
   private static String joined(Map<String, String> members) {
     StringJoiner object = new StringJoiner(",", "{", "}");
     members.forEach((name, text) -> object.add('"' + name + "\":" + text));

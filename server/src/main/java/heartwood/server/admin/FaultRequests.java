@@ -24,7 +24,7 @@ record FaultRequests(Faults faults, Executor threads) {
   /** The answer in plain text. */
   record Answer(HttpResponseStatus status, String text) {}
 
-  /** Causes the fault. The answer comes when it has happened, and the future never fails. */
+  /** Injects the fault. The future completes once the fault has happened, and never fails. */
   CompletableFuture<Answer> answer(FullHttpRequest request) {
     if (faults.present() == null) {
       return CompletableFuture.completedFuture(
@@ -46,7 +46,7 @@ record FaultRequests(Faults faults, Executor threads) {
     } catch (IllegalArgumentException e) {
       return new Answer(HttpResponseStatus.BAD_REQUEST, e.getMessage() + "\n");
     } catch (RuntimeException e) {
-      logger.warn("a fault could not be caused", e);
+      logger.warn("fault injection failed", e);
       return new Answer(HttpResponseStatus.CONFLICT, e.getMessage() + "\n");
     }
   }

@@ -4,10 +4,12 @@ import heartwood.server.report.HealthCheck;
 import java.util.List;
 import java.util.Set;
 
-/** The answers of {@code /livez} and {@code /readyz}, as Kubernetes and etcd word them. */
+/**
+ * The answers of {@code /livez} and {@code /readyz}, in the format that Kubernetes and etcd use.
+ */
 record HealthChecks(boolean isPassed, String text) {
   /**
-   * @param endpoint its name, for the text
+   * @param endpoint the endpoint's name, as shown in the answer
    * @param exclude checks that do not count here
    */
   static HealthChecks of(

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * members of a record keep their names. Stateless.
  */
 public final class JsonText {
-  /** To ask a class for its components each time costs more than all the rest. */
+  /**
+   * Caches each record's accessors, because looking them up costs more than the formatting itself.
+   */
   private static final ClassValue<List<Method>> ACCESSORS =
       new ClassValue<>() {
         @Override

@@ -11,17 +11,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that a node measures, for Prometheus. Every family has its name in {@code
+ * A node's metrics, for Prometheus. Every metric family is listed in {@code
  * docs/monitoring.md}.
  *
- * <p>Labels have few values: commands by name, members, databases. Keys, users and addresses of
- * clients are none.
+ * <p>Labels have few values: commands by name, members, databases. Keys, users and client addresses are never used as labels.
  */
 final class Metrics {
   private static final List<String> ROLES =
       List.of("leader", "follower", "candidate", "pre-candidate");
 
-  /** Of commands, in powers of two of a microsecond: 16 µs to 4 s. */
+  /** The bucket bounds for command latency are powers of two in microseconds, from 16 µs to 4 s. */
   private static final int FIRST_BOUND = 4;
 
   private static final int LAST_BOUND = 22;
@@ -109,7 +108,7 @@ final class Metrics {
     text.sample(raft.reads().refusedStale(), "way", "refused");
   }
 
-  /** As this node sees the others; what only a leader knows is missing elsewhere. */
+  /** Writes this node's view of its peers. Some of these metrics exist only on the leader. */
   private static void peers(MetricsText text, NodeReport report) {
     List<NodeReport.Member> peers =
         report.members().stream().filter(each -> !each.node().equals(report.node())).toList();

@@ -3,7 +3,7 @@ package heartwood.server.admin;
 import heartwood.server.report.DurationMeter;
 import java.util.Arrays;
 
-/** Prometheus' text format, version 0.0.4: families of samples. Confined. */
+/** Prometheus' text format, version 0.0.4: families of samples. Confined to one thread. */
 final class MetricsText {
   static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -51,7 +51,7 @@ final class MetricsText {
   /**
    * A sample of the family.
    *
-   * @param labels names and values by turns
+   * @param labels alternating names and values
    */
   void sample(Number value, String... labels) {
     part("", value, labels);
@@ -82,7 +82,7 @@ final class MetricsText {
     }
   }
 
-  /** A family with the one histogram. */
+  /** Writes a family that consists of a single histogram. */
   void histogram(String name, String help, DurationMeter.Totals totals) {
     histograms(name, help);
     double[] bounds = DurationMeter.boundsSeconds();
@@ -93,9 +93,9 @@ final class MetricsText {
   }
 
   /**
-   * One bucket of one of several histograms.
+   * Writes one bucket of a labelled histogram.
    *
-   * @param upTo how many were at most {@code bound}
+   * @param upTo the number of observations that were at most {@code bound}
    */
   void bucket(String label, String value, double bound, long upTo) {
     part("_bucket", upTo, label, value, "le", String.valueOf(bound));

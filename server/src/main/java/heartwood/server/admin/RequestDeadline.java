@@ -10,13 +10,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection that does not bring a whole request in time, however steadily it sends, be it
- * the first or one after an answer. Confined to the admin loop.
+ * Closes a connection that does not deliver a complete request in time, even if bytes keep
+ * arriving. The deadline applies to the first request and restarts after each answer. Confined to
+ * the admin loop.
  */
 final class RequestDeadline extends ChannelDuplexHandler {
   private static final int FIRST_SECONDS = 10;
 
-  /** Monitoring asks every 15 s or every minute, and keeps its connection. */
+  /**
+   * Long enough for monitoring tools, which poll every 15 s or every minute over one connection.
+   */
   private static final int NEXT_SECONDS = 75;
 
   private @Nullable ScheduledFuture<?> deadline;

@@ -1,5 +1,5 @@
 /**
- * The admin port: what a node tells people and monitoring over HTTP.
+ * The admin port: serves a node's status to operators and monitoring tools over HTTP.
  *
  * <pre>
  *   GET /v1/status   ─┐                 ┌─ StatusText ── NodeReporter (server.status)

@@ -7,7 +7,7 @@ package heartwood.server.command;
  * @param followers the number of followers
  */
 public record Acknowledgements(long ownDisks, long followers) {
-  /** Whether both numbers are at least as high as the others. */
+  /** Whether both numbers are at least as high as those in {@code others}. */
   public boolean cover(Acknowledgements others) {
     return ownDisks >= others.ownDisks && followers >= others.followers;
   }

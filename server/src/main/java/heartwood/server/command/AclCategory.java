@@ -38,7 +38,7 @@ public enum AclCategory {
     return word;
   }
 
-  /** The category with a name, in any case, or null if there is none. */
+  /** Finds a category by name, ignoring case. Returns null if there is none. */
   public static @Nullable AclCategory named(String word) {
     for (AclCategory category : values()) {
       if (category.word.equalsIgnoreCase(word)) {

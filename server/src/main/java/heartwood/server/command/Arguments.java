@@ -160,7 +160,7 @@ public final class Arguments implements Request {
     return new String(bytes, offsets[argument], length(argument), StandardCharsets.UTF_8);
   }
 
-  /** Whether an argument is an ASCII word, in any case. The word is given in lower case. */
+  /** Whether an argument equals an ASCII word, ignoring case. The word is given in lower case. */
   public boolean is(int argument, String lowerCaseWord) {
     if (length(argument) != lowerCaseWord.length()) {
       return false;

@@ -12,9 +12,9 @@ import java.util.BitSet;
 import java.util.EnumSet;
 
 /**
- * The internal command that tries a blocking command of a waiting client again. The leader puts it
- * into the log behind commands that may have added elements. It does nothing if there are none, or
- * if the client was served by an earlier try in the same entry. Confined to the apply thread.
+ * The internal command that retries a waiting client's blocking command. The leader puts it
+ * into the log after commands that may have added elements. It does nothing if there are none, or
+ * if the client was served by an earlier attempt in the same entry. Confined to the apply thread.
  *
  * <pre>
  *   argument 0   "blocked"
@@ -22,9 +22,8 @@ import java.util.EnumSet;
  * </pre>
  *
  * {@code client} is the client's number within the entry. {@code first} is 1 if the client has just
- * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that has
- * forwarded the command find its try; 0 if none has. A ticket alone is a fence: it does nothing,
- * and no try with that ticket follows it.
+ * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that forwarded the command recognize its attempt; it is 0 if the command was not forwarded. A ticket alone is a fence: it does nothing,
+ * and no attempt with that ticket follows it.
  */
 public final class BlockedRetry {
   private static final int ID = 640;
@@ -33,7 +32,7 @@ public final class BlockedRetry {
 
   private final CommandTable table;
 
-  /** The clients that were served since the present entry began. */
+  /** The clients that were served since the current entry began. */
   private final BitSet served = new BitSet();
 
   private boolean isDone;
@@ -49,7 +48,7 @@ public final class BlockedRetry {
     table.internal(ID, 2, "blocked", flags, new Write(alone));
   }
 
-  /** The command in a table. */
+  /** Looks up this internal command in a table. */
   public static CommandSpec of(CommandTable table) {
     return table.requireId(ID);
   }
@@ -58,7 +57,7 @@ public final class BlockedRetry {
     return spec.id() == ID;
   }
 
-  /** Makes the request that tries a command again. */
+  /** Builds the request that retries a command. */
   public static Arguments request(
       long ticket, int client, CommandSpec spec, Arguments args, int database, boolean isFirst) {
     byte[] target = new byte[HEAD_BYTES + (int) Arguments.encodedBytes(args)];
@@ -72,7 +71,7 @@ public final class BlockedRetry {
     return Arguments.of(NAME, target);
   }
 
-  /** Makes the request that no try with this ticket follows in the log. */
+  /** Builds a fence request. No attempt with this ticket follows the fence in the log. */
   public static Arguments fence(long ticket) {
     return Arguments.of(NAME, ByteBuffer.allocate(Long.BYTES).putLong(ticket).array());
   }
@@ -81,17 +80,19 @@ public final class BlockedRetry {
     return request.length(1) == Long.BYTES;
   }
 
-  /** The ticket of a try or a fence. */
+  /** The ticket of an attempt or a fence. */
   public static long ticket(Arguments request) {
     return request.slice(1).getLong();
   }
 
-  /** An entry begins. */
+  /** Called at the start of each log entry. */
   public void beginEntry() {
     served.clear();
   }
 
-  /** Tries the command. A try has a reply only if {@link #isDone}. */
+  /**
+   * Attempts the command. The attempt produces a reply only if {@link #isDone} is true afterwards.
+   */
   public void run(Arguments request, Keyspace keyspace, ReplySink reply) {
     if (isFence(request)) {
       isDone = false;
@@ -113,7 +114,7 @@ public final class BlockedRetry {
     }
   }
 
-  /** Whether the last try has answered its client, with an element or an error. */
+  /** Whether the last attempt answered its client, with an element or an error. */
   public boolean isDone() {
     return isDone;
   }

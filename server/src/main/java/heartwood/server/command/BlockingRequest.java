@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a request of a blocking command waits for. Immutable.
  *
- * @param timeoutArgument the argument with the time that the client waits at most, or 0
- * @param timeoutMillis the same in milliseconds; 0: for ever
- * @param isInSeconds whether the argument has seconds with a fraction, and not milliseconds
- * @param firstKey the argument that is the first key with elements to take
- * @param keyCount how many such keys follow each other
- * @param readiness tells whether the command would do something now
- * @param group those who wait for the same elements of a key: empty, or the name of a consumer
+ * @param timeoutArgument the position of the timeout argument, or 0
+ * @param timeoutMillis the timeout in milliseconds; 0 means no timeout
+ * @param isInSeconds whether the argument is in fractional seconds rather than milliseconds
+ * @param firstKey the position of the first key to take elements from
+ * @param keyCount the number of consecutive keys
+ * @param readiness checks whether the command would do something now
+ * @param group identifies the clients that wait for the same elements of a key: empty, or the name of a consumer
  *     group
- * @param beginning makes the arguments with which the client goes on waiting; null: they stay
+ * @param beginning builds the arguments to use while the client waits; null if they do not change
  */
 public record BlockingRequest(
     int timeoutArgument,
@@ -33,7 +33,7 @@ public record BlockingRequest(
     Readiness readiness,
     ByteBuffer group,
     @Nullable Beginning beginning) {
-  /** The group of clients that wait for whatever a key has. */
+  /** The group of clients that wait for any element of a key. */
   public static final ByteBuffer EVERYONE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
   private static final BigDecimal MILLIS = BigDecimal.valueOf(TimeUnit.SECONDS.toMillis(1));
@@ -51,26 +51,26 @@ public record BlockingRequest(
     @Nullable BlockingRequest read(Arguments args);
   }
 
-  /** Tells whether a command would do something now. It only reads. */
+  /** Checks whether a command would do something now. It only reads. */
   @FunctionalInterface
   public interface Readiness {
     /**
      * @param isFirst whether the client has just sent the command: then it also gets the error
-     *     about a key of another type. A client that already waits goes on waiting
+     *     about a key of another type. A client that is already blocked keeps waiting instead
      */
     boolean isReady(Arguments args, Keyspace keyspace, boolean isFirst);
   }
 
-  /** Resolves what a request says about the present, such as "from now on". It only reads. */
+  /** Resolves arguments that refer to the current state, such as "from now on". It only reads. */
   @FunctionalInterface
   public interface Beginning {
     Arguments resolve(Arguments args, Keyspace keyspace);
   }
 
   /**
-   * Reads the timeout too.
+   * Creates a request and parses its timeout.
    *
-   * @param type the only type that has elements for the command. Its keys always have some
+   * @param type the only type that the command takes elements from. A key of this type is never empty
    */
   public static BlockingRequest of(
       Arguments args, int timeoutArgument, int firstKey, int keyCount, KeyType type) {
@@ -86,7 +86,7 @@ public record BlockingRequest(
         null);
   }
 
-  /** Seconds with a fraction, rounded up to milliseconds. */
+  /** Parses fractional seconds and rounds them up to milliseconds. */
   private static long requireMillis(byte[] seconds) {
     BigDecimal millis;
     try {
@@ -104,12 +104,12 @@ public record BlockingRequest(
       throw new CommandException("ERR timeout is out of range");
     }
     if (millis.compareTo(BigDecimal.ONE) < 0) {
-      return millis.signum(); // Rounding 1e-99999999 would compute a number of as many digits.
+      return millis.signum(); // Rounding 1e-99999999 would compute a number with that many digits.
     }
     return millis.setScale(0, RoundingMode.CEILING).longValue();
   }
 
-  /** The same request with another timeout, unless that is 0. */
+  /** Copies the arguments with a new timeout. If {@code millis} is 0, the timeout is unchanged. */
   public Arguments withTimeout(Arguments args, long millis) {
     byte[][] changed = new byte[args.count()][];
     Arrays.setAll(changed, args::bytes);

@@ -2,7 +2,7 @@ package heartwood.server.command;
 
 /**
  * The client that sent a command, as SLOWLOG shows it. Any thread may call this, and may get
- * slightly old values.
+ * slightly stale values.
  */
 public interface Caller {
   /** The client's address, {@code host:port}. */

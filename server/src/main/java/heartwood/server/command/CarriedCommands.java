@@ -6,7 +6,7 @@ package heartwood.server.command;
  */
 @FunctionalInterface
 public interface CarriedCommands {
-  /** Gets the commands one after the other. The arguments are valid during the call. */
+  /** Receives each command in turn. The arguments are valid during the call. */
   @FunctionalInterface
   interface Visitor {
     void command(CommandSpec spec, Arguments args);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's settings: protocol, user, database, name. Only the thread that runs the connection's
- * commands changes them. Any thread may read them, and may get slightly old values.
+ * commands changes them. Any thread may read them, and may get slightly stale values.
  */
 public final class ClientState {
   /** The only user. */
@@ -127,14 +127,14 @@ public final class ClientState {
     return subscriptions;
   }
 
-  /** How the client hears that its copies of keys are old. */
+  /** The tracking state, which determines how the client learns that its cached keys are stale. */
   public Tracking tracking() {
     return tracking;
   }
 
   /**
-   * Whether the client can only subscribe, unsubscribe, and a few things more. In RESP2 it could
-   * not tell the replies to other commands from messages.
+   * Whether the client is limited to subscribing, unsubscribing and a few other commands. In RESP2
+   * it could not distinguish other replies from pub/sub messages.
    */
   public boolean isOnlyListening() {
     return version == RespVersion.RESP2 && subscriptions.isAny();

@@ -65,11 +65,10 @@ public sealed interface CommandAction {
   record ReadPast(CommandTable commands) implements CommandAction {}
 
   /**
-   * A command that the leader answers with the help of all nodes, such as PUBLISH. It goes the way
-   * of a read to the leader.
+   * A command that the leader answers with the help of all nodes, such as PUBLISH. It is routed to the leader like a read.
    *
    * @param command what it does inside a transaction or a script
-   * @param isRepeatable whether it may run again if it is unknown whether it has run
+   * @param isRepeatable whether it may be retried when its outcome is unknown
    */
   record AskNodes(NodesCommand question, KeyspaceCommand command, boolean isRepeatable)
       implements OnKeyspace {}

@@ -32,8 +32,7 @@ public final class CommandCall {
   private CommandCall() {}
 
   /**
-   * Runs a command inside the present one, in the same revision. The reply is an error if the
-   * command refuses; what other commands have written stays. HISTORY shows the inner command for
+   * Runs a command inside the current one, in the same revision. If the command is refused, its reply is an error, and the writes of other commands are kept. HISTORY shows the inner command for
    * the keys that it writes.
    */
   public static void inner(
@@ -75,7 +74,7 @@ public final class CommandCall {
     } catch (StorageException | UnknownCommandException e) {
       throw e;
     } catch (InnerFailure e) {
-      refusal = Errors.INTERNAL; // It is in the log already.
+      refusal = Errors.INTERNAL; // The failure has already been logged.
     } catch (RuntimeException e) {
       logger.error("a command failed because of a bug, and changed nothing: {}", nameOf(args), e);
       refusal = Errors.INTERNAL;
@@ -83,7 +82,7 @@ public final class CommandCall {
     boolean isUnchanged = keyspace.writer().writeCount() == writesBefore;
     boolean isSound = isUnchanged && !refusal.equals(Errors.INTERNAL);
     if (!isUnchanged && !refusal.equals(Errors.INTERNAL)) {
-      logger.error("{} was refused after it had written: {}", nameOf(args), refusal);
+      logger.error("command {} was refused after writing data: {}", nameOf(args), refusal);
     }
     reply.rollback(mark);
     reply.error(isSound ? refusal : Errors.INTERNAL);

@@ -8,7 +8,7 @@ public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * @param message the whole error reply without the leading minus, its code word first
+   * @param message the whole error reply without the leading minus, starting with the error code
    */
   public CommandException(String message) {
     super(message, null, false, false);

@@ -15,7 +15,7 @@ import heartwood.storage.WriteTxn;
  * <p>A command that throws {@link CommandException} has written nothing, and the client gets the
  * message. If a command fails because of a bug, or throws after a write, its whole revision is
  * discarded. The failure is counted, and the client gets {@code ERR internal error}, the same on
- * every node. {@link StorageException} and errors of the machine stop the node.
+ * every node. {@link StorageException} and JVM errors stop the node.
  *
  * <p>A transaction or a script is one command, which calls others: see {@link CommandCall#inner}.
  */

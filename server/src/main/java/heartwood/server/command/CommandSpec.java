@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * it. Complete when the table is filled, then immutable and thread-safe.
  */
 public final class CommandSpec {
-  /** The groups of commands that run other commands, which may write or not. */
+  /** The groups of commands that run other commands, which may or may not write. */
   private static final Set<String> CALLERS_OF_OTHERS = Set.of("transactions", "scripting");
 
   /** What a client with subscriptions can run in RESP2. */
@@ -38,8 +38,9 @@ public final class CommandSpec {
           "reset");
 
   /**
-   * Writes whose work grows only with their own bytes. Redis' flag "fast" does not say that: LPOP
-   * has it, and may remove millions of elements. Reads need no list, since long ones move aside.
+   * Writes whose cost depends only on the size of the request. Redis' "fast" flag does not
+   * guarantee that: LPOP has it, yet may remove millions of elements. Reads need no such list,
+   * because long reads move to another thread.
    */
   private static final Set<String> QUICK_WRITES =
       Set.of(
@@ -65,10 +66,10 @@ public final class CommandSpec {
   }
 
   /**
-   * @param carried for an internal command
+   * @param carried the commands that an internal command carries
    */
   CommandSpec(CommandFacts facts, CommandAction action, @Nullable CarriedCommands carried) {
-    boolean mayCallOthers = CALLERS_OF_OTHERS.contains(facts.group()); // Redis flags none of them.
+    boolean mayCallOthers = CALLERS_OF_OTHERS.contains(facts.group()); // no write flag in Redis
     if ((action instanceof Write) != facts.flags().contains(CommandFlag.WRITE)
         && !(action instanceof Family)
         && !mayCallOthers) {
@@ -128,7 +129,9 @@ public final class CommandSpec {
     return action instanceof Read;
   }
 
-  /** Whether the command may reply with data of its keys, as scripts do that also write. */
+  /**
+   * Whether the command may reply with data from its keys. This includes scripts that also write.
+   */
   public boolean mayRead() {
     return isRead() || facts.group().equals("scripting");
   }
@@ -139,7 +142,7 @@ public final class CommandSpec {
 
   /** Whether the command may add data, so it is refused while there is no room for more. */
   public boolean mayAddData() {
-    boolean isScript = isWrite() && facts.group().equals("scripting"); // Redis flags none of them.
+    boolean isScript = isWrite() && facts.group().equals("scripting"); // no denyoom flag in Redis
     return has(CommandFlag.DENYOOM) || (isScript && !name().equals("script|flush"));
   }
 
@@ -169,8 +172,7 @@ public final class CommandSpec {
   }
 
   /**
-   * The error if a connection may not run a request with this number of arguments, or null if it
-   * may. The reasons are checked in Redis' order.
+   * Checks whether a connection may run this command with this many arguments. Returns the error, or null if it may. The reasons are checked in Redis' order.
    */
   public @Nullable String refusal(int argumentCount, Connection connection) {
     if (!accepts(argumentCount)) {
@@ -281,7 +283,7 @@ public final class CommandSpec {
     reader = readOnly;
   }
 
-  /** The command that runs for a request: mostly this one. */
+  /** The command that runs for a request: usually this one. */
   CommandSpec forRequest(Request request) {
     CommandSpec readOnly = reader;
     return readOnly == null || !accepts(request.count()) || mayOverwrite(request) ? this : readOnly;

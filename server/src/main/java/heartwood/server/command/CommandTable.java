@@ -63,7 +63,7 @@ public final class CommandTable {
   /** The commands that only a {@link Personality#SENTINEL} has. */
   static final String SENTINEL_GROUP = "sentinel";
 
-  /** The groups of which a {@link Personality#SENTINEL} has some commands. */
+  /** The groups that contain commands available on a {@link Personality#SENTINEL} port. */
   private static final List<String> GROUPS_AT_SENTINEL =
       List.of("connection", "pubsub", "server", SENTINEL_GROUP);
 
@@ -118,7 +118,7 @@ public final class CommandTable {
     add(new CommandSpec(described(name), new Write(command, reader)));
   }
 
-  /** The same for a command that only reads, so that all who wait get the same. */
+  /** Registers a blocking command that only reads, so all waiting clients get the same elements. */
   public void blockingRead(String name, BlockingRequest.Reader reader, KeyspaceCommand command) {
     add(new CommandSpec(described(name), new Read(command, reader)));
   }
@@ -142,7 +142,10 @@ public final class CommandTable {
     add(new CommandSpec(described(name), new OnConnection(null, command)));
   }
 
-  /** The same for a command that may name a moment, whose revision is found before it runs. */
+  /**
+   * Registers a connection command that may name a moment. The moment is resolved to a revision
+   * before the command runs.
+   */
   public void connection(String name, MomentFinder moment, ConnectionCommand command) {
     add(new CommandSpec(described(name), new OnConnection(moment, command)));
   }
@@ -187,10 +190,10 @@ public final class CommandTable {
   }
 
   /**
-   * The same for a command that carries others.
+   * Registers an internal command that carries other commands.
    *
    * @param clusterVersion the first version of the cluster that has the command
-   * @param name that of the client's command, or empty if only the carried commands count
+   * @param name the name of the client's command, or empty if only the carried commands count
    */
   public void internal(
       int id,
@@ -208,7 +211,7 @@ public final class CommandTable {
     internal(id, 1, name, flags, action);
   }
 
-  /** The same for a command that carries others. */
+  /** Registers an internal command of cluster version 1 that carries other commands. */
   public void internal(
       int id, String name, Set<CommandFlag> flags, CommandAction action, CarriedCommands carried) {
     internal(id, 1, name, flags, action, carried);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client's connection, as commands see it. The transport implements it. Called by the thread
  * that runs the connection's commands. CLIENT LIST and CLIENT KILL of other connections call the
- * methods that say "any thread", and may get slightly old answers.
+ * methods that say "any thread", and may get slightly stale answers.
  */
 public interface Connection extends Caller {
   /**
@@ -53,7 +53,7 @@ public interface Connection extends Caller {
   /** Ends MULTI, WATCH, subscriptions and similar modes. RESET calls it. */
   void leaveModes();
 
-  /** Whether it is in a command that waits, such as BLPOP. Any thread. */
+  /** Whether the connection is blocked in a command such as BLPOP. Any thread. */
   default boolean isBlocked() {
     return false;
   }
@@ -64,7 +64,7 @@ public interface Connection extends Caller {
    */
   boolean tryUnblock(boolean withError);
 
-  /** Closes the connection after the replies up to that of the current command are sent. */
+  /** Closes the connection once all replies, including the current command's, have been sent. */
   void closeAfterReply();
 
   /** Closes the connection now. Any thread; does not wait. */

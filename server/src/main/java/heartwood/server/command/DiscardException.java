@@ -1,14 +1,14 @@
 package heartwood.server.command;
 
 /**
- * Ends a command, and all commands around it, because its whole revision must be discarded: a
- * script has used up its budget. It must be thrown alike on every node. Carries no stack trace.
+ * Aborts a command and all enclosing commands because its whole revision must be discarded: a
+ * script has used up its budget. It must be thrown at the same point on every node. Carries no stack trace.
  */
 public final class DiscardException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * @param reply what the client gets, with the code word first
+   * @param reply the error reply, starting with the error code
    */
   public DiscardException(String reply) {
     super(reply, null, false, false);

@@ -52,7 +52,7 @@ public final class HistorySettingsText {
     return new HistorySettings(retention, maxBytes, maxVersions, patterns);
   }
 
-  /** A setting as CONFIG GET shows it; {@link #with} reads it again. */
+  /** A setting as CONFIG GET shows it; {@link #with} can parse this text. */
   public static String get(HistorySettings settings, String name) {
     return switch (name) {
       case RETENTION -> duration(settings.retentionMillis());
@@ -113,7 +113,7 @@ public final class HistorySettingsText {
         return Math.multiplyExact(Long.parseLong(lower.substring(0, digits)), unit);
       }
     } catch (NumberFormatException | ArithmeticException e) {
-      // Said below.
+      // Reported by the exception below.
     }
     throw new CommandException("ERR invalid size '" + text + "': write it as 10gb, or 0");
   }
@@ -125,7 +125,7 @@ public final class HistorySettingsText {
         return count;
       }
     } catch (NumberFormatException e) {
-      // Said below.
+      // Reported by the exception below.
     }
     throw new CommandException(
         "ERR invalid number of versions '"

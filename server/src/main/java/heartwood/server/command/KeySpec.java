@@ -21,8 +21,8 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
   public record At(int position) implements Begin {}
 
   /**
-   * The start is after a keyword. The keyword is searched from an argument on, or backwards if that
-   * argument is counted from the end.
+   * The start is after a keyword. The search for the keyword begins at {@code startFrom}. It runs
+   * backwards if that position is counted from the end.
    */
   public record After(String keyword, int startFrom) implements Begin {}
 
@@ -73,8 +73,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
   }
 
   /**
-   * The argument after a keyword is the key. The keyword stands anywhere among other options, whose
-   * arguments may be the same word; the last one counts. Clients are told that only the command
+   * The argument after a keyword is the key. The keyword may appear anywhere among other options, and its last occurrence counts. An argument of another option may be the same word. Clients are told that only the command
    * itself can find the key.
    *
    * @param others how many arguments other options have

@@ -124,7 +124,7 @@ public sealed interface Moment {
         return new Revision(revision, Integer.parseUnsignedInt(digits, 16) & 0xffffffffL);
       }
     } catch (NumberFormatException e) {
-      // Said below.
+      // Reported by the exception below.
     }
     throw invalid(
         text,

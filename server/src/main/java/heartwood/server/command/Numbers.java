@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  * zeros, no spaces. Stateless and thread-safe.
  */
 public final class Numbers {
-  /** The most digits of a number that may fit. Longer ones always overflow. */
+  /** The maximum number of digits in a long. Longer numbers always overflow. */
   private static final int MAX_DIGITS = 19;
 
   private Numbers() {}

@@ -33,7 +33,7 @@ public record PastRead(
   }
 
   /**
-   * Reads {@code TIMELINE WAIT revision [milliseconds]}: only a moment, with its own longest wait.
+   * Reads {@code TIMELINE WAIT revision [milliseconds]}: a moment and a timeout, without a command.
    */
   private static PastRead parseWait(CommandSpec spec, Request request) {
     Moment moment = Moment.parse(text(request, 2));
@@ -168,7 +168,7 @@ public record PastRead(
     return bytes;
   }
 
-  /** The part of a request from an argument on. */
+  /** The tail of a request, starting at a given argument. */
   private record Inner(Request outer, int from) implements Request {
     @Override
     public int count() {

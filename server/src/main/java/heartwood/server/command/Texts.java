@@ -15,7 +15,7 @@ public final class Texts {
   }
 
   /**
-   * Refuses long patterns, from an argument on. The event loop matches them with short names, so a
+   * Refuses long patterns in the arguments starting at {@code from}. The event loop matches them with short names, so a
    * long pattern would only waste its time.
    */
   public static void requireShortPatterns(Arguments args, int from) {

@@ -33,7 +33,7 @@ public final class Timeline {
   /**
    * A revision, and the time that decides which keys have expired.
    *
-   * @param revision the last one of the moment
+   * @param revision the last revision at that moment
    * @param stampMillis the requested time, or the time of the revision if no time was requested
    */
   public record Point(long revision, long stampMillis) {}
@@ -153,7 +153,7 @@ public final class Timeline {
   static String belowFloor(BelowFloorException e) {
     String floor = "@" + e.revision() + " (" + iso(e.stampMillis()) + ") ";
     return switch (e.reason()) {
-      // Every release has the same words here: programs compare replies to purged data.
+      // Keep this text the same in every release: programs compare replies about purged data.
       case PURGED -> "PURGED what was before " + floor + "was removed, see TIMELINE PURGE";
       case TRIMMED ->
           "COMPACTED history before "

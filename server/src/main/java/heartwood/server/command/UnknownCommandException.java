@@ -1,7 +1,7 @@
 package heartwood.server.command;
 
 /**
- * An entry has a command that this program does not know. The node must stop: if it went on without
+ * An entry has a command that this program does not know. The node must stop: if it continued without
  * the command, its state would differ from that of the other nodes.
  */
 public final class UnknownCommandException extends RuntimeException {

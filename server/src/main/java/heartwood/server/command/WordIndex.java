@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a command by a word of a request, in any case and without creating a string. Uses open
+ * Finds a command by a word of a request, ignoring case and without creating a string. Uses open
  * addressing and is at most a quarter full, so nearly every search ends at its first slot. Filled
  * by one thread, then read by any.
  */

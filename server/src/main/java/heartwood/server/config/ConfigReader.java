@@ -48,10 +48,10 @@ public final class ConfigReader {
   /** The files that are being read: each is included by the one before it. */
   private final List<Path> open = new ArrayList<>();
 
-  /** The last place and value of each directive of this server. */
+  /** Where each of this server's directives was last set, and to what value. */
   private final Map<Directive<?>, Given> givens = new HashMap<>();
 
-  /** Directives of this server that included files have given. */
+  /** Directives of this server that included files have set. */
   private final Set<Directive<?>> included = new HashSet<>();
 
   /** The Redis directives in the input that this server does not have. */
@@ -82,7 +82,7 @@ public final class ConfigReader {
   }
 
   /**
-   * The same.
+   * Like {@link #read(List)}, but also reports remarks.
    *
    * @param onRemark receives each remark for the user that is not a mistake, as a sentence
    */

@@ -67,8 +67,8 @@ final class ConfigWords {
   }
 
   /**
-   * Splits the line, and ends before the first word that starts with {@code #} and follows this
-   * number of words.
+   * Splits the line. After {@code wordsBeforeComment} words, a word that starts with {@code #} ends
+   * the line.
    */
   private List<String> words(int wordsBeforeComment) throws ConfigException {
     List<String> words = new ArrayList<>();

@@ -549,7 +549,7 @@ public final class Directives {
     return Collections.unmodifiableCollection(ALL.values());
   }
 
-  /** The directive with a name, in any case. */
+  /** Finds a directive by name, ignoring case. */
   public static @Nullable Directive<?> named(String name) {
     return ALL.get(name.toLowerCase(Locale.ROOT));
   }

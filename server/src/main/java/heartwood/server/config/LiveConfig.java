@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current configuration of a running node. Thread-safe: reading is one volatile read, and
- * changes exclude each other.
+ * changes are serialized.
  */
 public final class LiveConfig {
   private final @Nullable Path file;
@@ -48,7 +48,7 @@ public final class LiveConfig {
   /**
    * Changes all of the named directives, or none.
    *
-   * @param values by the names of known directives
+   * @param values the new values, keyed by the names of known directives
    */
   public synchronized void set(Map<String, String> values) throws ConfigChangeException {
     ServerConfig changed = current;

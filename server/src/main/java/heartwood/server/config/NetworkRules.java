@@ -16,7 +16,7 @@ public final class NetworkRules {
 
   private NetworkRules() {}
 
-  /** Whether a client may connect. In protected mode, it may only over loopback. */
+  /** Whether a client may connect. In protected mode, only loopback clients may. */
   public static boolean acceptsClient(ServerConfig config, InetAddress client) {
     return client.isLoopbackAddress()
         || !config.get(Directives.PROTECTED_MODE)

@@ -8,8 +8,7 @@ import java.util.Map;
 /**
  * Limits the bytes of replies that may wait for a client, for each class of clients. Above the hard
  * limit, the client is disconnected at once. Above the soft limit, it is disconnected after some
- * seconds. All clients of this server are normal ones. The other classes are accepted because
- * Redis' configuration files contain them. Immutable.
+ * seconds. Clients with subscriptions are in the pubsub class, and all others are normal. The slave class is accepted because Redis' configuration files contain it. Immutable.
  */
 public final class OutputLimits {
   private static final int WORDS_PER_CLASS = 4;
@@ -67,7 +66,7 @@ public final class OutputLimits {
     };
   }
 
-  /** These limits, with the classes that the other one names replaced. */
+  /** Returns a copy in which {@code other} overrides the limits of the classes that it names. */
   OutputLimits with(OutputLimits other) {
     Map<ClientClass, Limit> merged = new EnumMap<>(limits);
     merged.putAll(other.limits);

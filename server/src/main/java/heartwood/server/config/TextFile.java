@@ -31,7 +31,7 @@ public final class TextFile {
     return lines(Files.readAllBytes(file));
   }
 
-  /** The same as {@link #lines(Path)}, for a file that was already read. */
+  /** Like {@link #lines(Path)}, but for a file that was already read. */
   public static List<String> lines(byte[] bytes) throws CharacterCodingException {
     if (startsWith(bytes, 0xFE, 0xFF)) {
       return withoutNul(text(bytes, 2, StandardCharsets.UTF_16BE).lines().toList());

@@ -36,7 +36,7 @@ abstract class ValueType<T> {
   /** Reads the words of one directive. */
   abstract T parse(List<String> words) throws ConfigException;
 
-  /** The value as CONFIG GET shows it. {@link #parse} reads it again. */
+  /** The value as CONFIG GET shows it. {@link #parse} accepts this text. */
   String format(T value) {
     return value.toString();
   }

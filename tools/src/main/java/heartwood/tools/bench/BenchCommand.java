@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       "Example: heartwood bench --against redis --loads set,get --clients 1,50,50x16"
     })
 public final class BenchCommand implements Callable<Integer> {
-  /** A server that can be started beside ours, by the name that users type. */
+  /** A server that can be started for comparison. The names are those that users type. */
   enum Peer {
     redis,
     etcd
@@ -45,7 +45,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private static final long USUAL_KEYS = 100_000;
 
-  /** Without --keys, the values of all keys take no more than this. */
+  /** The limit on the total size of all values when --keys is not given. */
   private static final long USUAL_DATA_BYTES = 100_000_000;
 
   @Spec private @Nullable CommandSpec spec;
@@ -183,7 +183,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  /** Every size with every number of keys. */
+  /** The settings for every combination of value size and key count. */
   private List<BenchSettings> settings() {
     List<BenchSettings> all = new ArrayList<>();
     for (int size : sizes) {

@@ -9,8 +9,8 @@ import java.time.Duration;
  * @param isZipf whether a few keys are asked for much more often than the others
  * @param valueBytes the size of each value
  * @param warmUp how long clients send before replies count
- * @param duration how long they count
- * @param requestsPerSecond of all clients together, in an open loop; 0: a closed loop
+ * @param duration how long replies are counted
+ * @param requestsPerSecond the total rate of all clients in an open loop; 0 for a closed loop
  */
 record BenchSettings(
     long keys,

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Measures servers by turns, so that what else happens on the machine meets them alike. Confined to
+ * Measures servers in turn, so that other activity on the machine affects them equally. Confined to
  * one thread.
  */
 final class Comparison {
@@ -15,7 +15,7 @@ final class Comparison {
   private final Consumer<String> progress;
 
   /**
-   * @param progress hears about each measurement
+   * @param progress is notified of each measurement
    */
   Comparison(List<Target> targets, BenchSettings settings, Consumer<String> progress) {
     this.targets = targets;
@@ -29,7 +29,7 @@ final class Comparison {
    * @param rounds for each server, its measurements
    */
   record Row(Load load, Shape shape, BenchSettings settings, List<List<Measurement>> rounds) {
-    /** The median of a server's replies a second. */
+    /** The median of a server's replies per second. */
     double perSecond(int server) {
       return new Rounds(rounds.get(server)).median(Measurement::perSecond);
     }
@@ -56,7 +56,7 @@ final class Comparison {
     targets.forEach(target -> rounds.add(new ArrayList<>()));
     for (int round = 0; round < settings.rounds(); round++) {
       for (int i = 0; i < targets.size(); i++) {
-        int turn = (i + round) % targets.size(); // No server is always the first.
+        int turn = (i + round) % targets.size(); // Rotate which server goes first.
         Target target = targets.get(turn);
         Measurement measured =
             new LoadRun(target, load, shape, settings, keys.get(turn)).run(round);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Something in which the lines of one run can differ, besides their load. */
+/** A setting, other than the load, that can differ between the result rows of one run. */
 enum Dimension {
   CLIENTS,
   BYTES,
@@ -23,7 +23,7 @@ enum Dimension {
     };
   }
 
-  /** Those that tell the lines apart; always the clients. */
+  /** The dimensions that differ between the rows. The clients dimension is always included. */
   static List<Dimension> shownFor(List<Row> rows) {
     return Stream.of(values())
         .filter(each -> each == CLIENTS || rows.stream().map(each::of).distinct().count() > 1)

@@ -18,8 +18,7 @@ import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 
 /**
- * One connection that sends puts and gets to etcd: gRPC, which is a message in Protocol Buffers on
- * a stream of HTTP/2 for each request. Confined to its event loop.
+ * One connection that sends puts and gets to etcd over gRPC. Each request is a Protocol Buffers message on its own HTTP/2 stream. Confined to its event loop.
  */
 final class EtcdClient extends ChannelInboundHandlerAdapter {
   private static final int KEY = 0x0a;
@@ -40,7 +39,7 @@ final class EtcdClient extends ChannelInboundHandlerAdapter {
     this.pipeline = pipeline;
   }
 
-  /** What a connection needs. */
+  /** Returns the initializer that sets up HTTP/2 on a connection. */
   ChannelInitializer<Channel> withProtocol() {
     return new ChannelInitializer<>() {
       @Override
@@ -96,7 +95,7 @@ final class EtcdClient extends ChannelInboundHandlerAdapter {
             .set("te", "trailers");
     stream.write(new DefaultHttp2HeadersFrame(headers));
     ByteBuf message = stream.alloc().buffer();
-    message.writeByte(0).writeInt(0); // Not compressed, and the length, which follows.
+    message.writeByte(0).writeInt(0); // Not compressed; the length is filled in later.
     field(message, KEY, Draw.numbered(PREFIX, draw.key()));
     if (isPut) {
       field(message, VALUE, draw.value());
@@ -119,7 +118,7 @@ final class EtcdClient extends ChannelInboundHandlerAdapter {
     pace.answered(context, () -> send(context), error);
   }
 
-  /** Waits for the end of one answer, which has its status. */
+  /** Waits for the end of a response, which carries its status. */
   private final class Answer extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private final ChannelHandlerContext connection;
 

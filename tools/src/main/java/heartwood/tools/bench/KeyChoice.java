@@ -2,12 +2,12 @@ package heartwood.tools.bench;
 
 import java.util.SplittableRandom;
 
-/** Which keys are asked for how often. Not thread-safe. */
+/** The distribution of requested keys. Not thread-safe. */
 interface KeyChoice {
-  /** The number of a key, from 0 on. */
+  /** The number of the next key, counted from 0. */
   long next(SplittableRandom random);
 
-  /** The number of a key to insert; any key where their number is fixed. */
+  /** The number of a key to insert. If the key count is fixed, this is an existing key. */
   default long added(SplittableRandom random) {
     return next(random);
   }
@@ -17,13 +17,13 @@ interface KeyChoice {
     return next(random);
   }
 
-  /** Each key as often as any other. */
+  /** Chooses all keys with equal probability. */
   static KeyChoice uniform(long keys) {
     return random -> random.nextLong(keys);
   }
 
   /**
-   * A few keys much more often than the others: the key of rank n with a probability in proportion
+   * Chooses a few keys much more often than the others: the key of rank n with a probability in proportion
    * to {@code 1 / n^0.99}, as in YCSB. The ranks are scattered over all keys.
    *
    * <p>Drawn by the method of Gray et al., "Quickly Generating Billion-Record Synthetic Databases",
@@ -34,7 +34,7 @@ interface KeyChoice {
     return random -> Long.remainderUnsigned(scattered(ranks.next(random)), keys);
   }
 
-  /** As YCSB chooses its records: by {@link #zipf}, and inserts add new ones. */
+  /** Chooses records as YCSB does: by {@link #zipf}, with inserts adding new records. */
   static KeyChoice ycsb(long keys) {
     KeyChoice popular = zipf(keys);
     KeyChoice ages = ranks(keys);

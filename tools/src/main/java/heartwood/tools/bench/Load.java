@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind of requests, such as SETs of random keys. Immutable.
+ * A workload, such as SETs of random keys. Immutable.
  *
- * @param name as the user gives it
- * @param fill gives a key what the requests need; null if they need nothing
+ * @param name the name that the user types
+ * @param fill writes the data that the requests need; null if they need none
  * @param requests writes the next requests
  */
 record Load(String name, @Nullable Load fill, Writer requests) {

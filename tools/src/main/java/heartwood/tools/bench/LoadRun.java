@@ -21,7 +21,7 @@ final class LoadRun {
   private static final long CONNECT_MILLIS = 10_000;
   private static final int FILLING_CLIENTS = 4;
 
-  /** A client that fills sends about this many bytes of values together. */
+  /** While preloading data, a client sends about this many bytes of values per batch. */
   private static final int FILLING_BYTES = 32 << 10;
 
   private static final int MAX_FILLING_PIPELINE = 256;
@@ -49,7 +49,7 @@ final class LoadRun {
     this.tally = tally;
   }
 
-  /** Gives every key what a load needs, before that is measured. */
+  /** Preloads every key with the data that a load needs, before the load is measured. */
   static void fill(Target target, Load load, BenchSettings settings) {
     Load fill = load.fill();
     if (fill == null) {
@@ -109,7 +109,7 @@ final class LoadRun {
     List<Channel> channels = new ArrayList<>();
     for (int i = 0; i < shape.clients(); i++) {
       Draw draw = new Draw(seed * shape.clients() + i, keys, settings.valueBytes());
-      long first = begin + interval * i / shape.clients(); // One after the other, not all at once.
+      long first = begin + interval * i / shape.clients(); // Stagger the clients' start times.
       ChannelFuture connecting =
           new Bootstrap()
               .group(group)

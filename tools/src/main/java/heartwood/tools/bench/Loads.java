@@ -122,18 +122,21 @@ final class Loads {
     return numbered(HASH, draw.key());
   }
 
-  /** One of a few keys whose values grow. Each size of elements has its own. */
+  /** Picks one of a few keys whose collections grow. Each element size has its own keys. */
   private static byte[] some(byte[] prefix, Draw draw) {
     return numbered(prefix, (long) FAMILY_KEYS * draw.value().length + draw.below(FAMILY_KEYS));
   }
 
-  /** When lists are filled, each number of a key stands for an element. */
+  /**
+   * Returns an element to push. It consumes a key number, because preloading counts one per
+   * element.
+   */
   private static byte[] pushed(Draw draw) {
     draw.key();
     return draw.value();
   }
 
-  /** Pops alone would soon find their lists empty. */
+  /** Pairs each pop with a push, because pops alone would soon empty the lists. */
   private static int pushAndPop(ByteBuf out, Draw draw, String push, String pop) {
     byte[] list = some(LIST, draw);
     return request(out, bytes(push), list, draw.value()) + request(out, bytes(pop), list);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** A chart in SVG, in which each step up is ten times more. Confined to one thread. */
+/** An SVG chart with a logarithmic vertical axis. Confined to one thread. */
 final class LogChart {
   private static final int WIDTH = 800;
   private static final int HEIGHT = 400;

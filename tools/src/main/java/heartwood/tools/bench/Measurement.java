@@ -5,11 +5,11 @@ import org.HdrHistogram.Histogram;
 /**
  * The result of one load on one server for some seconds.
  *
- * @param perSecond replies a second, without errors
+ * @param perSecond replies per second, not counting errors
  * @param latencies in nanoseconds
  * @param errors replies that were errors, warm-up included
- * @param problem what the first error said, or that connections were lost; empty if all went well
- * @param usage what the server used for each request
+ * @param problem the first error message, or a note that connections were lost; empty if all went well
+ * @param usage the server's resource usage per request
  */
 record Measurement(
     double perSecond, Histogram latencies, long errors, String problem, Usage usage) {

@@ -4,12 +4,11 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When one client sends. Confined to the client's event loop.
+ * Decides when a client sends its requests. Confined to the client's event loop.
  *
- * <p>In a closed loop the next requests follow when all replies are there. In an open loop they are
+ * <p>In a closed loop the next requests follow when all replies have arrived. In an open loop they are
  * due at fixed times, whether or not the server keeps up, and their latency counts from the time
- * when they were due: a server that stands still for a second is charged with all that clients
- * would have asked in that second (coordinated omission).
+ * when they were due: a server that stalls for a second is charged for all requests that clients would have sent in that second (coordinated omission).
  */
 final class Pace {
   private final Tally tally;
@@ -18,8 +17,8 @@ final class Pace {
   private long dueNanos;
 
   /**
-   * @param intervalNanos the time between two sendings; 0: a closed loop
-   * @param firstNanos when the first sending is due in an open loop
+   * @param intervalNanos the time between two batches; 0 for a closed loop
+   * @param firstNanos when the first batch is due in an open loop
    */
   Pace(Tally tally, long intervalNanos, long firstNanos) {
     this.tally = tally;
@@ -27,7 +26,7 @@ final class Pace {
     this.dueNanos = firstNanos;
   }
 
-  /** Writes the requests of one sending. */
+  /** Writes the requests of one batch. */
   @FunctionalInterface
   interface Sending {
     /** Returns how many requests were written. */
@@ -60,7 +59,7 @@ final class Pace {
     }
   }
 
-  /** A reply has come, with a result or an error. */
+  /** Called when a reply arrives, whether it is a result or an error. */
   void answered(ChannelHandlerContext context, Sending sending, String error) {
     if (error.isEmpty()) {
       long now = System.nanoTime();

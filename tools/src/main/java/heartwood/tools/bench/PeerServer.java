@@ -50,7 +50,7 @@ final class PeerServer implements AutoCloseable {
     return new PeerServer("redis-server", directory);
   }
 
-  /** As many nodes of etcd as ours has. */
+  /** An etcd cluster with as many nodes as the Heartwood cluster. */
   static PeerServer etcd(Path directory) {
     return new PeerServer("etcd", directory);
   }
@@ -172,7 +172,7 @@ final class PeerServer implements AutoCloseable {
   /** Looks for the server's address. */
   @FunctionalInterface
   private interface Attempt {
-    /** Null or an exception if the server does not serve clients yet. */
+    /** Returns null or throws if the server does not serve clients yet. */
     @Nullable Target find() throws IOException;
   }
 
@@ -185,7 +185,7 @@ final class PeerServer implements AutoCloseable {
           return found;
         }
       } catch (IOException e) {
-        // It does not listen yet.
+        // The server is not listening yet.
       }
       if (!processes.stream().allMatch(Process::isAlive) || System.nanoTime() - deadline > 0) {
         throw Failure.failed(program + " did not start within " + PATIENCE.toSeconds() + " s");

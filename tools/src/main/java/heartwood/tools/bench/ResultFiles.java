@@ -20,7 +20,7 @@ import org.HdrHistogram.HistogramLogWriter;
  * throughput for each load with several lines. Stateless.
  */
 final class ResultFiles {
-  /** Each step to the right is ten times rarer. */
+  /** The percentiles on the horizontal axis. Each step to the right is ten times rarer. */
   private static final List<String> PERCENTILES =
       List.of("0 %", "90 %", "99 %", "99.9 %", "99.99 %", "99.999 %");
 

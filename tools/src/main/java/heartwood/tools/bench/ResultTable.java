@@ -30,7 +30,7 @@ record ResultTable(List<Target> targets, List<Row> rows) {
     return page.toString();
   }
 
-  /** The heads, then the cells of each line. */
+  /** The column headings, followed by the cells of each row. */
   private List<List<String>> lines() {
     List<Map<String, String>> all = new ArrayList<>();
     for (Row row : rows) {

@@ -3,9 +3,9 @@ package heartwood.tools.bench;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** What the rounds of one server say together. Immutable. */
+/** Summarizes all rounds of one server. Immutable. */
 record Rounds(List<Measurement> all) {
-  /** The middle one of the rounds' figures. */
+  /** The median of a figure over all rounds. */
   double median(ToDoubleFunction<Measurement> figure) {
     double[] sorted = all.stream().mapToDouble(figure).sorted().toArray();
     int middle = sorted.length / 2;

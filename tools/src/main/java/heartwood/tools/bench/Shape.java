@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How many clients ask at a time, and how many requests each sends together. Immutable.
+ * How many clients run concurrently, and how many requests each sends together. Immutable.
  *
  * @param pipeline 1: each request waits for the reply to the one before
  */

@@ -11,15 +11,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers that a run has started, and their directory. They go when the run ends, also by
- * Ctrl-C, which does not reach the nodes. Thread-safe.
+ * The servers that a run has started, and their directory. They are cleaned up when the run ends. This includes Ctrl-C, which does not reach the nodes themselves. Thread-safe.
  */
 final class StartedServers implements AutoCloseable {
   private final Path directory;
   private final List<Runnable> stops = new ArrayList<>();
 
   /**
-   * @param parent where the directory is made; null: among the system's temporary files
+   * @param parent where to create the directory; null for the system's temporary directory
    */
   StartedServers(@Nullable Path parent) throws IOException {
     String prefix = "heartwood-bench";

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * have stopped.
  */
 final class Tally {
-  /** A tenth of a percent, up to a minute. */
+  /** The histogram records latencies of up to a minute, with a precision of 0.1%. */
   private static final int DIGITS = 3;
 
   private static final long MAX_NANOS = 60_000_000_000L;
@@ -28,7 +28,7 @@ final class Tally {
   }
 
   /**
-   * @param isAllSent whether clients have nothing more to send, whatever time it is
+   * @param isAllSent whether clients have nothing more to send, regardless of the time
    */
   Tally(BooleanSupplier isAllSent) {
     this.isAllSent = isAllSent;
@@ -44,7 +44,10 @@ final class Tally {
     return nowNanos - untilNanos >= 0 || isAllSent.getAsBoolean();
   }
 
-  /** Counts a reply. One that comes after the end adds its latency, so that no stall is hidden. */
+  /**
+   * Counts a reply. A reply that arrives after the measurement ends still adds its latency, so that
+   * no stall is hidden.
+   */
   void answered(long nowNanos, long latencyNanos) {
     if (nowNanos - fromNanos >= 0) {
       replies += nowNanos - untilNanos < 0 ? 1 : 0;
@@ -52,7 +55,7 @@ final class Tally {
     }
   }
 
-  /** Counts an error, which is no result. */
+  /** Counts an error. Errors do not count towards throughput. */
   void refused(String error) {
     errors++;
     if (firstError == null) {
@@ -60,7 +63,7 @@ final class Tally {
     }
   }
 
-  /** A connection has ended, perhaps too early. */
+  /** Called when a connection closes, possibly before the measurement ends. */
   void closed() {
     if (!isOver(System.nanoTime())) {
       lostConnections++;

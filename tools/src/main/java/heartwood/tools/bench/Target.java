@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * A server that is measured. Immutable.
  *
- * @param name as it stands in the results
+ * @param name the name shown in the results
  * @param password empty for none
  * @param isEtcd whether it speaks etcd's protocol, and not Redis'
- * @param processes those of a server that was started for the measurement; empty for another
+ * @param processes the server's processes if it was started for the measurement; otherwise empty
  */
 record Target(
     String name,

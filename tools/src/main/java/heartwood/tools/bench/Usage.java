@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the processes of a server have used together, as Linux counts it. Immutable.
+ * The total resource usage of a server's processes, as Linux counts it. Immutable.
  *
  * @param processorMicros processor time of all threads
  * @param switches how often a thread was put on a processor
@@ -19,7 +19,10 @@ record Usage(double processorMicros, double switches, double diskBytes) {
 
   private static final String WRITTEN = "write_bytes: ";
 
-  /** Since the processes began; unknown on other systems, and without processes. */
+  /**
+   * The usage since the processes started. It is unknown if the system is not Linux or the list is
+   * empty.
+   */
   static Usage of(List<ProcessHandle> processes) {
     double micros = 0;
     double switches = 0;
@@ -55,7 +58,7 @@ record Usage(double processorMicros, double switches, double diskBytes) {
         .sum();
   }
 
-  /** What each of the requests since an earlier reading has used. */
+  /** The average usage per request since an earlier reading. */
   Usage perRequest(Usage before, long requests) {
     return requests == 0
         ? UNKNOWN

@@ -1,5 +1,5 @@
 /**
- * {@code heartwood bench}: how fast a server answers, beside another one.
+ * {@code heartwood bench}: measures a server's speed and compares it with other servers.
  *
  * <ul>
  *   <li>What is sent: {@link heartwood.tools.bench.Load}, {@link heartwood.tools.bench.Loads},
@@ -7,7 +7,7 @@
  *   <li>One measurement: {@link heartwood.tools.bench.LoadRun} with a {@link
  *       heartwood.tools.bench.LoadClient} for each connection, counted by {@link
  *       heartwood.tools.bench.Tally}.
- *   <li>Many, by turns: {@link heartwood.tools.bench.Comparison}, over {@link
+ *   <li>Alternating measurements: {@link heartwood.tools.bench.Comparison}, over {@link
  *       heartwood.tools.bench.Target}s.
  *   <li>What is shown: {@link heartwood.tools.bench.ResultTable}, {@link
  *       heartwood.tools.bench.ResultFiles}, {@link heartwood.tools.bench.LogChart}.

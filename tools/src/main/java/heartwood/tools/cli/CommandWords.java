@@ -26,7 +26,7 @@ final class CommandWords {
     return split(line.getBytes(UTF_8));
   }
 
-  /** The same for a line of bytes in any encoding. */
+  /** Like {@link #split(String)}, but for a line of bytes in any encoding. */
   static @Nullable List<byte[]> split(byte[] line) {
     // Without the blank, a line that begins with a star would be read as a RESP request.
     ByteBuf bytes = Unpooled.wrappedBuffer(new byte[] {' '}, line, new byte[] {'\n'});

@@ -52,7 +52,7 @@ public final class LineEditor {
         client.connect();
         hints = DocHints.of(client.call("COMMAND", "DOCS"));
       } catch (IOException e) {
-        shell.tellLost(e); // The prompt shows it, too, and each command tries to connect again.
+        shell.tellLost(e); // The prompt also shows the lost connection. Each command reconnects.
       }
       while (true) {
         List<byte[]> words;

@@ -44,7 +44,7 @@ public final class RedisClient implements AutoCloseable {
     this(options, notice -> {}, push -> {});
   }
 
-  /** The present options: redirects change the address, SELECT the database. */
+  /** The current options: redirects change the address, SELECT the database. */
   public ClientOptions options() {
     return options;
   }

@@ -33,8 +33,7 @@ public final class ClusterFiles {
   public static final int MAX_NODES = 9;
 
   /**
-   * With {@code --dev} the log is kept so short that a follower soon needs a snapshot, to have one
-   * to look at.
+   * With {@code --dev} the log is kept so short that a follower soon needs a snapshot, which lets users watch a snapshot transfer.
    */
   public static final long DEV_LOG_BYTES = 1024 * 1024;
 
@@ -156,7 +155,7 @@ public final class ClusterFiles {
         adminPort <= MAX_PORT ? adminPort : 0);
   }
 
-  /** 0 if the port is in use: a cluster works without it. */
+  /** The member's Sentinel port, or 0 if that port is in use. A cluster works without it. */
   private static int sentinelPort(MemberAddress member) {
     int port = member.redirectPort() + SENTINEL_OFFSET;
     return port <= MAX_PORT && FreePorts.isFree(member, port) ? port : 0;
@@ -351,12 +350,12 @@ public final class ClusterFiles {
     return directory.resolve("formed");
   }
 
-  /** Whether people may cause failures on the nodes' admin ports. */
+  /** Whether users may inject faults through the nodes' admin ports. */
   boolean isDev() {
     return Files.exists(dev());
   }
 
-  /** Decides this for all nodes that are started from now on. */
+  /** Turns fault injection on or off for all nodes that are started from now on. */
   void setDev(boolean isDev) {
     try {
       if (isDev) {

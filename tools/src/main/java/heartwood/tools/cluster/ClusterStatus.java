@@ -34,13 +34,13 @@ record ClusterStatus(
     this(members, numbers, null);
   }
 
-  /** Asks the nodes of a local cluster as a client does: it shows whether they serve clients. */
+  /** Queries the nodes of a local cluster as a client, which shows whether they serve clients. */
   static ClusterStatus of(ClusterFiles files) {
     return ask(files.clients(), files.numbers(), ClusterSight.NOTHING);
   }
 
   /**
-   * Collects the status of the members at these addresses, and of all members that those name.
+   * Collects the status of the members at these addresses, and of any other members that they list.
    *
    * @param sight what members have reported at their admin ports. The others are asked for INFO
    */
@@ -86,7 +86,7 @@ record ClusterStatus(
   }
 
   /**
-   * The numbers of all members, by their addresses for clients. Silent members have one as well.
+   * The numbers of all members, by their addresses for clients. Members that did not reply are included.
    */
   private static Map<String, Integer> numbers(ClusterSight sight) {
     Map<String, Integer> numbers = new HashMap<>();
@@ -153,7 +153,7 @@ record ClusterStatus(
     return (isHealthy() ? "healthy: " : "degraded: ") + answering + ", " + leads + ".";
   }
 
-  /** The reason for a lasting trouble, and what to do about it. Empty if there is none. */
+  /** The reason for a persistent problem, and what to do about it. Empty if there is none. */
   String advice() {
     return health == null || health.state() == State.HEALTHY
         ? ""

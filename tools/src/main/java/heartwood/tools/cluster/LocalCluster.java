@@ -62,7 +62,10 @@ final class LocalCluster {
     return leader;
   }
 
-  /** A majority may have its leader while another node is still replaying its log. */
+  /**
+   * Waits until a node listens. A majority may elect a leader while this node is still replaying
+   * its log.
+   */
   private void awaitListening(NodeFiles node) {
     ClientOptions address = files.client(node).withTimeout(ASK_TIMEOUT);
     await(

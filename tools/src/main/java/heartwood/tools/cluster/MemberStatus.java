@@ -32,7 +32,7 @@ record MemberStatus(
     long appliedIndex,
     boolean hasLeader,
     List<String> members) {
-  /** The problems of a member that requires a password. */
+  /** The problem messages for a member that requires a password. */
   private static final String WANTS_PASSWORD =
       "requires a password: use -a, or the environment variable REDISCLI_AUTH";
 

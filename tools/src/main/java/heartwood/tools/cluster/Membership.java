@@ -35,8 +35,7 @@ final class Membership {
 
   /**
    * Asks the leader to change a member. Returns false if the caller should try again. A final
-   * refusal counts as success if the node already is as requested: then an earlier, interrupted
-   * attempt has done it, because a leader refuses in this way only when no other change is in
+   * refusal counts as success if the node is already in the requested state. In that case an earlier, interrupted attempt made the change, because a leader refuses in this way only when no other change is in
    * progress.
    *
    * @param isMember whether the node is a member after the change
@@ -76,7 +75,7 @@ final class Membership {
 
   /**
    * Whether a node is a voter, and a majority knows it. Only then may another node die: otherwise
-   * the others could still need the votes of those that were voters before.
+   * the others could still need the votes of the previous voters.
    */
   boolean isVoterForGood(int number) {
     if (!(call("RAFT", "MEMBERS") instanceof Reply.Array members)

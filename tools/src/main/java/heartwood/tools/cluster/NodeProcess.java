@@ -54,7 +54,10 @@ final class NodeProcess {
     }
   }
 
-  /** Waits a little if the command line is empty, because it is during the start of a process. */
+  /**
+   * Whether a process is the given node. Waits briefly if the command line is empty, which happens
+   * while a process starts.
+   */
   private static boolean isOurs(ProcessHandle process, NodeFiles node) {
     List<String> commandLine = commandLine(process);
     for (int i = 0; commandLine.equals(NO_COMMAND_LINE) && i < COMMAND_LINE_LOOKS; i++) {
@@ -84,7 +87,7 @@ final class NodeProcess {
   /**
    * Starts the process without waiting for the node.
    *
-   * @param isDev whether people may cause failures on its admin port
+   * @param isDev whether users may inject faults through its admin port
    */
   static ProcessHandle start(NodeFiles node, boolean isBootstrap, boolean isDev) {
     List<String> command = new ArrayList<>();

@@ -7,13 +7,15 @@ import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 
 /**
- * Lets a node of a local cluster do to all its processes what {@code heartwood cluster} does. So
- * any living node can restart the others. Thread-safe.
+ * Lets a node control all processes of its local cluster, as {@code heartwood cluster} does. Any
+ * running node can therefore restart the others. Thread-safe.
  */
 public final class ProcessFaults {
   private ProcessFaults() {}
 
-  /** Offers the faults on a node. Does nothing if this process is not part of a local cluster. */
+  /**
+   * Enables process faults on a node. Does nothing if this process is not part of a local cluster.
+   */
   public static void offerOn(ServerNode node) {
     String own = System.getProperty(NodeProcess.DIRECTORY_PROPERTY);
     Path directory = own == null ? null : Path.of(own).getParent();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code heartwood recover}: makes a new cluster of one surviving node. */
+/** {@code heartwood recover}: creates a new cluster from one surviving node. */
 @Command(
     name = "recover",
     description =

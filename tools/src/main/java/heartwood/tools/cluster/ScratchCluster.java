@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A new cluster that is only needed for a while. Its caller deletes the directory. Confined to one
+ * A temporary cluster. The caller deletes the directory. Confined to one
  * thread.
  */
 public final class ScratchCluster implements AutoCloseable {
@@ -44,7 +44,7 @@ public final class ScratchCluster implements AutoCloseable {
         .proxyPort();
   }
 
-  /** The processes of the nodes that run. */
+  /** The processes of the running nodes. */
   public List<ProcessHandle> processes() {
     return files.nodes().stream().flatMap(node -> NodeProcess.of(node).stream()).toList();
   }

@@ -17,7 +17,7 @@ final class DemoClock extends Clock {
     this.behind = behind;
   }
 
-  /** Jumps to a time that is so long ago. It never jumps back. */
+  /** Moves the clock to {@code ago} before the real time. The clock never moves backwards. */
   void jumpTo(Duration ago) {
     behind = ago.compareTo(behind) < 0 ? ago : behind;
   }

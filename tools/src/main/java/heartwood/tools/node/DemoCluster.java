@@ -40,13 +40,13 @@ final class DemoCluster implements AutoCloseable {
   private final boolean isDev;
   private final List<ServerNode> nodes = new ArrayList<>();
 
-  /** Starts each node again, in the order of the nodes. */
+  /** The function that restarts each node, in node order. */
   private final List<Supplier<ServerNode>> starters = new ArrayList<>();
 
   private boolean isClosed;
 
   /**
-   * @param isDev whether people may cause failures on the admin ports
+   * @param isDev whether users may inject faults through the admin ports
    */
   DemoCluster(Path directory, boolean isTemporary, boolean isDev) {
     this.directory = directory;
@@ -57,7 +57,7 @@ final class DemoCluster implements AutoCloseable {
   /**
    * Starts the nodes, and returns when there is a leader that serves clients.
    *
-   * @param clock tells the nodes the time of day
+   * @param clock the nodes' wall clock
    */
   void start(ClusterFiles files, Clock clock) {
     boolean isBootstrap = !files.isFormed();
@@ -93,7 +93,7 @@ final class DemoCluster implements AutoCloseable {
     return started;
   }
 
-  /** Node 1 is the first. All nodes share this process, so none can be paused. */
+  /** Crashes a node; numbers start at 1. All nodes share this process, so none can be paused. */
   private void kill(int number) {
     node(number).crash();
   }
@@ -136,7 +136,7 @@ final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until the time in the log follows the nodes' clocks, which have jumped. */
+  /** Waits until the log's time has caught up with the nodes' clocks after a jump. */
   void awaitClock() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + SERVICE_TIMEOUT.toNanos();
     for (ServerNode node : nodes()) {

@@ -12,7 +12,7 @@ final class SampleData {
   /** How old the oldest value is. */
   static final Duration AGE = Duration.ofMinutes(15);
 
-  /** When the data is written, as the time that has passed since. */
+  /** How long ago each round of writes appears to have happened. */
   private static final List<Duration> TIMES =
       List.of(AGE, Duration.ofMinutes(9), Duration.ofMinutes(4), Duration.ZERO);
 
@@ -22,7 +22,7 @@ final class SampleData {
   private static final List<String> NAMES = List.of("Ada", "Grace", "Edsger", "Barbara", "Leslie");
   private static final List<String> CITIES = List.of("London", "New York", "Rotterdam");
 
-  /** Waits until the nodes' time is a past one. */
+  /** Moves the nodes' time to a point in the past, and waits until that takes effect. */
   interface TimeMachine {
     void goTo(Duration ago) throws IOException, InterruptedException;
   }

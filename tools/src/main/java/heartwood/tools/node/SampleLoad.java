@@ -21,7 +21,7 @@ final class SampleLoad implements Runnable {
   private final Random random = new Random();
 
   /**
-   * @param ports of the nodes' proxies; a node that fails is left for another
+   * @param ports the nodes' proxy ports; if a node fails, the client picks a port again
    */
   SampleLoad(List<Integer> ports) {
     this.ports = ports;

@@ -15,23 +15,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members of a cluster said about themselves at about the same time. Immutable.
+ * What the members of a cluster reported about themselves at about the same time. Immutable.
  *
  * @param atMillis when they were asked
  * @param nodes in the order of their numbers
  */
 public record ClusterSight(long atMillis, List<NodeSight> nodes) {
 
-  /** Members report the same event when they notice it, which takes a moment. */
+  /**
+   * Reports this close in time may describe the same event, because members notice it at different
+   * times.
+   */
   private static final long SAME_MILLIS = 5000;
 
-  /** For those who have not looked. */
+  /** An empty result, for callers that have not queried the cluster. */
   public static final ClusterSight NOTHING = new ClusterSight(0, List.of());
 
   /**
    * One member.
    *
-   * @param node its name; its address if no member has told the name
+   * @param node its name; its address if no member has reported the name
    * @param report null if the member did not answer
    * @param problem why there is no report; empty if there is one
    */
@@ -44,8 +47,9 @@ public record ClusterSight(long atMillis, List<NodeSight> nodes) {
   }
 
   /**
-   * The report that speaks for the cluster: the leader's, because only the leader knows how far the
-   * others are. Without a leader, that of the highest term. Null if nobody answered.
+   * The report that represents the cluster. This is the leader's, because only the leader knows the
+   * progress of the others. Without a leader it is the report with the highest term. Null if no
+   * member answered.
    */
   public @Nullable NodeReport main() {
     return reports().stream()
@@ -55,7 +59,9 @@ public record ClusterSight(long atMillis, List<NodeSight> nodes) {
         .orElse(null);
   }
 
-  /** The events of all members, the newest first. What several members report is there once. */
+  /**
+   * The events of all members, the newest first. An event that several members report appears once.
+   */
   public List<Event> events() {
     List<Event> all =
         reports().stream()

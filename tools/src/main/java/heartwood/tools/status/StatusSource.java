@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionException;
 public final class StatusSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** Members of a later release may say more than this one knows. */
+  /** Ignores unknown fields, which members running a later release may send. */
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
@@ -43,7 +43,10 @@ public final class StatusSource {
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   private final String token;
 
-  /** The names of the members by their addresses. A name that is not known yet is the address. */
+  /**
+   * The names of the members by their addresses. The address is used as the name until the name is
+   * known.
+   */
   private Map<String, String> members = new LinkedHashMap<>();
 
   /**
@@ -61,7 +64,7 @@ public final class StatusSource {
     ClusterSight sight = new ClusterSight(atMillis, nodes);
     NodeReport main = sight.main();
     if (main != null && follow(main, nodes)) {
-      return new ClusterSight(atMillis, askAll()); // Now with all members and their names.
+      return new ClusterSight(atMillis, askAll()); // Ask again with the updated members.
     }
     return sight;
   }
@@ -114,7 +117,7 @@ public final class StatusSource {
     return cause instanceof IOException fault ? FileFault.told(fault) : String.valueOf(cause);
   }
 
-  /** Takes over the members that a report names. Returns whether names or addresses are new. */
+  /** Adopts the member list of a report. Returns whether names or addresses are new. */
   private boolean follow(NodeReport main, List<NodeSight> asked) {
     Map<String, String> named = new LinkedHashMap<>();
     for (Member member : main.members()) {
@@ -129,7 +132,10 @@ public final class StatusSource {
     return true;
   }
 
-  /** A member is asked where it answered before: it may be reached by another name of its host. */
+  /**
+   * The address at which to query a member. Prefers the address that answered before, because its
+   * host may be reachable under a different name.
+   */
   private static String address(Member member, List<NodeSight> asked) {
     for (NodeSight node : asked) {
       if (node.report() != null && node.node().equals(member.node())) {

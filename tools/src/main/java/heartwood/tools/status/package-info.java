@@ -6,7 +6,7 @@
  *   StatusSource ── GET /v1/status of every member ──► ClusterSight
  * </pre>
  *
- * <p>It knows nothing else of the nodes, as the dashboard does. One thread.
+ * <p>Like the dashboard, this package knows the nodes only through these reports. One thread.
  */
 @NullMarked
 package heartwood.tools.status;

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Draws a sight of the cluster as lines of text. Stateless. */
+/** Draws the state of the cluster as lines of text. Stateless. */
 final class Frame {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final List<String> COLUMNS =
@@ -33,7 +33,7 @@ final class Frame {
           "heard",
           "");
 
-  /** The columns that a narrow terminal does without, the first ones first. */
+  /** The columns to drop on a narrow terminal, in the order in which they are dropped. */
   private static final List<String> DISPENSABLE =
       List.of("sync ms", "applied", "p99 ms", "commit", "heard", "writes/s", "term");
 
@@ -72,7 +72,7 @@ final class Frame {
     return lines.stream().map(line -> fitted(line, width)).toList();
   }
 
-  /** Sentences are never cut: they say what to do. */
+  /** Wraps text instead of truncating it, because it tells the user what to do. */
   private static List<String> wrapped(String text, int width) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder();

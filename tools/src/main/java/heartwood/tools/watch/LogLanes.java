@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The newest entries of all logs, drawn to one scale: each letter is a cell of one or more entries.
+ * The newest entries of all logs, drawn to one scale: each character is a cell of one or more entries.
  * Immutable.
  */
 final class LogLanes {
-  /** What a term is drawn with. Neighbouring terms differ. */
+  /** The characters used to draw terms. Consecutive terms get different characters. */
   private static final String TERMS = "█▓▒";
 
   private static final char NOT_COMMITTED = '·';
 
-  /** The lanes show at least so many seconds of writes. */
+  /** The lanes show at least this many seconds of writes. */
   private static final int SECONDS = 10;
 
   private final int width;
@@ -52,7 +52,7 @@ final class LogLanes {
     return lane.toString();
   }
 
-  /** A cell is drawn as its first entry is. */
+  /** The character for a cell, which is determined by the cell's first entry. */
   private char mark(Log log, long cell) {
     long entry = (cell - 1) * entriesPerCell + 1;
     if (entry < log.first() || entry > log.last()) {

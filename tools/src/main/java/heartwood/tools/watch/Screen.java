@@ -33,10 +33,10 @@ final class Screen {
   private final StatusSource source;
   private final Frame frame = new Frame(ZoneId.systemDefault());
 
-  /** What was seen so far, for looking back. */
+  /** The cluster states seen so far, kept so that the user can step back. */
   private final List<ClusterSight> sights = new ArrayList<>();
 
-  /** The sight on the screen while paused; -1 shows the newest. */
+  /** The index of the state shown while paused, or -1 to show the newest. */
   private int paused = -1;
 
   private String notice = "";
@@ -119,7 +119,7 @@ final class Screen {
     return frame.lines(shown(), Math.max(20, size.getColumns()), size.getRows() - 1);
   }
 
-  /** The lines that fit, and the keys in the last one. */
+  /** The lines that fit on the screen. The last line lists the keyboard shortcuts. */
   private List<AttributedString> picture(Size size) {
     int rows = Math.max(2, size.getRows());
     List<String> lines = new ArrayList<>(lines(size));

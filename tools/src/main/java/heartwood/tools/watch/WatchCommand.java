@@ -71,7 +71,7 @@ public final class WatchCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** Runs until the reader of the output leaves, or somebody ends this process. */
+  /** Runs until the output is closed or this process is stopped. */
   private static int streamJson(StatusSource source) {
     while (!System.out.checkError()) {
       System.out.println(source.look().json());

@@ -10,8 +10,9 @@ import heartwood.server.keyspace.ListEnd;
 import heartwood.server.keyspace.ListValue;
 
 /**
- * The blocking commands on lists. What is here never waits: it takes an element, or replies with
- * null as in a transaction. The dispatcher lets clients wait, and calls it when there are elements.
+ * The blocking commands on lists. These methods never wait: they take an element, or reply with
+ * null as in a transaction. The dispatcher blocks the clients and calls these methods when elements
+ * are available.
  */
 final class BlockingListCommands {
   private BlockingListCommands() {}

@@ -10,8 +10,7 @@ import heartwood.server.keyspace.ScoredMember;
 import heartwood.server.keyspace.SortedSetValue;
 
 /**
- * The blocking commands on sorted sets. As with {@link BlockingListCommands}, what is here never
- * waits.
+ * The blocking commands on sorted sets. As with {@link BlockingListCommands}, these methods never wait.
  */
 final class BlockingSortedSetCommands {
   private BlockingSortedSetCommands() {}

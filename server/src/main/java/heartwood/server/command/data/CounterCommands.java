@@ -47,8 +47,8 @@ final class CounterCommands {
   }
 
   /**
-   * A copy of the string. For a long string only the beginning, which is enough to see that it is
-   * not a number.
+   * Copies the string. Only the start of a long string is copied, which is enough to show that it
+   * is not a number.
    */
   private static byte[] shortCopy(StringValue string) {
     return string.range(0, (int) Math.min(string.length(), 32));
@@ -69,7 +69,7 @@ final class CounterCommands {
     reply.bulk(sum);
   }
 
-  /** Whether floats may be hexadecimal, as in Redis. Earlier nodes refuse them. */
+  /** Whether floats may be hexadecimal, as in Redis. Nodes of earlier releases refuse them. */
   static boolean takesHexadecimal(Keyspace keyspace) {
     return keyspace.rules() >= 1;
   }

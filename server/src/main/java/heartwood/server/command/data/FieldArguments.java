@@ -24,7 +24,10 @@ final class FieldArguments {
 
   private FieldArguments() {}
 
-  /** The first of the fields that follow FIELDS and their number, up to the last argument. */
+  /**
+   * Checks {@code FIELDS count field …} at the end of the arguments, and returns the position of
+   * the first field.
+   */
   static int requireFields(Arguments args, int keyword, String countError) {
     if (!args.is(keyword, "fields")) {
       throw new CommandException(NO_FIELDS);
@@ -55,7 +58,7 @@ final class FieldArguments {
         || args.is(argument, "pxat");
   }
 
-  /** The time after a unit, in milliseconds since 1970. */
+  /** Parses the time that follows a unit keyword, and returns it in milliseconds since 1970. */
   static long requireExpiry(Arguments args, int unit, long stampMillis, String command) {
     boolean inSeconds = args.is(unit, "ex") || args.is(unit, "exat");
     boolean isAbsolute = args.is(unit, "exat") || args.is(unit, "pxat");

@@ -63,7 +63,7 @@ final class FoundMembers {
     members.forEach(each -> replyScored(each, reply));
   }
 
-  /** Replies with an array of members and scores for each, whatever the protocol. */
+  /** Replies with an array of [member, score] pairs, in both protocol versions. */
   void replyPairs(ReplySink reply) {
     reply.array(members.size());
     for (ScoredMember each : members) {

@@ -17,7 +17,7 @@ sealed interface GeoArea {
   /** The distance of a place from the centre, or {@link #OUTSIDE}. */
   double metresFromCentre(GeoPoint place);
 
-  /** All places up to a distance. */
+  /** All places within a radius of the centre. */
   record Circle(GeoPoint centre, double radius) implements GeoArea {
     @Override
     public double halfWidth() {

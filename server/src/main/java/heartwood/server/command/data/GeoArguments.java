@@ -25,7 +25,7 @@ final class GeoArguments {
     return point;
   }
 
-  /** The metres of a unit. */
+  /** Parses a unit and returns its length in metres. */
   static double requireUnit(Arguments args, int argument) {
     if (args.is(argument, "m")) {
       return 1;
@@ -44,7 +44,7 @@ final class GeoArguments {
     return fixedPoint(length, PLACES_OF_DISTANCE);
   }
 
-  /** C's {@code %.4f} and the like. */
+  /** Formats a number with a fixed number of decimals, like C's {@code %.4f}. */
   private static String fixedPoint(double value, int places) {
     return Double.isInfinite(value)
         ? value > 0 ? "inf" : "-inf"

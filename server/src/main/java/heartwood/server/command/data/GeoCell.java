@@ -3,8 +3,7 @@ package heartwood.server.command.data;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A cell of a grid of {@code 2^step} columns and rows over the map. Its number has the bits of
- * column and row in turns, so the numbers of cells within a larger cell follow each other. The
+ * A cell of a grid of {@code 2^step} columns and rows over the map. Its number interleaves the bits of column and row, so the numbers of cells within a larger cell are consecutive. The
  * number of the finest cell around a place is the place's score in a sorted set. Immutable.
  *
  * <pre>
@@ -19,7 +18,7 @@ record GeoCell(int step, long column, long row) {
       "0123456789bcdefghjkmnpqrstuvwxyz".getBytes(StandardCharsets.US_ASCII);
   private static final int BITS_A_DIGIT = 5;
 
-  /** Ten digits have 50 of the 52 bits. The last is always 0, as in Redis. */
+  /** Ten digits hold 50 of the 52 bits. The eleventh digit is always 0, as in Redis. */
   private static final int GEOHASH_LENGTH = 11;
 
   /** The cell that contains a place. */
@@ -45,7 +44,7 @@ record GeoCell(int step, long column, long row) {
     return scoreOf(number());
   }
 
-  /** The score after those of this cell. */
+  /** The exclusive upper bound of the scores in this cell. */
   double endScore() {
     return scoreOf(number() + 1);
   }
@@ -78,7 +77,9 @@ record GeoCell(int step, long column, long row) {
     return (x | (x >>> 16)) & 0x00000000FFFFFFFFL;
   }
 
-  /** A cell some columns to the east and some rows to the north. The map goes on at its edges. */
+  /**
+   * A cell some columns to the east and some rows to the north. The map wraps around at its edges.
+   */
   GeoCell neighbour(int columns, int rows) {
     long last = (1L << step) - 1;
     return new GeoCell(
@@ -117,7 +118,7 @@ record GeoCell(int step, long column, long row) {
     return Math.max(-max, Math.min(max, (from + to) / 2));
   }
 
-  /** The usual geohash of a place. Its map reaches to the poles. */
+  /** The standard geohash of a place. Unlike the score, it covers latitudes up to the poles. */
   static byte[] geohash(GeoPoint point) {
     long number = of(point, MAX_STEP, MAX_WORLD_LATITUDE).number();
     byte[] text = new byte[GEOHASH_LENGTH];

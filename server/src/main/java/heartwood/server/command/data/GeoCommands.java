@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on places. They lie in sorted sets, so all commands on those work too: see {@link
- * GeoCell} for the scores.
+ * Commands on places. Places are stored in sorted sets, so all sorted set commands work on them
+ * too. See {@link GeoCell} for the scores.
  */
 final class GeoCommands {
   private GeoCommands() {}
@@ -42,7 +42,7 @@ final class GeoCommands {
   }
 
   /**
-   * GEOADD key [NX | XX] [CH] longitude latitude member [...]: ZADD with places in place of scores.
+   * GEOADD key [NX | XX] [CH] longitude latitude member [...]: ZADD with places instead of scores.
    */
   private static void geoadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     int first = 2;
@@ -93,7 +93,7 @@ final class GeoCommands {
     return score == null ? null : GeoCell.ofScore(score).centre();
   }
 
-  /** GEOHASH key [member ...]: replies with the usual geohash of each, or null. */
+  /** GEOHASH key [member ...]: replies with the standard geohash of each, or null. */
   private static void geohash(Arguments args, Keyspace keyspace, ReplySink reply) {
     SortedSetValue set = keyspace.sortedSet(args.bytes(1));
     reply.array(args.count() - 2);

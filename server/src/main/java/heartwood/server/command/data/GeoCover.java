@@ -12,7 +12,10 @@ import java.util.Set;
 record GeoCover(GeoArea area, double west, double south, double east, double north) {
   private static final double HALF_EQUATOR_METRES = 20037726.37;
 
-  /** Columns and rows to each neighbour. Replies that are not sorted show this order of Redis'. */
+  /**
+   * The column and row offsets of each neighbour, in Redis' order. Unsorted replies expose this
+   * order.
+   */
   private static final int[][] DIRECTIONS = {
     {0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
   };
@@ -40,7 +43,7 @@ record GeoCover(GeoArea area, double west, double south, double east, double nor
     if (middle.step() > 1 && isBeyondNeighboursOf(middle)) {
       middle = GeoCell.of(area.centre(), middle.step() - 1);
     }
-    Set<GeoCell> cells = new LinkedHashSet<>(); // In a coarse grid, neighbours are the same.
+    Set<GeoCell> cells = new LinkedHashSet<>(); // In a coarse grid, neighbours may coincide.
     for (int[] direction : DIRECTIONS) {
       if (middle.step() == 1 || reaches(middle, direction[0], direction[1])) {
         cells.add(middle.neighbour(direction[0], direction[1]));
@@ -70,7 +73,7 @@ record GeoCover(GeoArea area, double west, double south, double east, double nor
         || cell.neighbour(-1, 0).west() > west;
   }
 
-  /** Whether the area may reach out of a cell in a direction. */
+  /** Whether the area may extend beyond a cell in a direction. */
   private boolean reaches(GeoCell cell, int columns, int rows) {
     boolean endsWithin =
         (rows < 0 && cell.south() < south)

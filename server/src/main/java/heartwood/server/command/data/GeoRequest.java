@@ -8,8 +8,8 @@ import heartwood.server.keyspace.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What GEOSEARCH, GEORADIUS and their relatives ask for. The arguments are checked in Redis' order,
- * and a place that does not exist only matters if the sorted set does. Confined to one command.
+ * The arguments of GEOSEARCH, GEORADIUS and related commands. The arguments are checked in Redis' order,
+ * and a missing member is an error only if the sorted set exists. Confined to one command.
  */
 final class GeoRequest {
   /** How a command names the area. */
@@ -42,7 +42,7 @@ final class GeoRequest {
   private double width;
   private double height;
 
-  /** The metres of the unit in which distances are shown and stored. */
+  /** The length in metres of the unit in which distances are shown and stored. */
   private double unit = 1;
 
   private boolean withDistance;
@@ -75,7 +75,7 @@ final class GeoRequest {
     return request;
   }
 
-  /** Reads what stands at a fixed place, and returns the first argument after it. */
+  /** Parses the positional arguments, and returns the position that follows them. */
   private int parseBeginning() {
     switch (form) {
       case RADIUS -> {
@@ -238,22 +238,25 @@ final class GeoRequest {
     return withPlace;
   }
 
-  /** The order of the reply. The nearest are only known in order, unless any will do. */
+  /**
+   * The order of the reply. COUNT without ANY defaults to nearest first, because finding the
+   * nearest members requires sorting.
+   */
   Order order() {
     return order == Order.NONE && count > 0 && !isAny ? Order.NEAREST_FIRST : order;
   }
 
-  /** The most members to return. */
+  /** The maximum number of members to return. */
   long count() {
     return count == 0 ? Long.MAX_VALUE : count;
   }
 
-  /** The search may end with so many members. */
+  /** The search may stop once it has found this many members. */
   long enough() {
     return isAny ? count : Long.MAX_VALUE;
   }
 
-  /** The argument that is the key for the result, or 0. */
+  /** The position of the destination key, or 0 if there is none. */
   int destination() {
     return destination;
   }

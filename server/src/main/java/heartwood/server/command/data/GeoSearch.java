@@ -14,7 +14,7 @@ import java.util.List;
  * area. Confined to one command.
  */
 final class GeoSearch {
-  /** A search that may end early looks at so many members at a time. */
+  /** A search that may end early looks at this many members at a time. */
   private static final int MEMBERS_A_PORTION = 128;
 
   /** The memory that a place needs besides its member's bytes. */

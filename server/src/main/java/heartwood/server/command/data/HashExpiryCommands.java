@@ -10,7 +10,7 @@ import heartwood.server.keyspace.Keyspace;
 
 /**
  * The expiry of hash fields. All times refer to the stamp of the log. A time in the past deletes
- * the field at once, and the key with its last field.
+ * the field at once. Deleting the last field deletes the key.
  */
 final class HashExpiryCommands {
   private static final long NO_FIELD = -2;
@@ -131,7 +131,7 @@ final class HashExpiryCommands {
     }
   }
 
-  /** The time that a command replies for an expiry. */
+  /** Converts an expiry to the time that a command replies with. */
   @FunctionalInterface
   private interface Time {
     long of(Keyspace keyspace, long expiry);

@@ -179,7 +179,7 @@ final class HistoryCommand {
       return hasRoom();
     }
 
-    /** The bytes of all values in the reply. */
+    /** The number of bytes that an event's value adds to the reply. */
     private long valueBytesOf(KeyEvent event) {
       boolean hasValue = event.type() == KeyType.STRING || event.value() != null;
       return hasValue && !options.hasNoValues ? event.size() : 0;

@@ -4,8 +4,7 @@ import heartwood.server.command.CommandException;
 import java.util.Arrays;
 
 /**
- * A HyperLogLog, which estimates how many different elements it was given. Its bytes are those of
- * Redis. Confined to one command.
+ * A HyperLogLog, which estimates how many different elements it was given. It uses the same byte format as Redis. Confined to one command.
  *
  * <pre>
  *   offset  bytes
@@ -24,7 +23,10 @@ import java.util.Arrays;
 final class HyperLogLog {
   static final int REGISTERS = 1 << 14;
 
-  /** The longest run of zeroes in what is left of the hash, plus 1, is this plus 1. */
+  /**
+   * The number of hash bits left after the register is chosen. A register's value is at most this
+   * plus 1.
+   */
   static final int HASH_BITS = 50;
 
   static final int HEADER_BYTES = 16;
@@ -33,7 +35,7 @@ final class HyperLogLog {
   private static final int MAX_REGISTER = 63;
   private static final int DENSE_BYTES = HEADER_BYTES + REGISTERS * REGISTER_BITS / 8;
 
-  /** A valid sparse one has at most a run of two bytes for each register. */
+  /** The largest valid size. The sparse encoding needs at most one two-byte run per register. */
   static final int MAX_BYTES = HEADER_BYTES + 2 * REGISTERS;
 
   private static final int ENCODING_AT = 4;
@@ -50,7 +52,7 @@ final class HyperLogLog {
     this.bytes = bytes;
   }
 
-  /** One without elements. */
+  /** Creates an empty HyperLogLog. */
   static HyperLogLog empty() {
     byte[] header = Arrays.copyOf(MAGIC, HEADER_BYTES);
     header[ENCODING_AT] = SPARSE;
@@ -58,9 +60,9 @@ final class HyperLogLog {
   }
 
   /**
-   * Reads one that is stored as a string.
+   * Reads a HyperLogLog that is stored as a string.
    *
-   * @param bytes belong to the new object
+   * @param bytes the stored bytes; the new object takes ownership of them
    */
   static HyperLogLog of(byte[] bytes) {
     boolean isValid =
@@ -78,7 +80,7 @@ final class HyperLogLog {
     return new CommandException("INVALIDOBJ Corrupted HLL object detected");
   }
 
-  /** What is stored. Callers must not change it. */
+  /** The bytes to store. Callers must not change them. */
   byte[] bytes() {
     return bytes;
   }
@@ -95,7 +97,7 @@ final class HyperLogLog {
     return raise(register, 1 + Long.numberOfTrailingZeros(rest));
   }
 
-  /** Sets a register if it is lower. Returns whether it was. */
+  /** Raises a register to {@code value} if it is lower. Returns whether the register changed. */
   boolean raise(int register, int value) {
     if (!isDense()) {
       byte[] raised = SparseRegisters.raise(bytes, register, value);
@@ -144,14 +146,14 @@ final class HyperLogLog {
     }
   }
 
-  /** Raises each of these registers to that of this HyperLogLog. */
+  /** Merges this HyperLogLog into {@code registers}, keeping the maximum of each register. */
   void addTo(byte[] registers) {
     if (!isDense()) {
       SparseRegisters.addTo(registers, bytes);
       return;
     }
     int at = HEADER_BYTES;
-    for (int i = 0; i < REGISTERS; i += 4) { // Four registers have three bytes.
+    for (int i = 0; i < REGISTERS; i += 4) { // Four registers are packed into three bytes.
       int bits =
           (bytes[at] & 0xff) | ((bytes[at + 1] & 0xff) << 8) | ((bytes[at + 2] & 0xff) << 16);
       for (int j = i; j < i + 4; j++) {
@@ -176,7 +178,7 @@ final class HyperLogLog {
     return CardinalityEstimate.of(registers);
   }
 
-  /** The stored estimate no longer counts. */
+  /** Marks the stored estimate as out of date. */
   void expireEstimate() {
     bytes[ESTIMATE_AT + 7] |= (byte) OUT_OF_DATE;
   }

@@ -8,9 +8,9 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StringValue;
 import java.util.Arrays;
 
-/** Commands that estimate how many different elements there were. */
+/** Commands that estimate the number of distinct elements. */
 final class HyperLogLogCommands {
-  /** To look at all registers of a HyperLogLog takes as long as to visit so many rows. */
+  /** Reading all registers of a HyperLogLog costs as much as visiting this many rows. */
   private static final int ROWS_OF_REGISTERS = 50;
 
   private HyperLogLogCommands() {}

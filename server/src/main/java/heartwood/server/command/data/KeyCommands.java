@@ -82,7 +82,7 @@ final class KeyCommands {
   }
 
   /**
-   * @param event what subscribers are told, without the ending
+   * @param event the name of the keyspace event, without the suffix {@code _from} or {@code _to}
    */
   private static void move(Keyspace keyspace, KeyEntry from, KeyEntry to, String event) {
     keyspace.writer().rename(from, to);

@@ -13,7 +13,7 @@ import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
 import java.util.EnumSet;
 
-/** What subscribers are told about keys, where several commands say the same. */
+/** Keyspace notifications that several commands share. */
 final class KeyEventCommands {
   private KeyEventCommands() {}
 
@@ -26,7 +26,7 @@ final class KeyEventCommands {
         new Write(KeyEventCommands::set));
   }
 
-  /** CONFIG SET notify-keyspace-events letters: holds on all nodes. */
+  /** CONFIG SET notify-keyspace-events letters: applies to all nodes. */
   private static void set(Arguments args, Keyspace keyspace, ReplySink reply) {
     KeyEventFlags flags = KeyEventFlags.parse(args.text(3));
     if (flags == null) {
@@ -40,12 +40,14 @@ final class KeyEventCommands {
     reply.ok();
   }
 
-  /** Fields of a hash were deleted, and the hash with its last one. */
+  /** Reports that hash fields were deleted. Also reports the key's deletion if no field is left. */
   static void deletedFields(Keyspace keyspace, HashValue hash) {
     removedParts(keyspace, KeyEventClass.HASH, "hdel", hash.entry());
   }
 
-  /** Parts of a value were removed, and the key with the last one. */
+  /**
+   * Reports that parts of a value were removed. Also reports the key's deletion if nothing is left.
+   */
   static void removedParts(Keyspace keyspace, KeyEventClass kind, String name, KeyEntry entry) {
     keyspace.events().ofKey(kind, name, entry);
     if (!entry.exists()) {

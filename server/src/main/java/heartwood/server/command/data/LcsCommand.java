@@ -18,7 +18,7 @@ import java.util.List;
  * does.
  */
 final class LcsCommand {
-  /** The most cells of the table: 128 MB. This limits time and memory. */
+  /** The maximum number of table cells (128 MB). This limits time and memory. */
   private static final long MAX_CELLS = 1L << 25;
 
   /** This many cells cost as much as visiting one row. */

@@ -79,7 +79,7 @@ final class ListCommands {
 
   /**
    * LPOP key [count], or RPOP: replies with the element, or null; with a count, with an array of up
-   * to so many.
+   * to that many elements.
    */
   private static void pop(Arguments args, Keyspace keyspace, ReplySink reply, ListEnd end) {
     if (args.count() > 3) {
@@ -135,7 +135,7 @@ final class ListCommands {
     MultiPop.parse(args, 1).run(args, keyspace, reply);
   }
 
-  /** The arguments of LMPOP, from the number of keys on. */
+  /** The arguments of LMPOP, starting at numkeys. */
   record MultiPop(int firstKey, int keyCount, ListEnd end, long count) {
     static MultiPop parse(Arguments args, int numkeys) {
       long keyCount = requireAtLeast(args, numkeys, 1, "ERR numkeys should be greater than 0");
@@ -227,7 +227,7 @@ final class ListCommands {
     reply.ok();
   }
 
-  /** An index where negative ones count from the right end. */
+  /** Converts an index to one that counts from the left. Negative indexes count from the right. */
   private static long fromLeft(long index, ListValue list) {
     return index < 0 ? index + list.size() : index;
   }
@@ -272,7 +272,7 @@ final class ListCommands {
     reply.integer(removed);
   }
 
-  /** A number that may be negative, and that has a positive counterpart. */
+  /** Parses a count that may be negative. Its absolute value must fit in a long. */
   static long requireCount(Arguments args, int argument) {
     long count = Numbers.requireLong(args, argument);
     if (count == Long.MIN_VALUE) {

@@ -22,7 +22,7 @@ import java.util.List;
 record ListSearch(long rank, long count, long maxLength) {
   private static final long NO_COUNT = -1;
 
-  /** The memory that an index needs while the reply's length is not known. */
+  /** Limits the number of matches, which are held in memory until the reply's length is known. */
   private static final int MAX_MATCHES = 4 << 20;
 
   /** LPOS key element [RANK rank] [COUNT num-matches] [MAXLEN len]. */

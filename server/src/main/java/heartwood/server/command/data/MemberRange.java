@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /** A range of a sorted set, as arguments name it. Immutable. */
 sealed interface MemberRange {
-  /** The members from one rank on, up to another one that is not in the range. */
+  /** The members from rank {@code from} (inclusive) to rank {@code to} (exclusive). */
   record Ranks(long from, long to) {
     long count() {
       return Math.max(0, to - from);
@@ -41,7 +41,7 @@ sealed interface MemberRange {
     }
   }
 
-  /** Members by their score. An end after a parenthesis is not in the range. */
+  /** Members by their score. A bound that starts with a parenthesis is exclusive. */
   record ByScore(ScorePoint from, ScorePoint to) implements MemberRange {
     private static final String ERROR = "ERR min or max is not a float";
 
@@ -90,7 +90,7 @@ sealed interface MemberRange {
     }
 
     /**
-     * @param after the sign that puts the point after the member
+     * @param after the prefix character that puts the point after the member
      */
     private static ScorePoint point(SortedSetValue set, byte[] end, char after) {
       return switch (end[0]) {

@@ -33,7 +33,7 @@ record RandomDraw(long count, boolean mayRepeat, boolean hasOption) {
     return new RandomDraw(Math.abs(count), count < 0, hasOption);
   }
 
-  /** How many members come out of so many. */
+  /** The number of members to draw from a collection of the given size. */
   long outOf(long size) {
     return mayRepeat && size > 0 ? count : Math.min(count, size);
   }

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What ZRANGE, ZRANGESTORE and their older relatives ask for. Immutable.
+ * The arguments of ZRANGE, ZRANGESTORE and the older range commands. Immutable.
  *
- * @param offset members of the range to pass over; negative: all
- * @param count the most members to return; negative: all
+ * @param offset members of the range to skip; negative: all
+ * @param count the maximum number of members to return; negative: all
  */
 record RangeRequest(
     MemberRange range, boolean isReverse, long offset, long count, boolean withScores) {
@@ -32,8 +32,8 @@ record RangeRequest(
    * Reads a range and its options.
    *
    * @param first the first argument of the range
-   * @param knownKind from the command's name; null if BYSCORE or BYLEX may say it
-   * @param knownReverse from the command's name; null if REV may say it
+   * @param knownKind from the command's name; null if BYSCORE or BYLEX may set it
+   * @param knownReverse from the command's name; null if REV may set it
    * @param isStored whether the result goes to a key, so that WITHSCORES makes no sense
    */
   static RangeRequest parse(
@@ -74,7 +74,9 @@ record RangeRequest(
         range(args, first, kind, isReverse), isReverse, offset, count, withScores);
   }
 
-  /** In reverse, the greater end comes first, but not of ranks. */
+  /**
+   * Parses the bounds. In a reverse range the upper bound comes first, unless the bounds are ranks.
+   */
   private static MemberRange range(
       Arguments args, int first, @Nullable Kind kind, boolean isReverse) {
     int min = isReverse ? first + 1 : first;

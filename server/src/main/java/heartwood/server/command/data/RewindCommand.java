@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * MATCH is not a key if TO follows the pattern after it, and DB is not a key if TO follows it.
  */
 final class RewindCommand {
-  /** The number of rows to copy after which a page ends. */
+  /** A page ends once it has this many rows to copy. */
   private static final long MAX_PAGE_ROWS = 10_000;
 
   private static final long MAX_ROWS_OF_KEYS = 100_000;

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What ZUNION, ZINTER, ZDIFF and their relatives combine, and how. Confined to one command. */
+/**
+ * The sources and options of ZUNION, ZINTER, ZDIFF and related commands. Confined to one command.
+ */
 final class ScoreCombination {
   /** Which members are in the result. */
   enum Kind {
@@ -23,7 +25,7 @@ final class ScoreCombination {
     DIFFERENCE
   }
 
-  /** What becomes of the scores that a member has in several sources. */
+  /** How a member's scores from several sources are combined. */
   private enum Aggregate {
     SUM,
     MIN,
@@ -38,7 +40,7 @@ final class ScoreCombination {
     }
   }
 
-  /** Sums of both infinities are 0 in Redis. */
+  /** In Redis, the sum of positive and negative infinity is 0. */
   private static double zeroIfNaN(double score) {
     return Double.isNaN(score) ? 0 : score;
   }

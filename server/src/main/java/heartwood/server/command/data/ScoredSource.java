@@ -23,7 +23,7 @@ sealed interface ScoredSource {
   /** The score of a member, or null. */
   @Nullable Double score(byte[] member);
 
-  /** Visits all members in no useful order. The visitor must not write. */
+  /** Visits all members in no particular order. The visitor must not write. */
   void forEach(Consumer<ScoredMember> visitor);
 
   /** A sorted set. */

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 
 /** Scores and weights in arguments, as C's strtod reads them in decimal. Stateless. */
 final class Scores {
-  /** Integers of so many digits are exact as doubles. */
+  /** Integers with up to this many digits are exact as doubles. */
   private static final int MAX_EXACT_DIGITS = 15;
 
-  /** Never goes back, so it takes time in proportion to the text. */
+  /** This pattern never backtracks, so matching takes linear time. */
   private static final Pattern DECIMAL =
       Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
 
@@ -30,7 +30,7 @@ final class Scores {
     return require(args, argument, Errors.NOT_A_FLOAT);
   }
 
-  /** Reads the bytes from a position on. */
+  /** Parses a score from the bytes starting at {@code from}. */
   static double require(byte[] bytes, int from, String error) {
     double score = parse(bytes, from, error);
     if (Double.isInfinite(score) || score == 0) {
@@ -44,7 +44,10 @@ final class Scores {
     return score;
   }
 
-  /** The end of a range. Numbers beyond the doubles are infinite here, and no text is 0. */
+  /**
+   * Parses a range bound. A number too large for a double becomes infinite, and an empty string is
+   * 0.
+   */
   static double requireBound(byte[] bytes, int from, String error) {
     return bytes.length == from ? 0 : parse(bytes, from, error);
   }

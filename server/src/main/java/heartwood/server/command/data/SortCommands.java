@@ -14,7 +14,7 @@ import java.util.List;
 
 /** SORT and SORT_RO. */
 final class SortCommands {
-  /** The memory that a value needs at least, in a reply or until it is stored. */
+  /** The minimum memory that a value needs while it waits to be returned or stored. */
   private static final int VALUE_BYTES = 16;
 
   private SortCommands() {}
@@ -85,7 +85,10 @@ final class SortCommands {
     return values.size();
   }
 
-  /** What is stored for the elements. What GET does not find is stored as an empty string. */
+  /**
+   * The values to store for the elements. A value that GET does not find is stored as an empty
+   * string.
+   */
   private static List<ByteBuffer> values(
       SortRequest request, List<byte[]> elements, Keyspace keyspace) {
     FoundBytes bytes = new FoundBytes(keyspace);

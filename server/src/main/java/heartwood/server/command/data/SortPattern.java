@@ -22,7 +22,7 @@ final class SortPattern {
 
   SortPattern(byte[] pattern) {
     this.pattern = pattern;
-    int end = indexOf((byte) 0, 0); // Redis looks for its signs only before a zero byte.
+    int end = indexOf((byte) 0, 0); // Redis looks for * and -> only before a zero byte.
     int textEnd = end == NONE ? pattern.length : end;
     int found = indexOf((byte) '*', 0);
     star = found < textEnd ? found : NONE;
@@ -57,7 +57,10 @@ final class SortPattern {
     return pattern.length > 0 && pattern[0] == '#' && (pattern.length == 1 || pattern[1] == 0);
   }
 
-  /** What the pattern names for an element, or null. A view that is valid until the next write. */
+  /**
+   * Looks up the pattern's value for an element, or returns null. The result is a view that is
+   * valid until the next write.
+   */
   @Nullable ByteBuffer valueFor(byte[] element, Keyspace keyspace) {
     if (isElement()) {
       return ByteBuffer.wrap(element);

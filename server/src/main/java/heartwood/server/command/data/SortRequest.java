@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What SORT and SORT_RO ask for. Immutable.
+ * The arguments of SORT and SORT_RO. Immutable.
  *
  * @param by names what to compare in place of the elements; null for the elements themselves
  * @param keepsOrder whether the elements stay in their order: BY has a pattern that names no keys
- * @param offset elements to pass over
- * @param count the most elements to return; negative: all
+ * @param offset elements to skip
+ * @param count the maximum number of elements to return; negative: all
  * @param gets what to return for each element; none for the element itself
- * @param destination the argument that is the key for the result, or 0
+ * @param destination the position of the destination key, or 0
  */
 record SortRequest(
     @Nullable SortPattern by,

@@ -8,7 +8,7 @@ import heartwood.server.keyspace.Keyspace;
 import java.util.Comparator;
 import java.util.List;
 
-/** Commands that combine sorted sets, and sets as if they had scores. */
+/** Commands that combine sorted sets. They also accept plain sets, whose members have score 1. */
 final class SortedAlgebraCommands {
   private SortedAlgebraCommands() {}
 

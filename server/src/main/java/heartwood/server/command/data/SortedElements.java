@@ -29,7 +29,7 @@ final class SortedElements {
   /** The memory that an element needs besides its bytes. */
   private static final int ELEMENT_BYTES = 64;
 
-  /** An element and what is compared in its place: a number or, for ALPHA, a text. */
+  /** An element and its sort key: a number or, for ALPHA, a text. */
   private record Weighted(byte[] element, double number, byte @Nullable [] text) {}
 
   private static final Comparator<Weighted> BY_NUMBER =
@@ -76,7 +76,10 @@ final class SortedElements {
     return sorted.elements.subList((int) from, (int) to);
   }
 
-  /** Loads a part of the elements, which is counted from the end for DESC without a new order. */
+  /**
+   * Loads a range of elements. If DESC is given but sorting is skipped, the range counts from the
+   * end.
+   */
   private void load(KeyEntry entry, KeyType type, long from, long to) {
     boolean isReverse = request.keepsOrder() && request.isDescending();
     switch (type) {
@@ -138,8 +141,8 @@ final class SortedElements {
   }
 
   /**
-   * As C's strtod reads a whole string: spaces before the number do not matter, and a zero byte
-   * ends it. No text counts as 0.
+   * Parses a whole string like C's strtod: spaces before the number do not matter, and a zero byte
+   * ends it. An empty or missing string counts as 0.
    */
   private static double number(byte @Nullable [] text) {
     int from = 0;

@@ -57,7 +57,7 @@ final class SortedPopCommands {
     MultiPop.parse(args, 1).run(args, keyspace, reply);
   }
 
-  /** The arguments of ZMPOP, from the number of keys on. */
+  /** The arguments of ZMPOP, starting at numkeys. */
   record MultiPop(int firstKey, int keyCount, boolean isMax, long count) {
     static MultiPop parse(Arguments args, int numkeys) {
       long keyCount = Numbers.requireLong(args, numkeys, TOO_FEW_KEYS);

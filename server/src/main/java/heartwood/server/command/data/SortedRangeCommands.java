@@ -37,7 +37,7 @@ final class SortedRangeCommands {
 
   /**
    * ZRANGE key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES], and the
-   * commands whose names say some of this.
+   * commands whose names imply some of these options.
    */
   private static void range(
       CommandTable table, String name, @Nullable Kind kind, @Nullable Boolean isReverse) {
@@ -80,7 +80,7 @@ final class SortedRangeCommands {
     count(MemberRange.ByScore.parse(args, 2, 3), args, keyspace, reply);
   }
 
-  /** ZLEXCOUNT key min max: the same for the members' bytes. */
+  /** ZLEXCOUNT key min max: replies with the number of members in a lexicographic range. */
   private static void zlexcount(Arguments args, Keyspace keyspace, ReplySink reply) {
     count(MemberRange.ByBytes.parse(args, 2, 3), args, keyspace, reply);
   }
@@ -90,7 +90,7 @@ final class SortedRangeCommands {
     reply.integer(set.exists() ? range.ranks(set).count() : 0);
   }
 
-  /** ZRANK and ZREVRANK key member [WITHSCORE]: reply with the rank, from 0 on, or null. */
+  /** ZRANK and ZREVRANK key member [WITHSCORE]: reply with the zero-based rank, or null. */
   private static void rank(Arguments args, Keyspace keyspace, ReplySink reply, String name) {
     if (args.count() > 4) {
       throw Errors.wrongArgumentCount(name);
@@ -147,7 +147,7 @@ final class SortedRangeCommands {
     removeAll(found.members(), set, keyspace, command);
   }
 
-  /** Removes different members of a set, and tells subscribers. */
+  /** Removes the given members, which must be distinct, and notifies subscribers. */
   static void removeAll(
       List<ScoredMember> members, SortedSetValue set, Keyspace keyspace, String command) {
     if (members.isEmpty()) {

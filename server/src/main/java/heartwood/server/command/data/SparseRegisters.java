@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registers of a small {@link HyperLogLog}, as runs of equal ones. They lie after its header.
+ * The registers of a small {@link HyperLogLog}, run-length encoded after its header.
  * Stateless.
  *
  * <pre>
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *   1vvvvvxx            x + 1 registers are v + 1
  * </pre>
  *
- * <p>The same registers can be written as different runs. Changes choose them as Redis does, so
- * that equal commands make equal bytes.
+ * <p>The same registers can be written as different runs. Updates choose the runs as Redis does, so
+ * that the same commands produce the same bytes.
  */
 final class SparseRegisters {
   /** Redis' hll-sparse-max-bytes, with the header. */
@@ -25,7 +25,7 @@ final class SparseRegisters {
   private static final int MAX_EQUAL_VALUES = 4;
   private static final int MAX_SHORT_ZEROES = 64;
 
-  /** So many runs around a change are looked at, whether they can be joined. */
+  /** The number of runs around a change that are checked for merging. */
   private static final int RUNS_TO_JOIN = 5;
 
   private SparseRegisters() {}
@@ -76,7 +76,7 @@ final class SparseRegisters {
 
   // All runs.
 
-  /** Raises each of these registers to that of a sparse HyperLogLog. */
+  /** Merges a sparse HyperLogLog into {@code registers}, keeping the maximum of each register. */
   static void addTo(byte[] registers, byte[] bytes) {
     int register = 0;
     for (int at = HyperLogLog.HEADER_BYTES; at < bytes.length; at += runBytes(bytes, at)) {
@@ -95,7 +95,7 @@ final class SparseRegisters {
   }
 
   /**
-   * Sets a register if it is lower. Returns the changed bytes; the same ones if nothing changes; or
+   * Raises a register to {@code value} if it is lower. Returns the changed bytes; the same array if nothing changes; or
    * null if the HyperLogLog must become dense.
    */
   static byte @Nullable [] raise(byte[] bytes, int register, int value) {

@@ -23,7 +23,7 @@ final class StreamClaimCommands {
   private static final long USUAL_COUNT = 100;
   private static final long MAX_COUNT = Long.MAX_VALUE / 16;
 
-  /** XAUTOCLAIM looks at so many pending entries for each that it may claim. */
+  /** XAUTOCLAIM examines up to this many pending entries for each entry that it may claim. */
   private static final long ATTEMPTS = 10;
 
   private StreamClaimCommands() {}
@@ -42,7 +42,7 @@ final class StreamClaimCommands {
    * The options of XCLAIM.
    *
    * @param deliveredMillis when the entries count as delivered
-   * @param deliveryCount how often; negative if it is not given
+   * @param deliveryCount how many times they count as delivered; negative if it is not given
    */
   private record Options(
       long deliveredMillis,
@@ -181,7 +181,7 @@ final class StreamClaimCommands {
 
   /**
    * XAUTOCLAIM key group consumer min-idle-time start [COUNT count] [JUSTID]: gives the consumer
-   * entries that others have had for long. Replies with the id where the next call should begin,
+   * entries that have been pending for at least min-idle-time. Replies with the id where the next call should begin,
    * the entries, and the ids of pending entries that are no longer in the stream.
    */
   private static void xautoclaim(Arguments args, Keyspace keyspace, ReplySink reply) {

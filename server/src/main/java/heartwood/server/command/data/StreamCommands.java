@@ -41,8 +41,7 @@ final class StreamCommands {
 
   /**
    * XADD key [NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field value
-   * [field value ...]: replies with the entry's id, or with null if there is no stream and it must
-   * not be made.
+   * [field value ...]: replies with the entry's id, or with null if there is no stream and NOMKSTREAM is given.
    */
   private static void xadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     TrimRequest trim = TrimRequest.parse(args, true);
@@ -94,7 +93,7 @@ final class StreamCommands {
         : last.next();
   }
 
-  /** The next id of a given time, or null if that has none left. */
+  /** The next id within a given millisecond, or null if none is left. */
   private static @Nullable StreamId nextWithin(StreamId last, long millis) {
     if (millis != last.millis()) {
       return new StreamId(millis, 0);
@@ -134,7 +133,7 @@ final class StreamCommands {
     reply.integer(deleted);
   }
 
-  /** All arguments from one on, which must be ids. */
+  /** Parses all arguments starting at {@code from} as ids. */
   static List<StreamId> requireIds(Arguments args, int from) {
     List<StreamId> ids = new ArrayList<>();
     for (int i = from; i < args.count(); i++) {

@@ -157,7 +157,7 @@ final class StreamGroupCommands {
     reply.integer(isNew ? 1 : 0);
   }
 
-  /** A consumer that asks for entries. It is made if it does not exist. */
+  /** Finds the consumer that asks for entries, and creates it if it does not exist. */
   static StreamConsumer consumer(StreamGroup group, byte[] name, Keyspace keyspace) {
     StreamConsumer consumer = group.consumer(name);
     if (consumer == null) {
@@ -231,7 +231,7 @@ final class StreamGroupCommands {
   }
 
   /**
-   * XPENDING key group [[IDLE min-idle-time] start end count [consumer]]: sums up the pending
+   * XPENDING key group [[IDLE min-idle-time] start end count [consumer]]: summarizes the pending
    * entries of a group, or lists a range of them.
    */
   private static void xpending(Arguments args, Keyspace keyspace, ReplySink reply) {

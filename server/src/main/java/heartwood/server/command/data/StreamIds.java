@@ -12,7 +12,10 @@ final class StreamIds {
       "ERR Invalid stream ID specified as stream command argument";
   private static final int MAX_TEXT_BYTES = 127;
 
-  /** The sequence of an id that names only a time, at the beginning and at the end of a range. */
+  /**
+   * The default sequence numbers for the start and end of a range, used when an id gives only a
+   * time.
+   */
   private static final long FIRST = 0;
 
   private static final long LAST = -1;
@@ -28,7 +31,7 @@ final class StreamIds {
     return id;
   }
 
-  /** The same, or null if the argument is no id. */
+  /** Parses an id such as 5-1 or 5. Returns null if the argument is not an id. */
   static @Nullable StreamId tryParse(Arguments args, int argument) {
     return parse(args.bytes(argument), 0, FIRST);
   }
@@ -88,7 +91,10 @@ final class StreamIds {
     return millis == null || sequence == null ? null : new StreamId(millis, sequence);
   }
 
-  /** The time of an id such as {@code 5-*}, whose sequence is to be found; null for all others. */
+  /**
+   * The time of an id such as {@code 5-*}, whose sequence number is generated; null for any other
+   * id.
+   */
   static @Nullable Long timeOnly(Arguments args, int argument) {
     int length = args.length(argument);
     if (length < 3
@@ -100,7 +106,7 @@ final class StreamIds {
     return number(args.text(argument).substring(0, length - 2));
   }
 
-  /** Unsigned 64 bits, with as many zeros in front as one likes. */
+  /** Parses an unsigned 64-bit number. Any number of leading zeros is allowed. */
   private static @Nullable Long number(String text) {
     if (text.isEmpty() || text.startsWith("-")) {
       return null;

@@ -48,7 +48,7 @@ final class StreamReadCommands {
     return hasEntries;
   }
 
-  /** Puts ids in the place of {@code $} and {@code +}, which mean the present. */
+  /** Replaces {@code $} and {@code +}, which refer to the stream's current end, with fixed ids. */
   private static Arguments begin(Arguments args, Keyspace keyspace) {
     StreamRequest request = StreamRequest.parse(args);
     byte[][] begun = new byte[args.count()][];
@@ -82,9 +82,9 @@ final class StreamReadCommands {
   }
 
   /**
-   * What a stream has for the client.
+   * The entries to return from one stream.
    *
-   * @param key the argument that names it
+   * @param key the position of the stream's key
    */
   private record Part(int key, FoundEntries entries) {}
 
@@ -192,7 +192,7 @@ final class StreamReadCommands {
     }
   }
 
-  /** Delivers entries again that the consumer has not acknowledged, from an id on. */
+  /** Redelivers the entries after an id that the consumer has not acknowledged. */
   private static void deliverAgain(
       StreamGroup group,
       StreamConsumer consumer,

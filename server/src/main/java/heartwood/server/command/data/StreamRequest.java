@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The arguments of XREAD and XREADGROUP. Immutable.
  *
- * @param count the most entries of each stream
+ * @param count the maximum number of entries per stream
  * @param timeout the argument with the milliseconds to wait, or 0
  * @param group the argument that names the group, before the consumer; 0 for XREAD
  * @param needsAck false with NOACK
@@ -88,12 +88,12 @@ record StreamRequest(
     }
   }
 
-  /** The argument that is a key. */
+  /** The argument position of a key. */
   int key(int index) {
     return firstKey + index;
   }
 
-  /** The argument that is the id for a key. */
+  /** The argument position of the id that belongs to a key. */
   int id(int index) {
     return firstKey + keyCount + index;
   }
@@ -116,7 +116,7 @@ record StreamRequest(
             beginning);
   }
 
-  /** Never empty, unlike the name alone. */
+  /** The group's name plus a zero byte, so that the result is never empty. */
   private ByteBuffer nameOfGroup(Arguments args) {
     return ByteBuffer.wrap(Arrays.copyOf(args.bytes(group), args.length(group) + 1));
   }

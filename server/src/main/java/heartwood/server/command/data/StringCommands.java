@@ -186,7 +186,7 @@ final class StringCommands {
     }
   }
 
-  /** Sets a string over a value of any type. */
+  /** Stores a string, replacing a value of any type. */
   private static void write(Keyspace keyspace, KeyEntry entry, Arguments args, int value) {
     keyspace.stringOver(entry).set(args.array(), args.offset(value), args.length(value));
     keyspace.events().ofKey(KeyEventClass.STRING, "set", entry);

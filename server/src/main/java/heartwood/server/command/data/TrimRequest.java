@@ -12,7 +12,7 @@ import heartwood.server.keyspace.StreamValue;
  * NOMKSTREAM. Immutable.
  *
  * @param isTrimming whether there is a threshold
- * @param maxLength the most entries to keep
+ * @param maxLength the maximum number of entries to keep
  * @param minId the lowest id to keep
  * @param limit how many entries to remove at most; 0: no limit
  * @param end the argument after the options

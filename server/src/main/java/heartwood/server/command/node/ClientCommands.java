@@ -39,7 +39,7 @@ final class ClientCommands {
     table.connection("client|unblock", this::unblock);
   }
 
-  /** Registers what clients of a port without data can use too. */
+  /** Registers the subcommands that are also available on a port without data. */
   void registerWithoutData(CommandTable table) {
     table.connection("client|id", (args, connection, reply) -> reply.integer(connection.id()));
     table.connection("client|getname", ClientCommands::getName);

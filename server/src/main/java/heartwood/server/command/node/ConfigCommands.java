@@ -118,7 +118,7 @@ final class ConfigCommands {
       }
     }
     try {
-      if (!password.isAwaited(connection)) { // Otherwise this command runs again.
+      if (!password.isAwaited(connection)) { // If it is awaited, this is a retry.
         config.set(values);
       }
       if (values.containsKey(Directives.REQUIREPASS.name())) {

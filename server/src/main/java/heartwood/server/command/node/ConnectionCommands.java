@@ -36,7 +36,10 @@ final class ConnectionCommands {
     table.connection("select", ConnectionCommands::select);
   }
 
-  /** A port without data has no past, so a moment in a user's name has no effect. */
+  /**
+   * Registers the commands for a port without data. Such a port has no past, so a moment in a user
+   * name has no effect.
+   */
   void registerWithoutData(CommandTable table) {
     registerCommon(table);
     table.connection("auth", this::auth);
@@ -49,7 +52,7 @@ final class ConnectionCommands {
     table.connection("reset", this::reset);
   }
 
-  /** PING [message]: replies PONG, or the message. A client that only listens gets an array. */
+  /** PING [message]: replies PONG, or the message. A subscribed RESP2 client gets an array. */
   private static void ping(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 2) {
       reply.error("ERR wrong number of arguments for 'ping' command");
@@ -209,7 +212,7 @@ final class ConnectionCommands {
   /** The reply to HELLO; clients rely on the types of its values. */
   private void introduce(Connection connection, ReplySink reply) {
     Personality personality = connection.personality();
-    boolean isSentinel = personality == Personality.SENTINEL; // In Redis it has no role.
+    boolean isSentinel = personality == Personality.SENTINEL; // A Sentinel reports no role.
     boolean isMaster = personality == Personality.PROXY || node.cluster().topology().leads();
     reply.map(isSentinel ? 6 : 7);
     reply.bulk("server");

@@ -11,7 +11,7 @@ public final class NodeCommands {
   /**
    * Registers the commands of the port that answers like Redis Sentinel.
    *
-   * @param node its clients are those of this port
+   * @param node the node's parts, with the client registry of the Sentinel port
    */
   public static void registerAtSentinel(CommandTable table, NodePorts node, SentinelView view) {
     SentinelCommands sentinel = new SentinelCommands(node, view);

@@ -21,7 +21,7 @@ public record NodePorts(
     SlowLog slowLog,
     SharedPassword password,
     Clock clock) {
-  /** The same for a port with other clients. */
+  /** Returns a copy with another port's client registry. */
   public NodePorts withClients(ClientRegistry others) {
     return new NodePorts(identity, cluster, statistics, others, config, slowLog, password, clock);
   }

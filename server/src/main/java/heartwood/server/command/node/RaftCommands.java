@@ -69,7 +69,7 @@ final class RaftCommands {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Said below.
+      // Reported by the exception below.
     }
     throw new CommandException("ERR '" + text + "' is not a node id");
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * SENTINEL, and ROLE and INFO as a Redis Sentinel answers them.
  *
  * <p>Clients find one master under the configured name, and the other members as its replicas. Each
- * address is a proxy port, which takes every command.
+ * address is a proxy port, which accepts every command.
  */
 final class SentinelCommands {
   private final NodePorts node;
@@ -54,7 +54,7 @@ final class SentinelCommands {
     reply.bulk(masterName);
   }
 
-  /** The section Sentinel of INFO. */
+  /** The Sentinel section of INFO. */
   void info(Connection connection, InfoLines lines) {
     Topology topology = node.cluster().topology(connection);
     ClusterMember master = findMaster(topology);
@@ -189,8 +189,7 @@ final class SentinelCommands {
   }
 
   /**
-   * SENTINEL IS-MASTER-DOWN-BY-ADDR ip port current-epoch runid: replies with 1 if this node does
-   * not reach that member. It never votes, because the nodes elect their leader among themselves.
+   * SENTINEL IS-MASTER-DOWN-BY-ADDR ip port current-epoch runid: replies with 1 if this node cannot reach that member. It never votes, because the nodes elect their leader among themselves.
    */
   private void isDown(Arguments args, Connection connection, ReplySink reply) {
     String address = args.text(2) + ":" + Numbers.requireInt(args, 3);

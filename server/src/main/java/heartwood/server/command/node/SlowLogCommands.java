@@ -8,7 +8,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.report.SlowLog;
 import java.util.List;
 
-/** SLOWLOG: shows the commands that took long. */
+/** SLOWLOG: shows slow commands. */
 final class SlowLogCommands {
   private static final int DEFAULT_COUNT = 10;
   private static final String BAD_COUNT = "ERR count should be greater than or equal to -1";

@@ -17,7 +17,7 @@ public final class PubSubCommands {
     PublishCommands.register(table);
   }
 
-  /** Registers only those that subscribe and unsubscribe. */
+  /** Registers only the commands that subscribe and unsubscribe. */
   public static void registerSubscribing(CommandTable table, Hub hub) {
     new SubscribeCommands(hub).register(table);
   }

@@ -21,7 +21,7 @@ final class PublishCommands {
         throw new CommandException("ERR PUBSUB is not possible inside a transaction or a script");
       };
 
-  /** Only a revision of the log reaches the subscribers of all nodes. */
+  /** A read-only script cannot publish: its messages could reach all nodes only through the log. */
   private static final String READ_ONLY =
       "ERR Write commands are not allowed from read-only scripts.";
 
@@ -39,7 +39,7 @@ final class PublishCommands {
 
   /**
    * PUBLISH channel message: replies with the number of clients that get it. Inside a transaction
-   * or a script it replies 0, and the message leaves when that is committed.
+   * or a script it replies 0, and the message is sent when the transaction or script commits.
    */
   private static void registerPublish(CommandTable table, String name, Kind kind) {
     NodesCommand outside =

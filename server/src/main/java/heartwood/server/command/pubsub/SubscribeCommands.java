@@ -42,7 +42,7 @@ final class SubscribeCommands {
     }
   }
 
-  /** UNSUBSCRIBE [channel ...]: without a name, from all. */
+  /** UNSUBSCRIBE [channel ...]: without arguments, unsubscribes from all channels. */
   private void remove(ChannelKind kind, Arguments args, Connection connection, ReplySink reply) {
     Subscriptions client = connection.state().subscriptions();
     List<ByteBuffer> all = client.all(kind);

@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the reply of a command that a script calls, and makes a value of Lua of it. Confined to the
+ * Converts the reply of a command that a script calls into a Lua value. Confined to the
  * thread of the script.
  *
  * <p>A command must not fail because of its reply, so this sink never throws. It stops keeping
- * values where the script's budget ends, and {@link #take} then throws.
+ * values when the script's budget runs out, and {@link #take} then throws.
  */
 final class CallReply implements ReplySink {
   private static final LuaString OK = LuaString.of("ok");
@@ -41,7 +41,7 @@ final class CallReply implements ReplySink {
   private boolean isError;
 
   /**
-   * @param maxBytes what the script's budget has left
+   * @param maxBytes the bytes left in the script's budget
    */
   CallReply(Meter meter, RespVersion version, long maxBytes) {
     this.meter = meter;
@@ -54,7 +54,7 @@ final class CallReply implements ReplySink {
     return isError;
   }
 
-  /** Pays for the reply and returns it. */
+  /** Charges the reply to the script's budget and returns it. */
   @Nullable Object take() {
     meter.allocate(bytes);
     meter.steps(written.size());
@@ -268,7 +268,10 @@ final class CallReply implements ReplySink {
     return written.size();
   }
 
-  /** Forgets values, but they stay paid: the budget must not depend on when a command fails. */
+  /**
+   * Discards values without refunding their cost: the budget must not depend on when a command
+   * fails.
+   */
   @Override
   public void rollback(long mark) {
     if (mark < written.size()) {

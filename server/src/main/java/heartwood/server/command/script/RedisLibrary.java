@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 final class RedisLibrary {
   private static final Logger logger = LoggerFactory.getLogger(RedisLibrary.class);
 
-  /** What every script starts from. */
+  /** The initial environment of every script. */
   static final Sandbox SANDBOX = new Sandbox(RedisLibrary::addTo);
 
   /** The field of a table that makes it an error. */
   static final LuaString ERR = LuaString.of("err");
 
-  /** Redis adds it to the errors of commands, and scripts can see it. */
+  /** Redis adds this field to the errors of commands, and scripts can see it. */
   private static final LuaString IS_COUNTED = LuaString.of("ignore_error_stats_update");
 
   private static final String VERSION = "7.4.0";
@@ -96,7 +96,7 @@ final class RedisLibrary {
     return value;
   }
 
-  /** redis.pcall(name, argument ...): the same, but an error is returned as a table. */
+  /** redis.pcall(name, argument ...): like redis.call, but an error is returned as a table. */
   private static @Nullable Object protectedCall(Arguments call) {
     heartwood.server.command.Arguments command;
     try {
@@ -112,7 +112,7 @@ final class RedisLibrary {
     return value;
   }
 
-  /** The arguments as a command, paid for. */
+  /** Converts the Lua arguments to a command, and charges them to the script's budget. */
   private static heartwood.server.command.Arguments command(Arguments call) {
     if (call.count() == 0) {
       throw raised(call, "ERR Please specify at least one argument for this redis lib call");
@@ -224,7 +224,9 @@ final class RedisLibrary {
     return Values.NONE;
   }
 
-  /** redis.set_repl(flags): checks the flags. All that a script writes is on all nodes. */
+  /**
+   * redis.set_repl(flags): checks the flags. A script's writes are always replicated to all nodes.
+   */
   private static Object setReplication(Arguments call) {
     if (call.count() != 1) {
       throw raised(call, "ERR redis.set_repl() requires one argument.");
@@ -242,7 +244,7 @@ final class RedisLibrary {
     return value == null ? 0 : (int) Conversions.toLong(value);
   }
 
-  /** pcall(f, ...) of Lua. It gives the text of a command's error, as in early Redis. */
+  /** Lua's pcall(f, ...). It returns a command's error as a string, as early Redis versions did. */
   private static Object luaProtectedCall(Arguments call) {
     Object function = call.any(1);
     return call.state()

@@ -24,14 +24,17 @@ record Script(byte[] text, Prototype body, boolean hasFlags, boolean isReadOnly)
 
   private static final String NO_WRITES = "no-writes";
 
-  /** The others are about memory, stale replicas and slots, which do not concern scripts here. */
+  /**
+   * The accepted flags. Only {@code no-writes} has an effect: the others concern memory, stale
+   * replicas and slots.
+   */
   private static final Set<String> FLAGS =
       Set.of(NO_WRITES, "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
   /**
    * Compiles a text.
    *
-   * @throws CommandException with Redis' error if it is no script
+   * @throws CommandException with Redis' error if the text is not a valid script
    */
   static Script compile(byte[] text) {
     boolean hasFlags = text.length >= 2 && text[0] == '#' && text[1] == '!';
@@ -46,7 +49,7 @@ record Script(byte[] text, Prototype body, boolean hasFlags, boolean isReadOnly)
         throw new CommandException("ERR Invalid script shebang");
       }
       isReadOnly = readFlags(new String(text, 0, end, StandardCharsets.UTF_8));
-      source = Arrays.copyOfRange(text, end, text.length); // The line's end keeps its number.
+      source = Arrays.copyOfRange(text, end, text.length); // The newline preserves line numbers.
     }
     try {
       return new Script(text, LuaCompiler.compile(NAME, source), hasFlags, isReadOnly);

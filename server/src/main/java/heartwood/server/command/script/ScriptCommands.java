@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** EVAL, EVALSHA, their read-only forms, and SCRIPT. Thread-safe. */
 public final class ScriptCommands {
-  /** The longest script. Compiled, it takes about sixteen times as much. */
+  /** The maximum size of a script's text. The compiled form is about sixteen times as large. */
   private static final int MAX_TEXT_BYTES = 1 << 20;
 
   private static final String UNKNOWN = "NOSCRIPT No matching script. Please use EVAL.";
@@ -26,7 +26,7 @@ public final class ScriptCommands {
     this.table = table;
   }
 
-  /** Registers the commands. Scripts call those of the same table. */
+  /** Registers the commands. Scripts call the commands in the same table. */
   public static void register(CommandTable table) {
     ScriptCommands commands = new ScriptCommands(table);
     table.write("eval", (args, keyspace, reply) -> commands.eval(args, keyspace, false, reply));

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes what a script returns as the client's reply, by the rules of Redis: a number loses its
- * fraction, an array ends at its first nil, and some tables with one field have a meaning. Confined
+ * fraction, an array ends at its first nil, and some tables with one field have a special meaning. Confined
  * to the thread of the script.
  *
- * <p>The script pays for each value, because a small table can hold itself many times.
+ * <p>Each value is charged to the script's budget, because a small table can contain itself many times.
  */
 final class ScriptReply {
   private static final LuaString ERR = LuaString.of("err");
@@ -25,7 +25,7 @@ final class ScriptReply {
   private static final LuaString MAP = LuaString.of("map");
   private static final LuaString SET = LuaString.of("set");
 
-  /** Tables within tables, as deep as Lua's stack in Redis goes. */
+  /** The maximum nesting of tables. It matches the depth of Lua's stack in Redis. */
   private static final int MAX_DEPTH = 7_990;
 
   private static final int BYTES_A_VALUE = 16;

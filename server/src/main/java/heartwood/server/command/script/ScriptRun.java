@@ -30,17 +30,22 @@ import org.jspecify.annotations.Nullable;
  * cluster.
  */
 final class ScriptRun {
-  /** Together they take between one and seven seconds. */
+  /** The step limit of a script. This many steps take between one and seven seconds. */
   static final long MAX_STEPS = 500_000_000;
 
-  /** Of everything that the script creates or writes, whether or not it is still in use. */
+  /**
+   * The limit on all bytes that a script creates or writes, whether or not they are still in use.
+   */
   static final long MAX_BYTES = 256 << 20;
 
   private static final int STEPS_A_CALL = 50;
   private static final int STEPS_A_ROW = 100;
   private static final int NANOS_A_STEP = 10;
 
-  /** A read on the apply thread may take about as long as a few hundred rows. */
+  /**
+   * The number of steps between checks of the read budget. A read on the apply thread may take
+   * about as long as visiting a few hundred rows.
+   */
   private static final int STEPS_PER_LOOK = 1_000;
 
   private final CommandTable table;
@@ -107,7 +112,7 @@ final class ScriptRun {
         : " script: " + Sha1.hex(sha1) + ", on @" + chunk + ":" + error.line() + ".";
   }
 
-  /** The protocol in which replies become values of Lua. */
+  /** Sets the protocol version used to convert replies to Lua values. */
   void setVersion(RespVersion chosen) {
     version = chosen;
   }
@@ -121,7 +126,7 @@ final class ScriptRun {
     return spec == null || spec.facts().clusterVersion() > keyspace.rules() ? null : spec;
   }
 
-  /** Calls a command. Its reply, or the reason why it is refused, becomes a value of Lua. */
+  /** Calls a command. Its reply, or the reason why it is refused, becomes a Lua value. */
   CallReply call(Arguments args) {
     meter.steps(STEPS_A_CALL);
     CallReply reply = new CallReply(meter, version, MAX_BYTES - meter.bytesUsed());
@@ -133,7 +138,7 @@ final class ScriptRun {
     } else if (spec != null && isReadOnly && mayWrite(spec)) {
       reply.error("ERR Write commands are not allowed from read-only scripts.");
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
-      paidRows = keyspace.budget().visitedRows(); // A read also counts the time of the script.
+      paidRows = keyspace.budget().visitedRows(); // In a read, this includes script time.
       CommandCall.inner(spec, args, database, keyspace, reply);
       pay();
     } else {
@@ -143,8 +148,8 @@ final class ScriptRun {
   }
 
   /**
-   * Scripts neither read nor change the past: what can be read of it may differ while a revision is
-   * being written.
+   * Whether scripts may not call a command. Scripts neither read nor change the past, because the
+   * readable history may differ while a revision is being written.
    */
   private static boolean isForbidden(CommandSpec spec) {
     return spec.has(CommandFlag.NOSCRIPT) || spec.isIn(AclCategory.HISTORY);
@@ -154,7 +159,7 @@ final class ScriptRun {
     return spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE);
   }
 
-  /** Pays for the rows that a command has visited and written. */
+  /** Charges the script for the rows that a command has visited and written. */
   private void pay() {
     long rows = keyspace.budget().visitedRows();
     long bytes = keyspace.writer().writtenBytes();
@@ -164,7 +169,7 @@ final class ScriptRun {
     paidBytes = bytes;
   }
 
-  /** Commands about the connection: a script has none, but a few make sense to it. */
+  /** Runs the few connection commands that make sense in a script, which has no connection. */
   private void callOwn(Arguments args, boolean isKnown, ReplySink reply) {
     if (args.is(0, "ping") && args.count() <= 2) {
       if (args.count() == 1) {
@@ -191,7 +196,7 @@ final class ScriptRun {
     }
   }
 
-  /** The connection keeps its database. */
+  /** Selects a database for the script only. The connection's database does not change. */
   private void select(Arguments args, ReplySink reply) {
     try {
       int chosen = Numbers.requireInt(args, 1);

@@ -26,7 +26,7 @@ final class Sha1 {
     return HexFormat.of().formatHex(sha1);
   }
 
-  /** The SHA-1 that 40 hexadecimal digits name, in any case; null for any other text. */
+  /** Parses a SHA-1 from 40 hexadecimal digits, ignoring case. Returns null for any other text. */
   static byte @Nullable [] parse(byte[] bytes, int offset, int length) {
     if (length != HEX_DIGITS) {
       return null;

@@ -15,8 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumSet;
 
 /**
- * Internal commands that carry a write and say who has sent it. So a client that has chosen NOLOOP
- * does not hear of its own changes, although another node may have led.
+ * Internal commands that carry a write and identify its sender. A NOLOOP client is therefore not notified of its own changes, even if another node is the leader.
  *
  * <pre>
  *   argument 0   "sign"
@@ -46,8 +45,7 @@ public record SignedWrites(CommandSpec adding, CommandSpec freeing) {
   }
 
   /**
-   * Whether a command can be signed. One that the audit log records stays as it is, and so does one
-   * that may wait.
+   * Whether a command can be signed. Audited commands and blocking commands cannot.
    */
   public boolean canSign(CommandSpec spec) {
     return spec.isWrite()

@@ -131,7 +131,10 @@ public final class TrackingCommands {
       }
     }
 
-    /** The former prefixes and the new ones, which must not overlap. Without any, all keys. */
+    /**
+     * Combines the existing prefixes with the new ones, which must not overlap. With no prefix, all
+     * keys match.
+     */
     private List<ByteBuffer> allPrefixes(List<ByteBuffer> former) {
       for (int i = 0; i < prefixes.size(); i++) {
         requireApart(prefixes.get(i), former, "an existing");
@@ -199,7 +202,10 @@ public final class TrackingCommands {
     }
   }
 
-  /** CLIENT GETREDIR: replies with the client that gets the invalidations, 0, or -1 without any. */
+  /**
+   * CLIENT GETREDIR: replies with the id of the client that gets the invalidations, 0 if they are
+   * not redirected, or -1 if tracking is off.
+   */
   private static void redirect(Arguments args, Connection connection, ReplySink reply) {
     reply.integer(connection.state().tracking().redirect());
   }
@@ -220,7 +226,7 @@ public final class TrackingCommands {
     reply.array(prefixes.size());
     prefixes.forEach(prefix -> reply.bulk(prefix.duplicate()));
     if (client.isChosen()) {
-      client.choose(); // This command does not use up the choice.
+      client.choose(); // Keep the CLIENT CACHING choice for the next command.
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * The commands of client-side caching: CLIENT TRACKING and its companions, and the internal
- * commands that say who has sent a write. {@link heartwood.server.tracking} has the clients and
+ * The commands of client-side caching: CLIENT TRACKING and related commands, and the internal
+ * commands that identify the sender of a write. {@link heartwood.server.tracking} has the clients and
  * their keys.
  */
 @NullMarked

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command between MULTI and EXEC. A command about the connection runs on the client's node when
- * EXEC arrives, and then takes its reply along. Confined to the client's event loop.
+ * EXEC arrives, and its reply is stored here. Confined to the client's event loop.
  */
 public final class QueuedCommand {
   private final CommandSpec spec;

@@ -3,9 +3,9 @@ package heartwood.server.command.transaction;
 /**
  * A key that a transaction depends on. Immutable; the array is not changed.
  *
- * @param revision that wrote the key last when it was watched; 0 if it did not exist
+ * @param revision the revision of the key's last write at the time of WATCH; 0 if the key did not exist
  */
 public record WatchedKey(int database, byte[] key, long revision) {
-  /** What a transaction needs for it besides the key. */
+  /** The encoded size of a watched key, not counting the key itself. */
   public static final int HEAD_BYTES = 14;
 }

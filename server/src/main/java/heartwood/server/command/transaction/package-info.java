@@ -1,5 +1,5 @@
 /**
- * Transactions: how queued commands become one command of the log, and how that runs.
+ * Transactions: how queued commands become one command of the log, and how that command runs.
  *
  * <p>The client's own node queues the commands ({@code TransactionPath} in {@code dispatch}) and
  * sends them as one {@link heartwood.server.command.transaction.TransactionRequest}. So a
