@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Watches the disk space for a node's data. Uses its own thread, because even reading the amount of
  * free space may take long. Thread-safe.
  *
- * <p>When there is less room than the mark, a leader refuses commands that add data, and hands
+ * <p>When there is less room than the mark ({@code disk-min-free}), a leader refuses commands that add data, and hands
  * leadership to a node with more room. Without this, the disk would become full and the node would
  * stop. Only the leader refuses commands, before it logs them, because every node must apply a
  * logged command.
@@ -38,8 +38,8 @@ public final class DiskSpace implements AutoCloseable {
   private static final long SHORTEST_LOOK_MILLIS = 10;
 
   /**
-   * The write speed of a fast disk. It determines the next check: the less room there is above the
-   * mark, the sooner it comes.
+   * The write speed of a fast disk, used to schedule the next check. The less room there is above
+   * the mark, the sooner that check runs.
    */
   private static final long MAX_BYTES_PER_MILLI = 1 << 20;
 
@@ -50,8 +50,8 @@ public final class DiskSpace implements AutoCloseable {
   private static final int MARGIN = 8;
 
   /**
-   * The number of checks without new growth before another checkpoint. While the disk fills up, a
-   * checkpoint might take the last free space.
+   * The number of checks in which disk usage must not grow before a checkpoint is requested. While
+   * the disk fills up, a checkpoint might take the last free space.
    */
   private static final int STEADY_LOOKS = 4;
 
@@ -130,7 +130,7 @@ public final class DiskSpace implements AutoCloseable {
         TimeUnit.MILLISECONDS);
   }
 
-  /** Checks an amount of free disk space, and returns the room above the mark. */
+  /** Updates the status from the given free disk space, and returns the room above the mark. */
   long look(long freeDiskBytes) {
     long mark = minFreeBytes.getAsLong();
     boolean wasLow = isLow();

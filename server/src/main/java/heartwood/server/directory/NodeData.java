@@ -226,7 +226,7 @@ public final class NodeData {
       Applied applied = files.store().applied();
       if (!applied.isLost() && LogVerdict.reconcile(applied, log) == LogVerdict.DISCARD) {
         logger.info(
-            "log was reset, because it did not continue from the state baseIndex={}",
+            "log was reset because it does not match the state's last entry baseIndex={}",
             log.baseIndex());
       }
       return new NodeData(directory, identity, log, files, mark);
@@ -314,8 +314,8 @@ public final class NodeData {
         }
       }
     } catch (LogException.Corrupt damage) {
-      return null; // The damaged entry may be a configuration. Other nodes can replace it if there
-      // are any.
+      // The damaged entry may be a configuration. Other nodes, if any, can replace it.
+      return null;
     }
     return last;
   }
@@ -415,7 +415,10 @@ public final class NodeData {
         : ListenAddress.complete(config, MembershipDesk.address(self));
   }
 
-  /** Marks the state as damaged if that caused a failure. Returns whether it did. */
+  /**
+   * Marks the state as damaged if the failure was caused by corruption. Returns whether it was
+   * marked.
+   */
   public boolean noteDamage(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof StorageException.Corrupt) {

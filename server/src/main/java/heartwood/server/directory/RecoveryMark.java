@@ -70,7 +70,7 @@ public record RecoveryMark(String clusterName, String line) {
   }
 
   /**
-   * Explains why a log belongs to another cluster than the configuration names. Empty if the reason
+   * Explains why a log belongs to a different cluster from the configured one. Empty if the reason
    * is unknown.
    */
   static String renamed(Path directory) {

@@ -76,7 +76,7 @@ public final class StateFiles implements AutoCloseable {
   }
 
   /**
-   * Creates the state of a new node. Accepts what an interrupted start has left, but refuses a
+   * Creates the state of a new node. Accepts the files left by an interrupted start, but refuses a
    * state whose log is missing.
    */
   public static void create(Path path, Applied applied, LmdbOptions options) {

@@ -16,9 +16,10 @@ import java.util.Map;
 public final class BusiestKeys {
   /*
    * A write costs one subtraction, unless it holds a sampled byte. The distance between samples
-   * varies, so keys that write in turns are all seen. The table follows Space-Saving (Metwally,
-   * Agrawal and El Abbadi, 2005): a new key replaces the lightest one and inherits its weight, so a
-   * key with more than 1/MAX_KEYS of the samples is never lost. Only its own samples are reported.
+   * varies, so keys that are written alternately are all seen. The table follows Space-Saving
+   * (Metwally, Agrawal and El Abbadi, 2005): a new key replaces the lightest one and inherits its
+   * weight, so a key with more than 1/MAX_KEYS of the samples is never lost. Only its own samples
+   * are reported.
    */
   private static final int MEAN_SAMPLE_BYTES = 32 << 10;
   private static final int MAX_KEYS = 64;
@@ -48,7 +49,7 @@ public final class BusiestKeys {
   private long bytesUntilSample = MEAN_SAMPLE_BYTES;
   private long drawCount;
 
-  /** Counts a write. If this returns true, the caller must name its key to {@link #sample}. */
+  /** Counts a write. If this returns true, the caller must pass the key to {@link #sample}. */
   boolean isSampled(long bytes) {
     bytesUntilSample -= bytes;
     return bytesUntilSample < 0;
@@ -90,7 +91,7 @@ public final class BusiestKeys {
     return text.toString();
   }
 
-  /** Up to ten keys, the busiest first. A single sample says nothing about a key. */
+  /** Up to ten keys, the busiest first. Keys with only one sample are left out, because that may be chance. */
   public synchronized List<Key> top() {
     return tallies.values().stream()
         .filter(each -> each.samples > 1)

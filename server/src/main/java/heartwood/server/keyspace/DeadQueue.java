@@ -24,7 +24,8 @@ final class DeadQueue {
   static final byte[] FORMAT = {1};
 
   /**
-   * The revision under which purged values are queued. No moment can show them, so they come first.
+   * The revision under which purged values are queued. They cannot be read at any revision, so they
+   * are swept first.
    */
   private static final long PURGED = 0;
 
@@ -97,7 +98,10 @@ final class DeadQueue {
     };
   }
 
-  /** Writes the floor again, so that the store removes the old rows from the disk soon. */
+  /**
+   * Sweeps a purged object. Once it is gone, rewrites its floor so that the store soon removes the
+   * old rows from disk.
+   */
   private boolean sweepPurged(long objectId) {
     boolean isGone = sweepObject(objectId);
     byte[] floorKey = KeyLayout.floorKey(KeyLayout.objectPosition(objectId));

@@ -169,7 +169,7 @@ final class DirectoryRow {
     return (flags(row) & IS_MOVED) != 0;
   }
 
-  /** Whether the row has the following three numbers. */
+  /** Whether the row stores the number of expiring elements and their first and last expiry. */
   static boolean mayElementsExpire(ByteBuffer row) {
     return (flags(row) & MAY_ELEMENTS_EXPIRE) != 0;
   }

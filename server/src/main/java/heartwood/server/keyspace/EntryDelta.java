@@ -22,8 +22,8 @@ final class EntryDelta {
     long revision = view.context().revision();
     long stampMillis = past.stampOf(revision);
     if (past.revisionAt(stampMillis) == revision) {
-      return 0; // The end of an entry, where the counts are right. Moments given by a time always
-      // are.
+      // Counts are exact at the end of an entry. A moment given as a time is always at one.
+      return 0;
     }
     long before = entryEndBefore(past, revision);
     ReadTxn then = past.at(before);

@@ -35,7 +35,7 @@ record Exclusion(
     return revision >= fromRevision && revision < Math.min(untilRevision, lastRevision);
   }
 
-  /** The same exclusion, ended by the revision that removed the pattern from the settings. */
+  /** Returns a copy of this exclusion that ends at the revision that removed its pattern. */
   Exclusion endedIn(long revision) {
     return new Exclusion(pattern, glob, fromRevision, revision, firstObjectId);
   }

@@ -107,7 +107,7 @@ final class Exclusions {
   }
 
   /**
-   * The exclusion that hides a moment of a key, or null. If there are several, the one that ends
+   * The exclusion that hides a key at the given revision, or null. If there are several, the one that ends
    * last.
    */
   @Nullable Exclusion hiding(byte[] key, long revision, long lastRevision) {
@@ -121,7 +121,7 @@ final class Exclusions {
     return last;
   }
 
-  /** Whether a moment of some key is hidden. */
+  /** Whether any exclusion hides keys at the given revision. */
   boolean hideSome(long revision, long lastRevision) {
     return all.stream().anyMatch(each -> each.hides(revision, lastRevision));
   }

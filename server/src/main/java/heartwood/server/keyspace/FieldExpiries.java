@@ -70,7 +70,7 @@ final class FieldExpiries {
     return countDue(keyspace.reads());
   }
 
-  /** The same, but reads the elements from another transaction. */
+  /** Like {@link #countDue()}, but reads the elements from the given transaction. */
   long countDue(ReadTxn elements) {
     long first = entry.firstElementExpiry();
     if (first == KeyEntry.NO_EXPIRY) {
@@ -161,7 +161,10 @@ final class FieldExpiries {
     }
   }
 
-  /** Before the first expiry, a scan would only step over dead keys. */
+  /**
+   * The raw key where scans start: that of the first expiry. An earlier start would only step over
+   * deleted keys.
+   */
   private byte[] begin() {
     return KeyLayout.fieldExpiryPosition(entry.objectId(), entry.firstElementExpiry());
   }

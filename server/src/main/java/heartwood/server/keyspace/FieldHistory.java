@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * that set or deleted it, and for each revision that replaced the whole value, even if the field
  * did not exist. Confined to the thread of its keyspace, valid until the next write.
  *
- * <p>The value of a set's member is "1". That of a sorted set's is its score, as the 8 bytes of a
+ * <p>The value of a set's member is "1". The value of a sorted set's member is its score, as the 8 bytes of a
  * double.
  *
  * <p>The events of the key divide time into stretches, and during each stretch the key refers to
@@ -55,7 +55,7 @@ public final class FieldHistory {
     this.visitor = visitor;
   }
 
-  /** As {@link KeyHistory#walk}. */
+  /** Like {@link KeyHistory#walk}, but visits the events of the field. */
   public boolean walk(long from, long to) {
     stretchLast = to;
     if (!keyHistory.walk(from, to, this::onKeyEvent)) {
@@ -72,7 +72,7 @@ public final class FieldHistory {
     return true;
   }
 
-  /** As {@link KeyHistory#base}. */
+  /** Like {@link KeyHistory#base}, but returns the value of the field. */
   public @Nullable KeyEvent base() {
     return base;
   }
@@ -130,7 +130,8 @@ public final class FieldHistory {
   }
 
   /**
-   * Whether a field had expired by its own expiry. Its event shows that expiry, but not the key's.
+   * Whether the field's own expiry had passed at the stamp. A field's event shows that expiry, but
+   * not the key's.
    */
   private static boolean tellsItsEnd(KeyEvent field, long stampMillis) {
     return field.expiry() != KeyEntry.NO_EXPIRY && field.expiry() <= stampMillis;

@@ -29,10 +29,10 @@ public final class GlobPattern {
   }
 
   /**
-   * The same, for a read that may match many texts.
+   * Like {@link #matches(byte[])}, but charges the work to the budget of a read.
    *
    * @param budget counts the work; null if none of it is counted
-   * @throws LongReadException when the read must run elsewhere
+   * @throws LongReadException when the read must run on another thread
    */
   public boolean matches(byte[] text, @Nullable ReadBudget budget) {
     if (matchesAll) {

@@ -151,7 +151,10 @@ public final class HashValue {
     keyspace.writer().putElement(entry, rawKey, encode(rawKey, field, value, expiry));
   }
 
-  /** Removes a field, and the key with its last field. Returns whether the field existed. */
+  /**
+   * Removes a field, and deletes the key if that was its last field. Returns whether the field
+   * existed.
+   */
   public boolean remove(byte[] field) {
     if (!entry.exists()) {
       return false;
@@ -193,7 +196,7 @@ public final class HashValue {
     scan().randomDistinct(count, size(), each(visitor));
   }
 
-  /** Visits {@code count} fields, each drawn at random from all. */
+  /** Visits {@code count} random fields. A field may be drawn more than once. */
   public void randomRepeated(long count, Visitor visitor) {
     scan().randomRepeated(count, size(), each(visitor));
   }

@@ -71,7 +71,7 @@ final class HistoryRules {
     return row != null && row.born() < exclusion.fromRevision();
   }
 
-  /** Whether to check if a key that is written again has too many versions. */
+  /** Whether this write should check the key for too many versions. */
   boolean isTrimDue(KeyEntry entry, CommandContext context) {
     return Trimming.isDue(settings, context, entry.rawKey);
   }

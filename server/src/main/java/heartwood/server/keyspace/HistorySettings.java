@@ -34,7 +34,10 @@ public record HistorySettings(
   /** The longest pattern. */
   public static final int MAX_PATTERN_BYTES = 1024;
 
-  /** The highest limit, because a write may have to read this many versions. */
+  /**
+   * The highest allowed version limit. It is capped because a write may have to read this many
+   * versions.
+   */
   public static final int MAX_VERSIONS_PER_KEY = 10_000;
 
   private static final byte FORMAT = 1;

@@ -20,7 +20,7 @@ final class KeptCount {
     set(value);
   }
 
-  /** Loads the stored value, or another one if nothing is stored. */
+  /** Loads the stored value, or uses {@code otherwise} if nothing is stored. */
   void read(ReadTxn txn, byte counter, long otherwise) {
     Row row = txn.get(KeyLayout.counterKey(counter));
     set(row == null ? otherwise : row.value().getLong(row.value().position() + 1));

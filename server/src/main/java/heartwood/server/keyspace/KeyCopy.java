@@ -44,7 +44,7 @@ final class KeyCopy {
     copyElements(fromObject, KeyLayout.objectPosition(fromObject), to);
   }
 
-  /** Copies the elements of an object from a raw key on. */
+  /** Copies the elements of an object, starting at the given raw key. */
   void copyElements(long fromObject, byte[] fromRawKey, KeyEntry to) {
     byte[] position = fromRawKey;
     byte[] end = KeyLayout.objectPosition(fromObject + 1);

@@ -48,8 +48,8 @@ public final class KeyDiff {
   public interface Visitor {
     /**
      * @param type at the second moment, or at the first if the key is gone at the second
-     * @param firstRevision that wrote the value of the first moment, or 0 if there was none
-     * @param secondRevision that wrote or deleted the value of the second moment; 0 if the key has
+     * @param firstRevision the revision that wrote the value of the first moment, or 0 if there was none
+     * @param secondRevision the revision that wrote or deleted the value of the second moment; 0 if the key has
      *     expired. For a hash that has only lost expired fields, the first revision again
      */
     boolean key(byte[] key, Change change, KeyType type, long firstRevision, long secondRevision);
@@ -73,7 +73,7 @@ public final class KeyDiff {
   private long visitedRows;
 
   /**
-   * @param present whose past the two moments belong to
+   * @param present the keyspace whose past the two moments belong to
    * @param first the state at {@code firstRevision}
    * @param second the state at {@code secondRevision}, which is not lower
    */
@@ -116,7 +116,10 @@ public final class KeyDiff {
     return 0;
   }
 
-  /** Whether a cursor is valid. A cursor of the other way is not. */
+  /**
+   * Whether a cursor is valid for this comparison. A cursor from the other of the two search
+   * methods is not.
+   */
   public boolean accepts(long cursor) {
     return cursor == 0 || (cursor > 0 && (cursor & 1) == (isOneNamespace ? 0 : 1));
   }
@@ -309,7 +312,7 @@ public final class KeyDiff {
   /**
    * Visits a key if it has changed.
    *
-   * @param deleted the revision that has deleted it, if one has; 0: it has expired
+   * @param deleted the revision that deleted the key, or 0 if it expired
    */
   private void compare(@Nullable KeyEntry before, @Nullable KeyEntry after, long deleted) {
     if (before == null && after == null) {

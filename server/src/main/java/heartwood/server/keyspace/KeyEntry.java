@@ -30,7 +30,7 @@ public final class KeyEntry {
    */
   boolean isStored;
 
-  /** Subscribers were told that the key had expired, or is new. */
+  /** Whether the "expired" and "new" events of this key, if any, were already emitted. */
   boolean isAnnounced;
 
   long storedExpiry = NO_EXPIRY;
@@ -163,7 +163,10 @@ public final class KeyEntry {
     return expiry;
   }
 
-  /** Takes effect with the next save. A time in the past then deletes the key. */
+  /**
+   * Sets the expiry, which takes effect at the next save. If it is in the past, the save deletes
+   * the key.
+   */
   public void setExpiry(long millis) {
     expiry = millis;
   }
@@ -271,7 +274,7 @@ public final class KeyEntry {
     setPayload(bytes, offset, length);
   }
 
-  /** Sets the type's own details. The array is read when the entry is saved. */
+  /** Sets the type-specific payload. The array is read when the entry is saved. */
   void setPayload(byte[] bytes, int offset, int length) {
     payload = bytes;
     payloadOffset = offset;

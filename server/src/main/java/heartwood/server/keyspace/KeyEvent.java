@@ -55,7 +55,7 @@ public record KeyEvent(
         value);
   }
 
-  /** The same event with another revision. */
+  /** Returns a copy of this event with the given revision. */
   KeyEvent in(long laterRevision) {
     return new KeyEvent(laterRevision, type, objectId, size, expiry, goneAt, value);
   }

@@ -20,7 +20,7 @@ public record KeyEventFlags(Set<KeyEventClass> classes, boolean toKeyspace, bool
 
   public static final KeyEventFlags NONE = new KeyEventFlags(Set.of(), false, false);
 
-  /** Redis' reason to refuse a value. */
+  /** Redis' error message for an invalid value. */
   public static final String INVALID = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
 
   /** Reads the letters; null if one is unknown. */

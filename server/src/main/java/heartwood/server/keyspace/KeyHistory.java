@@ -121,7 +121,7 @@ public final class KeyHistory {
     }
   }
 
-  /** A floor, cut off at a revision. */
+  /** Returns the floor, capped at the given revision. */
   private Floor until(Floor found, long revision) {
     long first = Math.min(found.revision(), revision);
     return new Floor(found.reason(), first, keyspace.stampOf(first));
@@ -218,8 +218,8 @@ public final class KeyHistory {
   }
 
   /**
-   * The other key that an operation of a revision wrote besides this one, as RENAME does; null if
-   * there is none, or more than one.
+   * The second key that the given operation wrote in a revision, as with RENAME. Null if it wrote
+   * no other key, or more than one.
    */
   public byte @Nullable [] otherKeyOf(long revision, int operation) {
     Keyspace then = keyspace.at(revision, 0);

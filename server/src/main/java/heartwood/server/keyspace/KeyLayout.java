@@ -256,7 +256,9 @@ final class KeyLayout {
     return raw;
   }
 
-  /** An element that is found by its bytes: the field of a hash, the member of a set. */
+  /**
+   * The raw key of an element that is looked up by its bytes, such as a hash field or a set member.
+   */
   byte[] memberKey(long objectId, byte kind, byte[] member) {
     byte[] raw = new byte[MEMBER_HEAD + tailLength(member)];
     putElementHead(raw, objectId, kind);
@@ -280,7 +282,7 @@ final class KeyLayout {
     return raw;
   }
 
-  /** The row that lists the field of a field row under a time. */
+  /** The raw key of the row that indexes a field by its expiry. */
   static byte[] fieldExpiryKey(byte[] fieldKey, long expiry) {
     byte[] raw = new byte[fieldKey.length + 8];
     System.arraycopy(fieldKey, 0, raw, 0, ELEMENT_HEAD - 1);
@@ -438,7 +440,7 @@ final class KeyLayout {
     return raw;
   }
 
-  /** A copy of a buffer's bytes, whose position does not change. */
+  /** Copies the remaining bytes of a buffer without changing its position. */
   static byte[] bytes(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(buffer.position(), bytes);

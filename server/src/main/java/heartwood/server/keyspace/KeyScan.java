@@ -66,12 +66,12 @@ public final class KeyScan {
     return 0;
   }
 
-  /** The directory rows of the selected database from a cursor on, expired ones included. */
+  /** The directory rows of the selected database starting at a cursor, expired ones included. */
   static Cursor rows(Keyspace keyspace, long cursorValue) {
     return rows(keyspace, keyspace.databases().counts().namespace, cursorValue);
   }
 
-  /** The same of any namespace. */
+  /** Like {@link #rows(Keyspace, long)}, but for the given namespace. */
   static Cursor rows(Keyspace keyspace, int namespace, long cursorValue) {
     int slot = (int) Math.min(cursorValue >>> HASH_BITS, Slots.COUNT);
     long hash = slot == Slots.COUNT ? 0 : (cursorValue & HASH_MASK) << UNUSED_BITS;

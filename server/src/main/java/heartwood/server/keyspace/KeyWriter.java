@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #touch}: that saves the entry once, before the next key is read.
  */
 public final class KeyWriter {
-  /** What a write takes beside its value: its key, the rows of indexes, and their headers. */
+  /**
+   * The overhead of a write in addition to its value: its key, its index rows and their headers.
+   */
   private static final int BYTES_A_WRITE = 256;
 
   /**
-   * How much one revision may change: it is in memory as a whole, twice for a moment. The same on
-   * all nodes, whatever their memory.
+   * The most bytes that one revision may change. A revision is held entirely in memory, and for a
+   * short time there are two copies. The limit is the same on all nodes, however much memory they
+   * have.
    */
   private static final long MAX_REVISION_BYTES = 256 << 20;
 
@@ -98,8 +101,7 @@ public final class KeyWriter {
   }
 
   /**
-   * About how many bytes of memory the writes of this revision take until it is committed. The same
-   * on every node, so a script can pay for them.
+   * About how many bytes of memory the writes of this revision take until it is committed. The number is the same on every node, so it can be charged to a script's budget.
    */
   public long writtenBytes() {
     return writtenBytes + writeCount * BYTES_A_WRITE;
@@ -115,12 +117,15 @@ public final class KeyWriter {
     return expiredKeys.kept();
   }
 
-  /** The same number for fields. Fields of a deleted key do not count. */
+  /**
+   * The number of expired fields that committed revisions have deleted or overwritten. Fields of a
+   * deleted key do not count.
+   */
   public long expiredFieldCount() {
     return expiredFields.kept();
   }
 
-  /** Expired fields were deleted or overwritten. */
+  /** Counts expired fields that were deleted or overwritten. */
   void countExpiredFields(long more) {
     expiredFields.add(more);
   }
@@ -223,7 +228,7 @@ public final class KeyWriter {
   }
 
   /**
-   * Tells subscribers what comes before the command's own event: the key had expired, or is new.
+   * Emits the events that precede the command's own event: that the key has expired, or that it is new.
    *
    * @param isReplaced whether the key is new even if it existed, because it gets the value of
    *     another
@@ -247,7 +252,7 @@ public final class KeyWriter {
   }
 
   /**
-   * Queues a dead object. If no moment of the past can show it, it does not wait for the horizon.
+   * Queues a dead object. If no read of the past can see it, it is swept without waiting for the horizon.
    */
   private static void queueDead(WriteTxn txn, KeyEntry entry, @Nullable Exclusion exclusion) {
     boolean isForgotten =
@@ -328,7 +333,7 @@ public final class KeyWriter {
     return keyspace.state().nextObjectId().next();
   }
 
-  /** Writes a row below the object of a key. */
+  /** Writes an element row of a key's object. */
   void putElement(KeyEntry entry, byte[] rawKey, byte[] value) {
     writeCount++;
     writtenBytes += value.length;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its other jobs are in separate classes: {@link Databases} selects, swaps and empties
  * databases, {@link KeyWriter} changes keys, {@link HistoryRules} decides how much history is kept,
- * {@link CommandClock} has the command's time, {@link KeyspaceEvents} what subscribers are told,
- * {@link KeyspaceChanges} what clients must read again, and {@link ReadBudget} limits long reads.
+ * {@link CommandClock} has the command's time, {@link KeyspaceEvents} collects events for subscribers,
+ * {@link KeyspaceChanges} collects cache invalidations, and {@link ReadBudget} limits long reads.
  *
  * <p>The apply thread has one keyspace for the life of its store: {@link #load} after it opened or
  * installed a state, then for each revision {@link #begin}, commands, {@link #commit} or {@link
@@ -65,7 +65,7 @@ public final class Keyspace {
 
   private @Nullable ReadTxn reads;
 
-  /** The same transaction as {@link #reads} while a revision is written, else null. */
+  /** The write transaction, which is also {@link #reads}; null unless a revision is written. */
   private @Nullable WriteTxn writes;
 
   private IntSupplier rules = () -> 0;
@@ -242,14 +242,14 @@ public final class Keyspace {
   }
 
   /**
-   * The cluster's version, by whose rules a write runs. A write may only do something new if this
-   * is high enough, because nodes also apply entries that are older than their program.
+   * The cluster version, which selects the rules for writes. New behaviour must depend on this
+   * version, because nodes also apply entries that an older release wrote.
    */
   public int rules() {
     return rules.getAsInt();
   }
 
-  /** A random number from which the random numbers of a script begin. */
+  /** A seed for a script's random number generator. */
   public int randomSeed() {
     return (int) random.next();
   }
@@ -258,12 +258,12 @@ public final class Keyspace {
     return budget;
   }
 
-  /** Where commands tell subscribers what they have done, and publish messages. */
+  /** The collector for keyspace notifications and published messages. */
   public KeyspaceEvents events() {
     return events;
   }
 
-  /** Which keys the present revision changes, for clients that keep copies. */
+  /** The keys that the current revision changes, for client-side caching. */
   public KeyspaceChanges changes() {
     return changes;
   }
@@ -367,7 +367,7 @@ public final class Keyspace {
     return new ListValue(this, entry);
   }
 
-  /** An empty list that replaces a value of any type with its first element. */
+  /** An empty list. Adding its first element replaces the key's old value, whatever its type. */
   public ListValue listOver(KeyEntry entry) {
     entry.setAbsent();
     return new ListValue(this, entry);
@@ -383,7 +383,7 @@ public final class Keyspace {
     return new SetValue(this, entry);
   }
 
-  /** An empty set that replaces a value of any type with its first member. */
+  /** An empty set. Adding its first member replaces the key's old value, whatever its type. */
   public SetValue setOver(KeyEntry entry) {
     entry.setAbsent();
     return new SetValue(this, entry);
@@ -399,7 +399,9 @@ public final class Keyspace {
     return new SortedSetValue(this, entry);
   }
 
-  /** An empty sorted set that replaces a value of any type with its first member. */
+  /**
+   * An empty sorted set. Adding its first member replaces the key's old value, whatever its type.
+   */
   public SortedSetValue sortedSetOver(KeyEntry entry) {
     entry.setAbsent();
     return new SortedSetValue(this, entry);
@@ -481,7 +483,7 @@ public final class Keyspace {
     return row == null ? null : Floor.of(row.value());
   }
 
-  /** The latest rows of the store, also while no command is running. */
+  /** The latest rows of the store, even while no command is running. */
   ReadTxn latest() {
     ReadTxn latest = writes != null ? writes : loaded;
     if (latest == null) {
@@ -516,7 +518,7 @@ public final class Keyspace {
   WriteTxn writes() {
     WriteTxn begun = writes;
     if (begun == null) {
-      throw new IllegalStateException("a read command writes");
+      throw new IllegalStateException("a read-only command tried to write");
     }
     return begun;
   }

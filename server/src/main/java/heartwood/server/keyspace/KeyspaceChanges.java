@@ -6,26 +6,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects which keys a revision changes, for clients that keep copies of what they have read. It
- * comes out when the revision is committed, and never if it is discarded. Confined to the thread of
- * its keyspace.
+ * Collects the keys that a revision changes, for client-side caching. The listener receives them
+ * when the revision is committed, and never if it is discarded. Confined to the thread of its
+ * keyspace.
  *
- * <p>Unlike {@link KeyspaceEvents}, this also tells what a node applies after its start: a client
- * that forgets a copy too often only reads again.
+ * <p>Unlike {@link KeyspaceEvents}, this class also reports the entries that a node replays at
+ * startup. An unnecessary invalidation only costs the client another read.
  */
 public final class KeyspaceChanges {
-  /** The author of a change that no client has signed. */
+  /** The author of a change that is not attributed to a client. */
   public static final long NO_AUTHOR = 0;
 
   /** Gets the changes of committed revisions. Called on the keyspace's thread. */
   public interface Listener {
-    /** Whether any client keeps copies. */
+    /** Whether any client uses client-side caching. */
     boolean isWanted();
 
     /**
-     * Some keys have changed, in any database.
+     * Called when keys have changed, in any database.
      *
-     * @param author the client that made the change, if it has signed it
+     * @param author the client that made the change, or {@code NO_AUTHOR}
      */
     void onChanged(Set<ByteBuffer> keys, long author);
 
@@ -44,12 +44,12 @@ public final class KeyspaceChanges {
     listener = newListener;
   }
 
-  /** The present revision was made by this client. */
+  /** Attributes the current revision to the given client. */
   public void sign(long newAuthor) {
     author = newAuthor;
   }
 
-  /** A key was written or deleted. Its bytes must not change afterwards. */
+  /** Records that a key was written or deleted. Its bytes must not change afterwards. */
   void add(byte[] key) {
     Listener present = listener;
     if (present != null && present.isWanted()) {
@@ -57,7 +57,7 @@ public final class KeyspaceChanges {
     }
   }
 
-  /** A database was emptied or exchanged. */
+  /** Records that a database was flushed or swapped. */
   void addAll() {
     areAll = true;
   }

@@ -2,7 +2,7 @@ package heartwood.server.keyspace;
 
 import java.util.List;
 
-/** Something that a committed revision tells. The byte arrays must not be changed. */
+/** An event that a committed revision emits. The byte arrays must not be changed. */
 public sealed interface KeyspaceEvent {
   /**
    * A command did something to a key.
@@ -21,7 +21,7 @@ public sealed interface KeyspaceEvent {
   @FunctionalInterface
   interface Listener {
     /**
-     * @param events in the order in which they were told; at least one
+     * @param events in the order in which they were emitted; at least one
      */
     void onCommitted(List<KeyspaceEvent> events);
   }

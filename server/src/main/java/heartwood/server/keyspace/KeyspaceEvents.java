@@ -8,12 +8,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the commands of a revision tell subscribers. It comes out when the revision is
+ * Collects the events that the commands of a revision emit for subscribers. The listener receives them when the revision is
  * committed, and never if it is discarded. Confined to the thread of its keyspace.
  *
  * <p>Commands call {@link #ofKey} with Redis' name of the event, after they have changed the key.
- * PUBLISH inside a transaction or a script calls {@link #publish}. Nothing is collected while no
- * one listens, for example while a node applies old entries after its start.
+ * PUBLISH inside a transaction or a script calls {@link #publish}. Nothing is collected while there is no listener, for example while a node applies old entries after its start.
  */
 public final class KeyspaceEvents {
   private final Keyspace keyspace;
@@ -27,7 +26,7 @@ public final class KeyspaceEvents {
     this.keyspace = keyspace;
   }
 
-  /** Sets who gets the events of committed revisions; null: no one. */
+  /** Sets the listener for the events of committed revisions, or null for none. */
   public void listener(KeyspaceEvent.@Nullable Listener newListener) {
     listener = newListener;
   }
@@ -51,7 +50,7 @@ public final class KeyspaceEvents {
     shared = flags;
   }
 
-  /** A command has done something to a key. */
+  /** Records an event for a key. */
   public void ofKey(KeyEventClass kind, String name, KeyEntry entry) {
     if (isWanted(kind)) {
       int database = keyspace.databases().numberOf(entry.counts);
@@ -63,12 +62,12 @@ public final class KeyspaceEvents {
     return listener != null && wanted.contains(kind);
   }
 
-  /** A command has done something to a key of the selected database. */
+  /** Records an event for a key of the selected database. */
   public void ofKey(KeyEventClass kind, String name, byte[] key) {
     ofKey(kind, name, keyspace.databases().selected(), key);
   }
 
-  /** The same for a key of any database. */
+  /** Records an event for a key of the given database. */
   public void ofKey(KeyEventClass kind, String name, int database, byte[] key) {
     if (isWanted(kind)) {
       events.add(new KeyspaceEvent.OfKey(kind, name, database, key));

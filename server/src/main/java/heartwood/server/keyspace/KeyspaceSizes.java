@@ -12,9 +12,9 @@ public record KeyspaceSizes(int database, long keys, long expiring) {
   /**
    * The sizes of all databases that have keys, in the order of their numbers.
    *
-   * @param keyspace begun for reading
+   * @param keyspace a keyspace on which a read has begun
    * @param before the result of the last call. It is returned again if nothing has changed, which
-   *     saves new objects
+   *     avoids allocation
    */
   public static List<KeyspaceSizes> of(Keyspace keyspace, List<KeyspaceSizes> before) {
     int same = 0;

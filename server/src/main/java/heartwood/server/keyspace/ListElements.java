@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Some neighbouring elements of a list, as they are stored: each is its length, a {@link
- * ListVarint}, and its bytes. Immutable. What was read from a row is a view of it, and valid until
- * the next write.
+ * A run of adjacent list elements in their stored form: for each, its length as a {@link
+ * ListVarint} and then its bytes. Immutable. An instance that was read from a row is a view of that
+ * row, valid until the next write.
  */
 final class ListElements {
   static final ListElements NONE = new ListElements(ByteBuffer.allocate(0));
@@ -37,7 +37,7 @@ final class ListElements {
     return new ListElements(target.flip());
   }
 
-  /** The bytes that an element of some length takes here. */
+  /** The encoded size of an element of the given length. */
   static int encodedLength(int length) {
     return ListVarint.length(length) + length;
   }
@@ -102,7 +102,7 @@ final class ListElements {
     return views;
   }
 
-  /** The same elements in memory of their own, which later writes leave as they are. */
+  /** Returns a copy that stays valid after later writes. */
   ListElements copy() {
     return new ListElements(ByteBuffer.wrap(KeyLayout.bytes(bytes)));
   }

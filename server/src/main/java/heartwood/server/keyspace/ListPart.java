@@ -32,7 +32,7 @@ record ListPart(long row, long count, int skipped) {
     return count;
   }
 
-  /** Writes parts without their number. */
+  /** Writes the parts, without a count in front. */
   static void putAll(ByteBuffer target, List<ListPart> parts) {
     long before = 0;
     for (ListPart part : parts) {
@@ -45,7 +45,7 @@ record ListPart(long row, long count, int skipped) {
     }
   }
 
-  /** Reads the next part, and those after it, up to a number of parts or the buffer's end. */
+  /** Reads up to {@code maxParts} parts, stopping at the end of the buffer. */
   static List<ListPart> getAll(ByteBuffer source, long maxParts) {
     List<ListPart> parts = new ArrayList<>();
     long before = 0;

@@ -34,7 +34,7 @@ final class ListRoot {
   private static final int FORMAT = 1 << 4;
   private static final int MAX_LEVELS = 15;
 
-  /** What is near one end. */
+  /** The elements and parts at one end of the list. */
   private static final class End {
     ListElements elements = ListElements.NONE;
 

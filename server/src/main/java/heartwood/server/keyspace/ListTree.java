@@ -23,13 +23,16 @@ import java.util.List;
  * row that has nothing left, but never writes one.
  *
  * <p>A change in the middle replaces one chunk, and the counts in the branches above it. Neighbours
- * are never joined, so the height is that of the longest the list has been since it was last empty.
+ * are never joined, so the height reflects the list's greatest length since it was last empty.
  *
  * <p>Invariant: each row below the object belongs to exactly one part. So a list that becomes empty
  * has deleted all its rows.
  */
 final class ListTree {
-  /** A chunk has more bytes only if it has a single element, or after a change in the middle. */
+  /**
+   * The usual size limit of a chunk. A chunk exceeds it only if it has a single element, or after a
+   * change in the middle.
+   */
   static final int MAX_CHUNK_BYTES = 128;
 
   static final int MAX_PARTS = 16;
@@ -108,8 +111,8 @@ final class ListTree {
   }
 
   /**
-   * Makes a branch of the parts of a level if there are too many: of those that are farthest from
-   * the end. The rest stays, so that a list that grows and shrinks at one end has short branches.
+   * If a level has too many parts, moves those farthest from the end into a new branch. The rest
+   * stay, so that a list that grows and shrinks at one end has short branches.
    */
   private void maybeRaise(ListEnd end, int level) {
     List<ListPart> parts = root.parts(end, level);
@@ -122,7 +125,7 @@ final class ListTree {
     }
   }
 
-  /** Removes elements at an end. The list must have as many. */
+  /** Removes {@code count} elements from one end. The list must have at least that many. */
   void drop(ListEnd end, long count) {
     long rest = count;
     while (rest > 0) {
@@ -151,7 +154,10 @@ final class ListTree {
     }
   }
 
-  /** Drops elements of the root that are near one end, seen from the same or the other end. */
+  /**
+   * Drops up to {@code max} of the elements that the root holds at {@code near}, starting from the
+   * side {@code end}.
+   */
   private int dropElements(ListEnd near, ListEnd end, long max) {
     ListElements present = root.elements(near);
     int count = (int) Math.min(max, present.count());
@@ -195,9 +201,9 @@ final class ListTree {
   // Changing the middle.
 
   /**
-   * Replaces the elements that a walk has met last. The walk must then begin again.
+   * Replaces the elements at a walk's current position. The walk must then begin again.
    *
-   * @param elements may be none, and may be views of the rows read so far
+   * @param elements the replacements; may be empty, and may contain views of the rows read so far
    */
   void replace(ListWalk walk, List<ByteBuffer> elements) {
     List<ListElements> chunks = chunksOf(elements);
@@ -260,7 +266,7 @@ final class ListTree {
     return chunks;
   }
 
-  /** All parts in one branch, or in two if they have become too many. */
+  /** Groups the parts into one branch, or into two if there are too many. */
   private static List<List<ListPart>> groupsOf(List<ListPart> parts) {
     if (parts.isEmpty()) {
       return List.of();

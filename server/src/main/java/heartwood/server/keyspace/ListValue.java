@@ -16,23 +16,26 @@ import java.util.function.LongPredicate;
  * grows with the logarithm of the size.
  */
 public final class ListValue {
-  /** Redis keeps a list of up to so many bytes in one listpack: list-max-listpack-size -2. */
+  /** Redis keeps a list of up to this many bytes in one listpack: list-max-listpack-size -2. */
   private static final int MAX_LISTPACK_BYTES = 8192;
 
-  /** The bytes that a listpack needs for itself, and for most elements besides their own bytes. */
+  /** The overhead of a listpack: its header, and the typical extra bytes per element. */
   private static final int LISTPACK_HEAD_BYTES = 7;
 
   private static final int LISTPACK_ELEMENT_BYTES = 2;
 
-  /** From so many on, a row of short elements saves more work than it costs to move the rest. */
+  /**
+   * When more elements than this are removed, copying the remaining ones can be cheaper than
+   * deleting rows.
+   */
   private static final int MANY_ELEMENTS = 1000;
 
-  /** The most elements of some bytes that one row has: for estimates. */
+  /** The most non-empty elements that normally fit in a row. Used for estimates. */
   private static final int ELEMENTS_A_ROW = 64;
 
   @FunctionalInterface
   private interface Visitor {
-    /** Returns whether to go on. */
+    /** Returns whether to continue. */
     boolean element(long index, ByteBuffer element);
   }
 
@@ -111,7 +114,7 @@ public final class ListValue {
    *
    * @param end where to begin
    * @param max how many elements to compare at most
-   * @param visitor gets the index of each, and returns whether to go on
+   * @param visitor gets the index of each, and returns whether to continue
    */
   public void search(ListEnd end, long max, ByteBuffer value, LongPredicate visitor) {
     scan(end, max, (index, element) -> !element.equals(value) || visitor.test(index));
@@ -177,7 +180,7 @@ public final class ListValue {
     save(size() + elements.size());
   }
 
-  /** Removes elements at an end. The list must have as many. */
+  /** Removes {@code count} elements from one end. The list must have at least that many. */
   public void drop(ListEnd end, long count) {
     if (end == ListEnd.LEFT) {
       keep(count, size());
@@ -186,7 +189,7 @@ public final class ListValue {
     }
   }
 
-  /** Removes all elements but those {@code from <= index < to}, and the key if there are none. */
+  /** Keeps only the elements {@code from <= index < to}. Deletes the key if none remain. */
   public void keep(long from, long to) {
     long size = size();
     long kept = to - from;
@@ -204,7 +207,7 @@ public final class ListValue {
     save(kept);
   }
 
-  /** Copies some elements and leaves all present rows to the sweep. */
+  /** Copies a range of elements to a new object, and leaves the old rows to the sweep. */
   private void moveToNewObject(long from, long to) {
     if (from == to) {
       keyspace.writer().remove(entry);
@@ -241,7 +244,7 @@ public final class ListValue {
     save(size());
   }
 
-  /** Inserts an element before or after that at an index, which must exist. */
+  /** Inserts an element before or after the one at an index, which must exist. */
   public void insert(long index, boolean isAfter, ByteBuffer element) {
     change(index, (elements, position) -> elements.add(position + (isAfter ? 1 : 0), element));
     save(size() + 1);
@@ -262,7 +265,7 @@ public final class ListValue {
   }
 
   /**
-   * Removes elements that are equal to a value, and the key with its last element.
+   * Removes elements that are equal to a value, and deletes the key if none remain.
    *
    * @param end where to begin
    * @param max how many to remove at most
@@ -308,7 +311,7 @@ public final class ListValue {
     return rest;
   }
 
-  /** Puts the changed root into the entry, whose row is then written with it. */
+  /** Stores the changed root in the entry, so that it is written with the directory row. */
   private void save(long size) {
     if (size == 0) {
       keyspace.writer().removeEmptied(entry);

@@ -37,7 +37,7 @@ final class ListVarint {
     throw new IllegalStateException("a number in a row has over 10 bytes");
   }
 
-  /** Small numbers of either sign as small positive ones. */
+  /** Zigzag-encodes a number, so that small values of either sign become small unsigned values. */
   static long zigzag(long value) {
     return value << 1 ^ value >> 63;
   }

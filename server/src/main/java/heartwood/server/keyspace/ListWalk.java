@@ -10,7 +10,10 @@ import java.util.List;
  * row again. Confined to the thread of its keyspace, valid until the next write.
  */
 final class ListWalk {
-  /** A sequence of parts on the way to a chunk, and the one of them that holds the chunk. */
+  /**
+   * One level of the path to a chunk: a sequence of parts, and the position of the part that
+   * contains the chunk.
+   */
   static final class Step {
     private final List<ListPart> parts;
 
@@ -51,7 +54,7 @@ final class ListWalk {
       return parts.get(position);
     }
 
-    /** Puts other parts in the place of the present one. */
+    /** Replaces the current part with the given parts. */
     void replacePart(List<ListPart> others) {
       parts.remove(position);
       parts.addAll(position, others);
@@ -63,7 +66,7 @@ final class ListWalk {
   /** From the root down to the chunk; empty while the walk is on elements of the root. */
   private final List<Step> steps = new ArrayList<>();
 
-  /** The end and the level of the parts of the root where the steps begin. */
+  /** The end and level of the root at which the path begins. */
   private ListEnd end = ListEnd.LEFT;
 
   private int level;
@@ -74,7 +77,7 @@ final class ListWalk {
     this.tree = tree;
   }
 
-  /** Moves to the chunk, or the elements of the root, that have an existing index. */
+  /** Moves to the chunk or root elements that contain the index, which must exist. */
   void moveTo(long index) {
     if (from <= index && index < to()) {
       return;
@@ -98,7 +101,10 @@ final class ListWalk {
     }
   }
 
-  /** Goes to the elements of the root that have the index, or makes the first step. */
+  /**
+   * Moves to the root's own elements and returns true if they contain the index. Otherwise adds the
+   * first step of the path.
+   */
   private boolean enterRoot(long index) {
     ListRoot root = tree.root();
     int height = root.height();
@@ -140,12 +146,12 @@ final class ListWalk {
     return elements;
   }
 
-  /** The index of the first of them. */
+  /** The list index of the first of {@link #elements()}. */
   long from() {
     return from;
   }
 
-  /** The index after the last of them. */
+  /** The list index just after the last of {@link #elements()}. */
   long to() {
     return from + elements.count();
   }
@@ -154,7 +160,7 @@ final class ListWalk {
     return Collections.unmodifiableList(steps);
   }
 
-  /** The end of the root that has the elements, or the part that they are in. */
+  /** The end of the root that holds the current elements, directly or through one of its parts. */
   ListEnd end() {
     return end;
   }

@@ -104,7 +104,7 @@ final class MemberScan {
     }
   }
 
-  /** Visits {@code count} different elements of {@code size}. Invariant: count <= size. */
+  /** Visits {@code count} different elements out of {@code size}. Invariant: count <= size. */
   void randomDistinct(long count, long size, Visitor visitor) {
     if (size <= SMALL || count > size / 8) {
       keyspace.budget().willVisit(size);

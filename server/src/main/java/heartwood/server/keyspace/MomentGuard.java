@@ -37,7 +37,7 @@ final class MomentGuard {
   }
 
   /**
-   * The same for a key that is given by its raw key. The row of a hidden key may differ from node
+   * Whether the moment must hide the key with the given raw key. The row of a hidden key may differ from node
    * to node.
    *
    * @param key null if it is not known

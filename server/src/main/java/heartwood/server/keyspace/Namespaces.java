@@ -46,7 +46,7 @@ final class Namespaces {
   private final SortedMap<Integer, NamespaceCounts> counts = new TreeMap<>();
 
   /**
-   * The same counts by database, to find them quickly. An entry may be outdated: compare its
+   * The values of {@link #counts}, indexed by database for fast lookup. An entry may be outdated: compare its
    * namespace with {@link #ofDatabases}.
    */
   private final @Nullable NamespaceCounts[] countsOfDatabases;

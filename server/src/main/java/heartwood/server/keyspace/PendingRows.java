@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class PendingRows {
   static final int MAX_BYTES = 4 * ListVarint.MAX_BYTES;
 
-  /** Between two moves there are at least this many deliveries, ... */
+  /** The minimum number of deliveries between two moves. */
   private static final int LEAST_DELIVERIES = 256;
 
-  /** ... and this many for each entry that moved. */
+  /** The minimum number of deliveries before the next move, per entry moved. */
   private static final int DELIVERIES_A_MOVED_ENTRY = 16;
 
   /** If the entries take more memory than this, they do not move. */
@@ -62,7 +62,7 @@ final class PendingRows {
     StreamHead.putId(target, lowest);
   }
 
-  /** Whether the part in the group's row has changed since the last call. */
+  /** Whether the fields stored in the group's row have changed since the last call. */
   boolean takeChange() {
     boolean wasChanged = isChanged;
     isChanged = false;
@@ -130,7 +130,7 @@ final class PendingRows {
   }
 
   /**
-   * Counts entries that are about to become pending. Moves the present ones first if it is time.
+   * Counts entries that are about to become pending. First moves the existing entries if a move is due.
    */
   void willDeliver(int count) {
     if (deliveriesUntilMove == 0) {

@@ -54,8 +54,7 @@ public final class ReadBudget {
   }
 
   /**
-   * The rows that were announced since the revision or the read began. The same on every node for
-   * writes, so a script can pay for them.
+   * The rows that were announced since the revision or the read began. For writes the number is the same on every node, so it can be charged to a script's budget.
    */
   public long visitedRows() {
     return visitedRows + steps / STEPS_A_ROW;

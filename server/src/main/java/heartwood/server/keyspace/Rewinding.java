@@ -33,7 +33,7 @@ public final class Rewinding {
   /** The moment of the last call. */
   private @Nullable Keyspace lastThen;
 
-  /** The same moment without the keys and fields that have expired since. */
+  /** A view of {@link #lastThen} without the keys and fields that have expired since. */
   private Keyspace lastThenByNow;
 
   /**
@@ -99,7 +99,7 @@ public final class Rewinding {
     if (is.objectId() == was.objectId() && is.version() == was.version()) {
       return true; // The key was not written since, so it can only lack expired fields.
     }
-    if (is.type() == KeyType.LIST) { // The same elements may lie in other rows.
+    if (is.type() == KeyType.LIST) { // The same elements may be in other rows.
       return keyspace.list(is).hasSameElements(then.list(was));
     }
     if (is.type() == KeyType.STREAM && !is.payload().equals(was.payload())) {
@@ -134,7 +134,7 @@ public final class Rewinding {
     return false;
   }
 
-  /** The rows that make up a value. Those that keep a sorted set in order follow from others. */
+  /** The rows that make up a value. A sorted set's tree rows are left out, because they are derived from its member rows. */
   private static Cursor elements(Keyspace keyspace, KeyEntry entry) {
     byte[] from =
         entry.type() == KeyType.SORTED_SET

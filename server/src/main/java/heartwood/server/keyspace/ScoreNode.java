@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>All members below a child are at or after its limit, and before the limit of the next child.
- * The first child's limit does not count. The counts lie in a row of their own, because they change
+ * The first child's limit is ignored. The counts are in a row of their own, because they change
  * more often than the rest and are much shorter. A varint has seven bits in each byte, the least
  * significant first; the high bit is set in all bytes but the last.
  */
@@ -43,7 +43,7 @@ final class ScoreNode {
   /** A child and the number of members below it. */
   record Child(long id, long count) {}
 
-  /** The way from an inner node to one of its children. */
+  /** A step from an inner node to one of its children. */
   record Step(int at, long child) {}
 
   ScoreNode(long id, List<ScoredMember> entries, @Nullable List<Child> children) {
@@ -72,7 +72,7 @@ final class ScoreNode {
     return from;
   }
 
-  /** Moves the entries from a place on to a new node. */
+  /** Moves the entries at and after {@code place} to a new node. */
   ScoreNode splitAt(int place, long newId) {
     List<ScoredMember> moved = entries.subList(place, entries.size());
     List<Child> movedChildren = children == null ? null : children.subList(place, entries.size());
@@ -92,9 +92,9 @@ final class ScoreNode {
     return row.get(row.position()) == INNER;
   }
 
-  // An inner node is searched in its row, without an object for each child.
+  // An inner node is searched directly in its row, to avoid allocating an object per child.
 
-  /** The way to the child where members right before a point are. */
+  /** Finds the child that holds the members just before a point. */
   static Step stepBefore(ScorePoint point, ByteBuffer inner) {
     ByteBuffer in = afterFormat(inner);
     long child = varint(in);
@@ -215,10 +215,7 @@ final class ScoreNode {
     out.write((int) rest);
   }
 
-  /**
-   * The shortest limit between two neighbours: after the left one, and at the right one or before
-   * it.
-   */
+  /** The shortest limit that separates two adjacent members: {@code left < limit <= right}. */
   static ScoredMember limit(ScoredMember left, ScoredMember right) {
     if (left.score() != right.score()) {
       return new ScoredMember(new byte[0], right.score());

@@ -20,34 +20,38 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The root is node 0. The directory row has the next node id (8 bytes) as its payload, or
- * nothing if there was never another node than the root.
+ * nothing if the root has always been the only node.
  */
 final class ScoreTree {
   /*
    * Why not a row for each member, with the score in its key? A member whose score changes would
    * leave a dead key behind each time, and a scan has to step over all of them until the next
    * checkpoint. A counter in a leaderboard, or a queue by time, leaves hundreds of thousands. Here
-   * rows have names that last, and are only ever looked up.
+   * rows have stable keys and are never scanned.
    *
    * Each change keeps the old version of the rows that it writes, so rows that change often are
-   * small: a leaf, and a row of counts for each level above it. A million members have three.
+   * small: a leaf, and a row of counts for each level above it. A million members need three such
+   * levels.
    *
-   * A leaf that is full splits in the middle, or after its last member when a member comes to the
-   * very end: then members that arrive in order fill their leaves. A node goes when it is empty, and
-   * is not merged before (Johnson and Shasha, "B-trees with inserts and deletes: why free-at-empty
-   * is better than merge-at-half", 1993).
+   * A leaf that is full splits in the middle, or after its last member when a member is added at
+   * the very end, so members that arrive in order fill their leaves. A node is deleted when it is
+   * empty, and is never merged (Johnson and Shasha, "B-trees with inserts and deletes: why
+   * free-at-empty is better than merge-at-half", 1993).
    */
   private static final int MAX_LEAF_BYTES = 512;
   private static final int MAX_CHILDREN = 64;
 
-  /** Limits are as long as what neighbours have in common, so few children may be much. */
+  /**
+   * The size at which an inner node splits. A limit is as long as the common prefix of two adjacent
+   * members, so a node can be large even with few children.
+   */
   private static final int MAX_INNER_BYTES = 16 << 10;
 
   private static final int MIN_CHILDREN = 4;
 
   private static final long ROOT = 0;
 
-  /** The bytes of a member in a leaf besides its own. */
+  /** The overhead of a member in a leaf, in bytes. */
   private static final int MEMBER_BYTES = 9;
 
   private final Keyspace keyspace;
@@ -58,7 +62,7 @@ final class ScoreTree {
     this.entry = entry;
   }
 
-  // Writing. The entry was touched.
+  // Writing. The caller must have touched the entry.
 
   /** Creates the tree of a new sorted set with its first member. */
   void create(ScoredMember first) {
@@ -75,7 +79,7 @@ final class ScoreTree {
       write(
           new ScoreNode(
               ROOT,
-              List.of(split.limit, split.limit), // The first one does not count.
+              List.of(split.limit, split.limit), // The first limit is ignored.
               List.of(new Child(left.id, left.count()), new Child(right.id, right.count()))));
     }
   }
@@ -109,7 +113,10 @@ final class ScoreTree {
     return writeOrSplit(node, step.at() + 1);
   }
 
-  /** Writes a node that has grown. Keeps its first part if it is too large, and splits the rest. */
+  /**
+   * Writes a node that has grown. If it is too large, its last entries are split off into a new
+   * node.
+   */
   private @Nullable Split writeOrSplit(ScoreNode node, int grownAt) {
     int size = node.entries.size();
     boolean isLeaf = node.children == null;
@@ -141,7 +148,10 @@ final class ScoreTree {
     remove(ROOT, member);
   }
 
-  /** Removes a member below a node, and the node if it is then empty. Returns whether it is. */
+  /**
+   * Removes a member from a subtree, and deletes the node if it becomes empty. Returns whether the
+   * node was deleted.
+   */
   private boolean remove(long id, ScoredMember member) {
     ByteBuffer row = row(nodeKey(id));
     ScoreNode node;
@@ -168,7 +178,7 @@ final class ScoreTree {
     return false;
   }
 
-  /** While the root has only one child, that takes its place. */
+  /** Replaces the root with its child for as long as it has only one. */
   private ScoreNode withoutOnlyChildren(ScoreNode root) {
     ScoreNode node = root;
     while (node.children != null && node.children.size() == 1) {
@@ -222,7 +232,7 @@ final class ScoreTree {
     return rank + ScoreNode.decode(id, row, null).membersBefore(point);
   }
 
-  /** Visits up to {@code count} members, after passing over some from one end. */
+  /** Skips {@code passed} members from one end, then visits up to {@code count} members. */
   void forEach(long passed, long count, boolean isReverse, Consumer<ScoredMember> visitor) {
     new Walk(passed, count, isReverse, visitor).visit(ROOT);
   }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The scripts that the cluster knows. They are part of the state, so a node that has the state can
- * run them, also after a restart or a change of the leader. They have no history. Confined to the
+ * run them, even after a restart or a change of the leader. They have no history. Confined to the
  * thread of its keyspace.
  *
- * <p>Loaded scripts stay until all are removed. Of the others the last {@link #MAX_PASSING} stay:
+ * <p>Loaded scripts stay until all are removed. Of the scripts that were only run, the last {@link #MAX_PASSING} are kept:
  * each has a place in a ring, and a new one takes the place of the oldest.
  *
  * <pre>
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ScriptBodies {
-  /** How many scripts stay that were run but not loaded. */
+  /** The number of scripts to keep among those that were run but never loaded. */
   public static final int MAX_PASSING = 500;
 
   private static final byte FORMAT = 1;
@@ -77,7 +77,9 @@ public final class ScriptBodies {
     }
   }
 
-  /** Keeps a script that is unknown until {@link #MAX_PASSING} others have come after it. */
+  /**
+   * Stores a new script, which is evicted after {@link #MAX_PASSING} more have been added this way.
+   */
   public void addPassing(byte[] sha1, byte[] text) {
     byte[] nextKey = new byte[] {KeyLayout.SCRIPT, KeyLayout.SCRIPT_NEXT_PLACE};
     Row next = rows().get(nextKey);

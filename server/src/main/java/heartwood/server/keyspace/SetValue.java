@@ -29,18 +29,17 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>A scan steps over the keys of removed members until the next checkpoint. So a set that has
- * lost many more members than it has gets a new object id, and its members are written again below
- * that.
+ * lost many more members than it still holds gets a new object id, and its members are rewritten under the new id.
  */
 public final class SetValue {
   private static final int FORMAT = 1 << 4;
   private static final int HAS_FULL_MEMBER = 2;
   private static final int DETAILS_BYTES = 5;
 
-  /** A set moves to a new object id after more removals than this, ... */
+  /** A set moves to a new object id only after more removals than this. */
   private static final int MAX_REMOVED = 100;
 
-  /** ... and more than this for each member that it has. */
+  /** A move also requires more than this many removals per remaining member. */
   private static final int MAX_REMOVED_A_MEMBER = 4;
 
   /** Redis' set-max-intset-entries, set-max-listpack-entries and set-max-listpack-value. */
@@ -104,7 +103,7 @@ public final class SetValue {
     }
   }
 
-  /** Removes a member, and the key with its last member. Returns whether the member existed. */
+  /** Removes a member, and deletes the key if that was its last member. Returns whether the member existed. */
   public boolean remove(byte[] member) {
     if (!contains(member)) {
       return false;
@@ -133,7 +132,7 @@ public final class SetValue {
       byte[] rawKey = rawKey(member);
       keyspace.writer().putElement(entry, rawKey, encode(rawKey, member));
     }
-    keyspace.writer().save(entry); // So that the old rows are swept, whatever follows.
+    keyspace.writer().save(entry); // Queues the old rows for the sweep right away.
     keyspace.writer().touch(entry);
   }
 
@@ -195,7 +194,7 @@ public final class SetValue {
     scan().randomDistinct(count, size(), each(visitor));
   }
 
-  /** Visits {@code count} members, each drawn at random from all. */
+  /** Visits {@code count} random members. A member may be drawn more than once. */
   public void randomRepeated(long count, Consumer<byte[]> visitor) {
     scan().randomRepeated(count, size(), each(visitor));
   }

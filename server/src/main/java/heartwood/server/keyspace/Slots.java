@@ -28,7 +28,7 @@ public final class Slots {
     return slotOf(key, 0, key.length);
   }
 
-  /** The slot of a key that lies in a larger array. */
+  /** The slot of a key that is part of a larger array. */
   public static int slotOf(byte[] array, int offset, int length) {
     int end = offset + length;
     for (int open = offset; open < end; open++) {

@@ -101,7 +101,7 @@ public final class SortedSetValue {
     }
   }
 
-  /** Removes a member, and the key with its last member. Returns whether the member existed. */
+  /** Removes a member, and deletes the key if that was its last member. Returns whether the member existed. */
   public boolean remove(byte[] member) {
     Double stored = score(member);
     if (stored == null) {
@@ -134,7 +134,7 @@ public final class SortedSetValue {
   /**
    * Visits members in their order, or in reverse.
    *
-   * @param passed members to pass over, from the end where the walk begins
+   * @param passed the number of members to skip, from the end where the walk begins
    * @param count the most members to visit
    */
   public void forEach(long passed, long count, boolean isReverse, Consumer<ScoredMember> visitor) {
@@ -147,7 +147,7 @@ public final class SortedSetValue {
 
   // Members without an order.
 
-  /** Visits all members in no useful order. */
+  /** Visits all members in no particular order. */
   public void forEach(Consumer<ScoredMember> visitor) {
     if (entry.exists()) {
       keyspace.budget().willVisit(entry.size());
@@ -169,7 +169,7 @@ public final class SortedSetValue {
     scan().randomDistinct(count, size(), each(visitor));
   }
 
-  /** Visits {@code count} members, each drawn at random from all. */
+  /** Visits {@code count} random members. A member may be drawn more than once. */
   public void randomRepeated(long count, Consumer<ScoredMember> visitor) {
     scan().randomRepeated(count, size(), each(visitor));
   }

@@ -17,7 +17,7 @@ import java.util.List;
  * </pre>
  */
 public final class StreamConsumer {
-  /** Stands for a consumer that never got an entry. */
+  /** The value of {@link #activeMillis()} for a consumer that has never received an entry. */
   public static final long NEVER = -1;
 
   private static final byte FORMAT = 1 << 4;
@@ -69,7 +69,7 @@ public final class StreamConsumer {
     return name;
   }
 
-  /** How many entries it has that it did not acknowledge. */
+  /** The number of entries that this consumer has received but not acknowledged. */
   public long pendingCount() {
     return pendingCount;
   }
@@ -84,7 +84,7 @@ public final class StreamConsumer {
     return activeMillis;
   }
 
-  /** The pending entries of several consumers. */
+  /** The total number of pending entries of the given consumers. */
   public static long pendingCount(List<StreamConsumer> consumers) {
     return consumers.stream().mapToLong(StreamConsumer::pendingCount).sum();
   }
@@ -94,13 +94,13 @@ public final class StreamConsumer {
     isChanged = true;
   }
 
-  /** The consumer asks for entries. */
+  /** Records when the consumer asked for entries. */
   void seen(long millis) {
     seenMillis = millis;
     isChanged = true;
   }
 
-  /** The consumer gets entries. */
+  /** Records when the consumer received entries. */
   void active(long millis) {
     activeMillis = millis;
     isChanged = true;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * An entry of a stream. Immutable. What was read from a row is a view of it, and valid until the
+ * An entry of a stream. Immutable. An entry that was read from a row is a view of that row, valid until the
  * next entry is read or the next write.
  *
  * <pre>
@@ -50,7 +50,10 @@ public final class StreamEntry {
     return id;
   }
 
-  /** How many entries were added before this one, and some that never were: see StreamHead. */
+  /**
+   * The entry's place: the number of entries added before it, plus any skipped places. See {@link
+   * StreamHead}.
+   */
   long place() {
     return place;
   }
@@ -65,7 +68,7 @@ public final class StreamEntry {
     return parts.byteCount();
   }
 
-  /** The same entry in memory of its own, which stays valid. */
+  /** Returns a copy that stays valid after later reads and writes. */
   public StreamEntry copy() {
     return new StreamEntry(id, place, parts.copy());
   }

@@ -28,7 +28,7 @@ public final class StreamGroup {
   /** Receives pending entries in the order of their ids. */
   @FunctionalInterface
   public interface PendingVisitor {
-    /** Returns whether to go on. */
+    /** Returns whether to continue. */
     boolean visit(PendingEntry pending);
   }
 
@@ -115,7 +115,7 @@ public final class StreamGroup {
     return KeyLayout.bytes(row.flip());
   }
 
-  /** Writes the group and its consumers, where they have changed. */
+  /** Writes the rows of the group and its consumers that have changed. */
   public void save() {
     for (StreamConsumer each : consumers.values()) {
       if (each.takeChange()) {
@@ -152,7 +152,7 @@ public final class StreamGroup {
     return name;
   }
 
-  /** The id that was delivered last, or from where the group begins. */
+  /** The last delivered id, or the group's starting id. */
   public StreamId lastDelivered() {
     return lastDelivered;
   }
@@ -168,7 +168,10 @@ public final class StreamGroup {
     isChanged = true;
   }
 
-  /** The group delivers an entry, which may be one that it has delivered before. */
+  /**
+   * Advances the group's position to a delivered entry. Does nothing if the group has already
+   * reached it.
+   */
   private void advanceTo(StreamId id) {
     if (!id.isAfter(lastDelivered)) {
       return;
@@ -269,7 +272,7 @@ public final class StreamGroup {
     pendingRows.forEach(from, to, isReverse, visitor);
   }
 
-  /** Visits the pending entries of one consumer from an id on, until the visitor returns false. */
+  /** Visits the pending entries of one consumer starting at an id, until the visitor returns false. */
   public void forEachPendingOf(StreamConsumer consumer, StreamId from, PendingVisitor visitor) {
     ByteBuffer wanted = ByteBuffer.wrap(consumer.name());
     long[] rest = {consumer.pendingCount()};
@@ -304,9 +307,9 @@ public final class StreamGroup {
   }
 
   /**
-   * Gives an entry to a consumer, whoever had it before.
+   * Assigns an entry to a consumer, taking it from its previous owner if it has one.
    *
-   * @param was the entry as it is pending now, or null
+   * @param was the existing pending entry, or null
    */
   public void deliver(
       StreamId id,
@@ -326,7 +329,7 @@ public final class StreamGroup {
     consumer.active(now());
   }
 
-  /** An entry is no longer pending. */
+  /** Removes an entry from the pending entries. */
   public void removePending(PendingEntry pending) {
     takeFromConsumer(pending);
     pendingRows.delete(pending.id());

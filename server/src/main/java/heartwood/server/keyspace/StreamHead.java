@@ -113,7 +113,10 @@ final class StreamHead {
     return place;
   }
 
-  /** An entry was removed. If it was the first one, {@link #setFirst} follows. */
+  /**
+   * Records that an entry was removed. If it was the first one, the caller must then call {@link
+   * #setFirst}.
+   */
   void remove(long place) {
     if (isInLastBlock(place)) {
       lastBlockCount--;
@@ -123,7 +126,7 @@ final class StreamHead {
     }
   }
 
-  /** Another entry is the first now; null if there is none. */
+  /** Sets the first entry, or null if the stream is now empty. */
   void setFirst(@Nullable StreamEntry entry) {
     first = entry == null ? StreamId.ZERO : entry.id();
     if (entry != null) {
@@ -153,7 +156,7 @@ final class StreamHead {
     return endOfBlock(place) == endOfBlock(nextPlace - 1);
   }
 
-  /** The first place after the block that has a place. */
+  /** The first place after the block that contains the given place. */
   private static long endOfBlock(long place) {
     return (Math.floorDiv(place, BLOCK) + 1) * BLOCK;
   }
@@ -163,7 +166,7 @@ final class StreamHead {
     return (endOfBlock(nextPlace - 1) - endOfBlock(firstPlace)) / BLOCK + 1;
   }
 
-  /** The least number of entries before a place, in a stream of some size. */
+  /** A lower bound on the number of entries before a place, in a stream of the given size. */
   long leastBefore(long place, long size) {
     long gaps = nextPlace - firstPlace - size;
     return place - firstPlace - gaps;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Both are unsigned. Immutable.
  */
 public record StreamId(long millis, long sequence) implements Comparable<StreamId> {
-  /** Before every entry. Stands for "none" where an id may be missing. */
+  /** An id below that of every entry. Also means "none" where an id is optional. */
   public static final StreamId ZERO = new StreamId(0, 0);
 
   public static final StreamId MAX = new StreamId(-1, -1);

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  * keyspace, valid within one command.
  *
  * <p>What each operation costs: adding an entry writes its row and the directory row. An entry is
- * found by its id, and removing old entries costs by their number. Unlike other values, a stream
+ * found by its id, and removing old entries takes time proportional to their number. Unlike other values, a stream
  * may be empty.
  */
 public final class StreamValue {
-  /** Stands for an unknown number of entries. */
+  /** Means that the number of entries is unknown. */
   public static final long UNKNOWN = -1;
 
   private static final int PAGE_ROWS = 512;
 
-  /** From so many on, it can be cheaper to copy what is kept than to delete what goes. */
+  /** Above this many entries, copying the ones to keep can be cheaper than deleting the others. */
   private static final int MANY_ENTRIES = 1000;
 
   private final Keyspace keyspace;
@@ -118,7 +118,7 @@ public final class StreamValue {
    */
   public void forEach(
       StreamId from, StreamId to, boolean isReverse, Predicate<StreamEntry> visitor) {
-    // Outside these bounds are only the keys of removed entries, and a scan steps over each.
+    // Only keys of removed entries exist outside these bounds. A scan would step over each one.
     StreamId first = head.first().isAfter(from) ? head.first() : from;
     StreamId last = to.isAfter(head.last) ? head.last : to;
     if (size() == 0 || first.isAfter(last)) {
@@ -139,8 +139,8 @@ public final class StreamValue {
   }
 
   /**
-   * How many entries had been added when the entry with an id was, if that can be told without
-   * counting; else {@link #UNKNOWN}.
+   * The number of entries ever added up to and including an id, or {@link #UNKNOWN} if that cannot
+   * be determined without counting.
    */
   long countUntil(StreamId id) {
     if (head.entriesAdded == 0) {
@@ -169,7 +169,7 @@ public final class StreamValue {
     return head.highestDeleted.equals(StreamId.ZERO) || head.first().isAfter(head.highestDeleted);
   }
 
-  /** Whether an entry from an id on may have been deleted. */
+  /** Whether an entry at or after an id may have been deleted. */
   boolean hasGapFrom(StreamId id) {
     return size() > 0
         && !head.highestDeleted.equals(StreamId.ZERO)
@@ -235,7 +235,10 @@ public final class StreamValue {
     }
   }
 
-  /** Removes the first entries until at most {@code maxSize} are left, and all below an id. */
+  /**
+   * Removes the oldest entries until at most {@code maxSize} are left and none is below {@code
+   * minId}.
+   */
   public long trim(long maxSize, StreamId minId) {
     long sizeBefore = size();
     if (sizeBefore > MANY_ENTRIES) {
@@ -253,7 +256,8 @@ public final class StreamValue {
   }
 
   /**
-   * Copies what is kept, if that is less than what goes, and leaves all present rows to the sweep.
+   * Copies the entries to keep to a new object if that is less work than deleting the others. The
+   * old rows are left to the sweep.
    */
   private void maybeMoveToNewObject(long maxSize, StreamId minId) {
     long most = size() / 2;
@@ -284,7 +288,7 @@ public final class StreamValue {
     head.setFirstBlockCount(StreamHead.NOT_COUNTED);
     head.setLastBlockCount(kept.lastBlockCount);
     save(kept.count);
-    keyspace.writer().save(entry); // So that the old rows are swept, whatever follows.
+    keyspace.writer().save(entry); // Queues the old rows for the sweep right away.
   }
 
   /** Counts the entries that trimming keeps, from the last one to the first. */
@@ -300,7 +304,7 @@ public final class StreamValue {
     }
   }
 
-  /** The least number of entries below an id, by their places. */
+  /** A lower bound on the number of entries below an id, computed from their places. */
   private long leastBefore(StreamId id) {
     if (!id.isAfter(head.first())) {
       return 0;
@@ -311,7 +315,7 @@ public final class StreamValue {
 
   /**
    * Like {@link #trim}, but removes only whole blocks, see {@link StreamHead}. So a stream that is
-   * trimmed with each new entry is really trimmed once for each hundred.
+   * trimmed with each new entry is actually trimmed only once per hundred entries.
    *
    * @param limit how many entries to remove at most; 0: no limit
    */
@@ -336,20 +340,23 @@ public final class StreamValue {
     return size() > maxSize && size() - countFirstBlock() >= maxSize;
   }
 
-  /** The entries in the first block, which are counted once and then known. */
+  /** The number of entries in the first block. It is counted once and then cached. */
   private long countFirstBlock() {
     if (head.firstBlockCount() == StreamHead.NOT_COUNTED) {
       List<StreamEntry> all = new ArrayList<>();
       collect(all, each -> head.isInFirstBlock(each.place()));
       head.setFirstBlockCount(all.size());
-      if (isChanged) { // Else there would be a version of the key that changed nothing.
+      if (isChanged) { // Otherwise saving would create a key version with no visible change.
         save(size());
       }
     }
     return head.firstBlockCount();
   }
 
-  /** Collects a page of first entries that pass a test, and returns the next entry or null. */
+  /**
+   * Collects up to a page of the oldest entries while they pass a test. Returns the next entry, or
+   * null.
+   */
   private @Nullable StreamEntry collect(List<StreamEntry> target, Predicate<StreamEntry> test) {
     @Nullable StreamEntry[] next = new StreamEntry[1];
     forEach(
@@ -384,7 +391,7 @@ public final class StreamValue {
     save(size());
   }
 
-  /** Puts the changed head into the entry, whose row is then written with it. */
+  /** Stores the changed head in the entry, so that it is written with the directory row. */
   private void save(long size) {
     isChanged = true;
     keyspace.writer().touch(entry);
@@ -413,7 +420,7 @@ public final class StreamValue {
     group.save();
   }
 
-  /** A number for the keys of a group's rows, which this stream has never used. */
+  /** Allocates a number for the keys of a group's rows. A stream never reuses a number. */
   long takeNumber() {
     long number = head.takeNumber();
     save(size());

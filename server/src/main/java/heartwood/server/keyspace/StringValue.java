@@ -74,7 +74,7 @@ public final class StringValue {
     keyspace.budget().willVisit(byteCount / CHUNK_BYTES);
   }
 
-  /** A copy of a part that lies within the string. */
+  /** Copies a range of bytes, which must be within the string. */
   public byte[] range(long from, int length) {
     willRead(length);
     byte[] target = new byte[length];
@@ -135,7 +135,7 @@ public final class StringValue {
     overwrite(entry.size(), array, offset, length);
   }
 
-  /** Overwrites the bytes from a position on. Zero bytes fill any gap before it. */
+  /** Overwrites the bytes starting at a position. Zero bytes fill any gap before it. */
   public void overwrite(long position, byte[] array, int offset, int length) {
     int oldSize = (int) entry.size();
     long newSize = Math.max(oldSize, position + length);

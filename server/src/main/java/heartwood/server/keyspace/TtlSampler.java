@@ -32,7 +32,7 @@ public final class TtlSampler {
   /**
    * Samples some keys of a database and returns the average, in milliseconds; 0 if no key expires.
    *
-   * @param keyspace begun for reading
+   * @param keyspace a keyspace on which a read has begun
    */
   public long sample(Keyspace keyspace, int database, long nowMillis) {
     Average average = averages[database];

@@ -43,7 +43,7 @@ public final class DurationMeter {
     record(nanos, 1);
   }
 
-  /** Records that so many things took this long. */
+  /** Records the same duration {@code times} times. */
   public void record(long nanos, int times) {
     long micros = Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos)));
     recorder.recordValueWithCount(micros, times);

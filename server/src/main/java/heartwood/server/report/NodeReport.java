@@ -55,7 +55,7 @@ public record NodeReport(
    * @param role follower, pre-candidate, candidate or leader
    * @param leader the leader that this node knows; null if it knows none
    * @param votedFor the node that has its vote in this term; null if it has not voted
-   * @param sinceMillis since when there has been this leader, or none
+   * @param sinceMillis when this leader took over, or when the period without a leader began
    * @param heardMillis the time since the last message from the leader; 0 if the node leads or
    *     knows no leader
    * @param electionTimeoutMillis the time without a leader after which the node starts an election
@@ -180,7 +180,7 @@ public record NodeReport(
    */
   public record Led(@Nullable String leader, long term, long fromMillis, long toMillis) {}
 
-  /** The durations that 50 %, 99 % and 99.9 % did not exceed, or -1 if there were none. */
+  /** The 50th, 99th and 99.9th percentiles of a duration, or -1 if there were no samples. */
   public record Percentiles(double p50, double p99, double p999) {
     public static final Percentiles NONE = new Percentiles(-1, -1, -1);
   }
@@ -225,11 +225,11 @@ public record NodeReport(
   public record Event(long id, long atMillis, String kind, String text) {}
 
   /**
-   * Failures on request.
+   * The state of fault injection on this node.
    *
    * @param offered the names that {@code POST /v1/fault} takes
    * @param isCut whether the node is cut off from its peers
-   * @param delayMillis how late the node sends to its peers
+   * @param delayMillis the delay added to the node's messages to its peers
    */
   public record Faults(List<String> offered, boolean isCut, int delayMillis) {}
 

@@ -27,7 +27,7 @@ public interface NodeStatistics {
   /** The commands that were called, by name. */
   List<CommandStatistics> commands();
 
-  /** The number of error replies for each first word. */
+  /** The number of error replies, by the first word of the error. */
   Map<String, Long> errors();
 
   Listeners listeners();
@@ -53,14 +53,14 @@ public interface NodeStatistics {
       int blockedClients) {}
 
   /**
-   * What the clients of this node want to hear of.
+   * Counts of the subscriptions, watches and key tracking of this node's clients.
    *
    * @param subscribers clients with subscriptions
    * @param watching clients that watch keys
-   * @param tracking clients that hear when their copies of keys are old
-   * @param trackedKeys keys of which clients have copies
-   * @param trackedReaders such copies, if each client keeps what it has read
-   * @param trackedPrefixes prefixes of keys that clients want to hear of
+   * @param tracking clients that are notified when their cached keys change
+   * @param trackedKeys keys that clients have cached
+   * @param trackedReaders cached copies of those keys, assuming that each client caches what it reads
+   * @param trackedPrefixes key prefixes that clients track
    */
   record Listeners(
       int subscribers,

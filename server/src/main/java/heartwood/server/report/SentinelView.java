@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-/** What Sentinel clients are told besides the members. Thread-safe and never blocks. */
+/** The data for Sentinel replies, apart from the member list. Thread-safe and never blocks. */
 public interface SentinelView {
   /**
    * The number of the member that clients should use as the master. 0 until this node has heard of

@@ -91,7 +91,7 @@ public final class SlowLog {
     newestFirst.clear();
   }
 
-  /** The arguments within the limits, without secrets. */
+  /** Returns the arguments, truncated to the limits and with secrets redacted. */
   static List<byte[]> shortened(CommandSpec command, Arguments args) {
     List<byte[]> arguments = new ArrayList<>();
     int shown = Math.min(args.count(), MAX_ARGUMENTS);

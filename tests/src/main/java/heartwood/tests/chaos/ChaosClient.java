@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that sends commands, waits, records the replies, and turns to another node when one does
+ * A client that sends commands, waits, records the replies, and switches to another node when one does
  * not answer. Every second client uses proxy ports, and the others follow redirects. Every third
  * sends several commands at once, on proxy ports sometimes as a transaction. Some commands run in a
  * script. Some commands wait for elements of queues, and other clients end such waits. Each client
@@ -147,8 +147,7 @@ final class ChaosClient implements Runnable {
   }
 
   /**
-   * @param invokeNanos before the requests were drawn, since the scores of sorted sets follow the
-   *     order of drawing
+   * @param invokeNanos a time before the requests were generated, because sorted set scores are assigned in the order of generation
    */
   private void ask(RawConnection open, List<Request> requests, long invokeNanos) {
     int openPort = port;
@@ -185,7 +184,7 @@ final class ChaosClient implements Runnable {
     }
   }
 
-  /** What EXEC has replied for each command, or the error for all of them. */
+  /** Reads EXEC's reply for each command. If EXEC failed, returns its error for every command. */
   private static List<Reply> repliesOfTransaction(RawConnection open, int count)
       throws IOException {
     for (int i = 0; i <= count; i++) {
@@ -197,7 +196,7 @@ final class ChaosClient implements Runnable {
         : Collections.nCopies(count, whole);
   }
 
-  /** Ends the wait of another client of the same node, if one waits for an element of a queue. */
+  /** Unblocks another client of the same node, if one is blocked on a queue. */
   private void unblockOne(RawConnection open) {
     try {
       if (open.call("CLIENT", "LIST") instanceof Reply.BulkString list) {

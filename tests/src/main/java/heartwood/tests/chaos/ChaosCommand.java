@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code heartwood chaos}: a cluster under faults, and a verdict on what its clients heard. */
+/**
+ * {@code heartwood chaos}: runs a cluster under faults and checks the replies that its clients
+ * received.
+ */
 @Command(
     name = "chaos",
     description = "Runs a cluster of processes under faults and judges what its clients heard.",

@@ -33,7 +33,7 @@ final class ChaosRun {
   private static final Duration CALM = Duration.ofMinutes(2);
   private static final String[] WIDE = {};
 
-  /** So small that a node keeps asking its disk for more room. */
+  /** Limits so small that a node constantly needs more disk space. */
   private static final String[] NARROW = {"--log-max-bytes", "1mb", "--overlay-max-bytes", "1mb"};
 
   private static final int READS_PER_TRIP = 50;
@@ -52,7 +52,7 @@ final class ChaosRun {
     this.out = out;
   }
 
-  /** Runs, writes the files, and returns whether everything was as it must be. */
+  /** Runs the test, writes the result files, and returns whether all checks passed. */
   boolean run() throws IOException {
     PrivateFiles.createDirectories(options.directory());
     ClusterLayout layout =
@@ -123,7 +123,7 @@ final class ChaosRun {
       inject(rig, injector, fault, recorder);
     }
     awaitUntil(
-        recorder, options.duration().toNanos()); // Without faults the run still lasts its time.
+        recorder, options.duration().toNanos()); // Run for the full time, even without faults.
     awaitSuccess(rig, recorder);
     clients.forEach(ChaosClient::stop);
     threads.forEach(ChaosRun::join);
@@ -158,8 +158,8 @@ final class ChaosRun {
   }
 
   /**
-   * Usually the next fault waits until the cluster has recovered from this one. Sometimes it comes
-   * on top.
+   * Usually waits for the cluster to recover from a fault. Sometimes returns at once, so that the
+   * next fault hits during recovery.
    */
   private void awaitWhole(FaultInjector injector, Fault fault, Recorder recorder) {
     long deadline = recorder.now() + RECOVERY.toNanos();

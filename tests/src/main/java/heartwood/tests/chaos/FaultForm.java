@@ -53,7 +53,7 @@ enum FaultForm {
     return weight;
   }
 
-  /** In a sentence. */
+  /** A description of the fault, for reports. */
   String words() {
     return words;
   }

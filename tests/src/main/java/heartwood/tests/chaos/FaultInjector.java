@@ -119,9 +119,8 @@ final class FaultInjector {
     String name = names(List.of(node));
     Integer code = rig.unexpectedExit(node);
     if (code != null) {
-      rig.restart(
-          node); // The node stopped because its disk was full. An operator would make room and
-      // start it again.
+      // The node stopped because its disk was full. An operator would free space and restart it.
+      rig.restart(node);
       name += ", which ended with " + code;
     }
     return over(fault, name, null);

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The sequence of faults of a run, decided only by a seed. Which node "the leader" is turns out
- * when the fault begins. Immutable.
+ * The sequence of faults of a run, decided only by a seed. A fault aimed at the leader hits whichever node leads when the fault begins. Immutable.
  */
 record FaultPlan(List<Fault> faults) {
   private static final int MIN_HOLD_MILLIS = 400;
@@ -18,8 +17,8 @@ record FaultPlan(List<Fault> faults) {
   private static final int MAX_REST_MILLIS = 2_500;
 
   /**
-   * Disk faults last longer, because a node has some room in its files before it needs more of a
-   * full disk.
+   * The factor by which disk faults last longer. A node only notices a full disk after it has used
+   * up the spare room in its files.
    */
   private static final int DISK_SLOWNESS = 4;
 
@@ -37,8 +36,8 @@ record FaultPlan(List<Fault> faults) {
   }
 
   /**
-   * Draws faults for this total time, or a little longer. Each kind comes once before any kind
-   * comes again.
+   * Draws faults that last at least the given total time. Every kind occurs once before any kind
+   * repeats.
    */
   static FaultPlan draw(long seed, Collection<FaultKind> kinds, long forMillis) {
     SplitMix64 random = new SplitMix64(seed);

@@ -81,7 +81,7 @@ final class FaultProxy implements AutoCloseable {
     }
   }
 
-  // ---- What others may ask for ----
+  // ---- Called from other threads ----
 
   void set(int from, int to, Link link) {
     onLoop(
@@ -97,7 +97,7 @@ final class FaultProxy implements AutoCloseable {
         });
   }
 
-  /** Lets all links work again. */
+  /** Restores all links. */
   void heal() {
     onLoop(
         () -> {
@@ -147,7 +147,7 @@ final class FaultProxy implements AutoCloseable {
     }
   }
 
-  // ---- What connections ask for, on the loop ----
+  // ---- Called by connections, on the loop ----
 
   Sockets sockets() {
     return sockets;

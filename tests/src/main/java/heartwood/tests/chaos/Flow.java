@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Flow {
   /**
-   * It reads no more than this ahead. Then the sender's socket waits, as if no packets were
-   * acknowledged.
+   * The read-ahead limit. Above it the sender's socket blocks, as if no packets were acknowledged.
    */
   private static final long MAX_HELD_BYTES = 4L << 20;
 
@@ -38,7 +37,7 @@ final class Flow {
     this.source = source;
   }
 
-  /** The connection to the receiver exists now. */
+  /** Called when the connection to the receiver is established. */
   void connect(Channel connected) {
     target = connected;
     pass();
@@ -63,7 +62,10 @@ final class Flow {
     pass();
   }
 
-  /** The sender has closed the connection. The receiver sees that after all bytes. */
+  /**
+   * Called when the sender closes the connection. The receiver sees the close after the remaining
+   * bytes.
+   */
   void onEnd() {
     isEnded = true;
     pass();

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
  */
 record Link(State state, int minMillis, int maxMillis) {
   enum State {
-    /** They arrive, after the delay. */
+    /** Bytes arrive after the delay. */
     OPEN,
-    /** They wait, and connections stay open, as when all packets are lost. */
+    /** Bytes are held back, and connections stay open, as when all packets are lost. */
     CLOGGED,
     /**
      * The sender's connections are broken, and new ones are refused. Replies on other connections

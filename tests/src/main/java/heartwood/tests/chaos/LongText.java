@@ -1,6 +1,9 @@
 package heartwood.tests.chaos;
 
-/** Values that are long on disk and short in histories. Different values stay different there. */
+/**
+ * Pads values so that they are long on disk, and abbreviates them in histories. Distinct values
+ * stay distinct when abbreviated.
+ */
 final class LongText {
   private static final char FILLER = '.';
 
@@ -10,7 +13,7 @@ final class LongText {
     return String.valueOf(FILLER).repeat(bytes);
   }
 
-  /** Replaces the fillers at the end by their number. */
+  /** Replaces the trailing filler characters with their count. */
   static String shorten(String text) {
     int end = text.length();
     while (end > 0 && text.charAt(end - 1) == FILLER) {

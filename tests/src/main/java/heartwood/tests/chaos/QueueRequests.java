@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
  * Requests for two queues at a time, and for a third one that elements are moved to. A sorted set
  * and a stream are queues too. Stateless.
  *
- * <p>Some clients wait for an element for ever, and leave when they have heard nothing for a while.
+ * <p>Some clients wait for an element without a timeout, and disconnect if no reply arrives for a while.
  */
 final class QueueRequests {
   private static final int QUEUES = 2;
   private static final String SORTED = "sorted:";
   private static final String STREAM = "stream:";
 
-  /** In seconds. 0 is for ever. */
+  /** Timeouts in seconds. 0 means no timeout. */
   private static final List<String> TIMEOUTS = List.of("0", "0.001", "0.033", "0.2", "1");
 
   private QueueRequests() {}
 
   /**
-   * @param number of the element: one that is drawn later has a higher one
+   * @param number the element's sequence number; later elements have higher numbers
    */
   static Request any(long epoch, String element, int number, Random random) {
     if (random.nextInt(4) == 0) {
@@ -102,7 +102,10 @@ final class QueueRequests {
     };
   }
 
-  /** Two queues in different slots would not do for clients of redirect ports. */
+  /**
+   * The key of a queue. Queues of one epoch share a hash tag, because redirect ports need all keys
+   * of a command in one slot.
+   */
   private static String name(long epoch, int number) {
     return "{queue:" + epoch + "}:" + number;
   }
@@ -120,7 +123,7 @@ final class QueueRequests {
     return new Request(call.queues().get(0), call.kind(), element, words, call);
   }
 
-  /** What a reply that is no error says. */
+  /** Converts a successful reply to history operations. */
   static List<Operation> operations(
       QueueCall call, int client, Reply reply, long invokeNanos, long completeNanos) {
     List<String> texts = new ArrayList<>();

@@ -37,7 +37,10 @@ record Request(
     return words.toArray(String[]::new);
   }
 
-  /** The same command inside a script, which replies alike. Scripts cannot wait. */
+  /**
+   * Wraps this command in a script that returns the same reply. Blocking commands are not wrapped,
+   * because scripts cannot block.
+   */
   Request inScript() {
     if (words.get(0).matches("B.*|XREADGROUP|EVAL.*")) {
       return this;
@@ -48,7 +51,7 @@ record Request(
     return new Request(key, kind, argument, scripted, call);
   }
 
-  /** What a reply says, as one or more operations. The first is about {@link #key}. */
+  /** Converts a reply to one or more history operations. The first is on {@link #key}. */
   List<Operation> operations(int client, Reply reply, long invokeNanos, long completeNanos) {
     if (call != null) {
       Outcome outcome = outcomeOf(reply);
@@ -84,8 +87,7 @@ record Request(
   }
 
   /**
-   * Takes a read with {@code AT now} as a read of the present too, which has its place in the
-   * order.
+   * Converts a read with {@code AT now} to an ordinary read, so that it is also checked for linearizability.
    *
    * @return null if the reply is not about the present
    */

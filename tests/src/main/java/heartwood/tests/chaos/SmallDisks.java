@@ -70,7 +70,7 @@ final class SmallDisks implements AutoCloseable {
     }
   }
 
-  /** Leaves no byte free. */
+  /** Fills the disk completely. */
   void fill(Path directory) {
     byte[] block = new byte[1 << 20];
     try (OutputStream out = Files.newOutputStream(directory.resolve(BALLAST))) {

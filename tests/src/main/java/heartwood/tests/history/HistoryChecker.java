@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Judges a whole history, object by object: a history is linearizable if that of each object is
+ * Judges a whole history, object by object: a history is linearizable if each object's history is
  * (Herlihy and Wing, "Linearizability", 1990, theorem 1). Immutable.
  */
 public final class HistoryChecker {
@@ -19,7 +19,7 @@ public final class HistoryChecker {
   }
 
   /**
-   * The same with another bound.
+   * Creates a checker with the given search limit.
    *
    * @param maxConfigurations the limit for one key; each takes some 150 bytes
    */

@@ -23,7 +23,7 @@ import java.util.Optional;
  * search may take the ones that were invoked first.
  */
 final class KeyHistory {
-  /** Stands for every value that was never read. */
+  /** A placeholder for any value that was never read. */
   private static final String UNREAD = "\1";
 
   /** Each pending operation has a bit in a long. */
@@ -47,11 +47,11 @@ final class KeyHistory {
   private final List<Operation> classes = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
 
-  // For each event.
+  // Indexed by event.
   private final int[][] pending;
   private final long[] available;
 
-  // For each definite operation.
+  // Indexed by definite operation.
   private final int[] slot;
   private final int[] predecessor;
 
@@ -87,7 +87,7 @@ final class KeyHistory {
         || (operation.kind() == Kind.SET && operation.result() != null);
   }
 
-  /** When the first read that saw a value ended; for texts, that saw a piece. */
+  /** For each value, or each piece of a text, the earliest end of a read that saw it. */
   private Map<String, Long> firstReadEnds() {
     Map<String, Long> ends = new HashMap<>();
     if (model == Model.REGISTER) {
@@ -138,7 +138,10 @@ final class KeyHistory {
     events.add(new Event(operation.invokeNanos(), false, -1 - place));
   }
 
-  /** Unread values of a register need not be told apart. */
+  /**
+   * Replaces the value of a SET with {@link #UNREAD} if it was never read. Such values need not be
+   * distinguished.
+   */
   private static Operation withoutUnread(Operation operation, Map<String, Long> firstReadEnds) {
     String argument = operation.argument();
     if (operation.kind() != Kind.SET || argument == null || firstReadEnds.containsKey(argument)) {
@@ -160,7 +163,10 @@ final class KeyHistory {
     return optional.argument() != null && optional.argument().startsWith(UNREAD);
   }
 
-  /** Results tell a text's length, so its unread pieces still differ by their lengths. */
+  /**
+   * The placeholder for an unread value. An appended piece keeps its length, because results reveal
+   * the length of the text.
+   */
   private static String unread(Kind kind, String argument) {
     return UNREAD.repeat(kind == Kind.APPEND ? argument.length() : 1);
   }

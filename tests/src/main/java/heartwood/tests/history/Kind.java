@@ -20,11 +20,14 @@ public enum Kind {
   READ(Model.TEXT, true),
   /** Returns the value that the key had at a revision, which is the argument. */
   PAST(Model.PAST, true),
-  /** Adds elements at the end of a queue. The argument has them with blanks between them. */
+  /** Adds elements at the end of a queue. The argument lists them, separated by spaces. */
   PUSH(Model.QUEUE, false),
   /** Takes elements from the beginning of a queue. Returns them, or nothing if there are none. */
   POP(Model.QUEUE, false),
-  /** The same, and adds them to another queue, where this is a {@link #PUSH}. */
+  /**
+   * Like {@link #POP}, but also adds the elements to another queue, whose history records a {@link
+   * #PUSH}.
+   */
   MOVE(Model.QUEUE, false),
   /** Returns all elements of a queue, or nothing if there are none. */
   LIST(Model.QUEUE, true);
@@ -41,7 +44,7 @@ public enum Kind {
     return model;
   }
 
-  /** Whether it is about a queue. */
+  /** Whether the operation acts on a queue. */
   public boolean isOfQueue() {
     return model == Model.QUEUE;
   }

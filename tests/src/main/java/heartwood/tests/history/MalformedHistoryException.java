@@ -2,7 +2,7 @@ package heartwood.tests.history;
 
 import java.io.IOException;
 
-/** A file is not a history, or one of another version. The message names the line. Immutable. */
+/** Thrown when a file is not a valid history, or has an unsupported version. The message names the line. Immutable. */
 public final class MalformedHistoryException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -79,7 +79,7 @@ enum Model {
     }
   };
 
-  /** A text that no client writes. */
+  /** The state of an object without a value. No client writes this text. */
   static final String ABSENT = "\0";
 
   /**

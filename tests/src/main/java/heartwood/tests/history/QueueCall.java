@@ -39,8 +39,8 @@ public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int
   /**
    * The operations of a command that was answered.
    *
-   * @param queue where the elements were; null if the reply does not say it
-   * @param elements that the client got or saw
+   * @param queue the queue that held the elements; null if the reply does not name it
+   * @param elements the elements that the client got or saw
    */
   public List<Operation> done(
       int client,

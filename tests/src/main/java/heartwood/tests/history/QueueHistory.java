@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the operations on one queue: no element is taken twice, lost, or taken before an older
- * one, and nobody hears "nothing" while there is an element. Confined.
+ * one, and no client finds the queue empty while it has an element. Confined.
  *
  * <p>Each element is pushed once. So a wrong history shows in two or three operations, and no
  * search is needed [1]. An element is known to be gone when
  *
  * <ol>
- *   <li>a client that asked after the push was answered heard that the queue is empty,
- *   <li>a later one was taken: its push began after the first was answered,
- *   <li>a client that listed the queue after the push was answered did not see it.
+ *   <li>a request sent after the push completed found the queue empty,
+ *   <li>a later element was taken, whose push began after this element's push completed,
+ *   <li>a listing that began after the push completed did not include it.
  * </ol>
  *
  * <p>Then the operation that took it had begun by that time. If no client has the element, the
- * result of that operation must be unknown, and each of these explains only one missing element.
+ * result of that operation must be unknown, and each such operation explains only one missing element.
  *
  * <p>[1] Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", 2013.
  */
@@ -37,15 +37,15 @@ final class QueueHistory {
   private final Map<String, Operation> takes = new LinkedHashMap<>();
   private final List<Operation> lists = new ArrayList<>();
 
-  /** Operations that may have taken an element each. */
+  /** Operations with unknown results, each of which may have taken one element. */
   private final List<Operation> unknownTakes = new ArrayList<>();
 
-  /** Operations that may have moved an element to this queue each. */
+  /** Operations with unknown results, each of which may have moved one element to this queue. */
   private final List<Operation> unknownArrivals = new ArrayList<>();
 
   /**
-   * For a time: the first operation that shows that all elements are gone whose push was answered
-   * before this time.
+   * Maps a time to the first operation proving that all elements are gone. The proof covers the
+   * elements whose push completed before that time.
    */
   private final TreeMap<Long, Operation> emptied = new TreeMap<>();
 
@@ -139,7 +139,8 @@ final class QueueHistory {
   }
 
   /**
-   * What is gone at a time stays gone: of two proofs, an earlier one for more elements is enough.
+   * Keeps only the earliest proof for each time. A removed element never returns, so an earlier
+   * proof that covers more elements replaces a later one.
    */
   private void keepFirst() {
     Operation first = null;

@@ -12,13 +12,12 @@ import java.util.TreeSet;
 /**
  * Searches for an order of one object's operations that explains all results. Confined.
  *
- * <p>This is the search of Wing and Gong [1] with Lowe's memory and laziness [2]. It goes through
+ * <p>This is the search of Wing and Gong [1] with Lowe's memoization and lazy ordering [2]. It goes through
  * time event by event. An operation gets its place in the order as late as possible: when its own
  * end comes, or the end of an operation that must follow it. A configuration consists of the event,
  * the pending operations that have a place, the number of placed unknown operations of each class,
  * and the state. So it stays small however long the history is, and when nothing is pending only
- * the state is left. The search always tries the operation first whose end has come, so it hardly
- * ever has to go back in a history without faults.
+ * the state is left. The search always starts with the operation that is ending, so it rarely backtracks in a history without faults.
  *
  * <p>It skips four kinds of steps, because they cannot help: (1) delaying a pending operation that
  * fits now and changes nothing: everything that can follow without it can follow with it. (2)
@@ -41,7 +40,8 @@ final class Search {
     }
 
     /**
-     * The hash of a record is a sum of small numbers, so most entries would share a few buckets.
+     * Mixes the fields well. A record's default hash is a sum of small numbers, so most entries
+     * would share a few buckets.
      */
     @Override
     public int hashCode() {
@@ -59,8 +59,8 @@ final class Search {
   private final long maxConfigurations;
 
   /**
-   * For each configuration, without its used unknown operations: how many of these the visits had
-   * used.
+   * The visited configurations, with {@code used} set to 0. Each maps to the {@code used} counts of
+   * its visits.
    */
   private final Map<Configuration, long[]> met = new HashMap<>();
 
@@ -96,7 +96,7 @@ final class Search {
   }
 
   /**
-   * Passes all events up to the end of an operation that has no place yet and would change the
+   * Skips all events up to the end of an operation that has no place yet and would change the
    * state.
    */
   private Configuration walk(Configuration from) {
@@ -119,7 +119,7 @@ final class Search {
   }
 
   /**
-   * Places all operations that fit and change nothing. One of them may make room for the next. A
+   * Places all operations that fit and change nothing. One of them may allow the next to be placed. A
    * SET is left out, because it stands for any unread value and would change something later.
    */
   private long placeIdle(int event, long placedBefore, String state) {
@@ -158,7 +158,10 @@ final class Search {
     return false;
   }
 
-  /** Whether no earlier visit had used at most as many unknown operations. */
+  /**
+   * Records a visit and returns true, unless an earlier visit to this configuration used the same
+   * or fewer unknown operations.
+   */
   private boolean isNew(Configuration reached) {
     long[] spent = met.getOrDefault(reached.unspent(), NONE);
     for (long each : spent) {
@@ -183,8 +186,8 @@ final class Search {
   }
 
   /**
-   * The operations that may come next. The one whose end has come is pushed last, so that it is
-   * tried first.
+   * Pushes a configuration for each operation that may come next. The operation that is ending is
+   * pushed last, so that it is tried first.
    */
   private void branch(Configuration at) {
     long available = history.availableAt(at.event);

@@ -1,5 +1,5 @@
 /**
- * Records what clients asked and what they were answered, and checks that a single server that
+ * Records the requests of clients and their replies, and checks that a single server that
  * never fails could have given the same answers. This is linearizability for each key. It is exact
  * about commands that were not executed, and about unknown results.
  *

@@ -21,7 +21,7 @@ public final class Await {
   }
 
   /**
-   * The same.
+   * Like {@link #until(String, Duration, BooleanSupplier)}, but builds the description only on failure.
    *
    * @param what describes the progress, for the message of a failure
    */

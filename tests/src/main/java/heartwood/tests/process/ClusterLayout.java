@@ -27,7 +27,7 @@ public final class ClusterLayout {
   private final List<Integer> peerPorts;
   private final List<String> moreFlags;
 
-  /** Where the first members answer like Redis Sentinel. May be empty. */
+  /** The Sentinel ports of the initial members. May be empty. */
   private final List<Integer> sentinelPorts;
 
   private ClusterLayout(
@@ -53,7 +53,7 @@ public final class ClusterLayout {
     return of(temporaryDirectory(), true, nodeCount, false, moreFlags);
   }
 
-  /** The same, and each node has an admin port too. */
+  /** Like {@link #create}, but each node also has an admin port. */
   public static ClusterLayout withAdminPorts(int nodeCount, String... moreFlags) {
     ClusterLayout layout = create(nodeCount, moreFlags);
     List<Integer> adminPorts = FreePorts.find(nodeCount);
@@ -73,7 +73,7 @@ public final class ClusterLayout {
         layout.directory, true, members, layout.peerPorts, List.of(moreFlags), List.of());
   }
 
-  /** The same as {@link #create}, and each node also answers like Redis Sentinel. */
+  /** Like {@link #create}, but each node also has a Sentinel port. */
   public static ClusterLayout withSentinelPorts(int nodeCount, String... moreFlags) {
     ClusterLayout layout = create(nodeCount, moreFlags);
     return new ClusterLayout(
@@ -97,8 +97,7 @@ public final class ClusterLayout {
   }
 
   /**
-   * The same in a directory that is kept. The nodes do not listen on the peer ports that their
-   * members know: a proxy forwards {@link MemberAddress#peerPort} to {@link #peerPort}.
+   * Like {@link #create}, but uses the given directory and never deletes it. The nodes do not listen on their announced peer ports: a proxy forwards {@link MemberAddress#peerPort} to {@link #peerPort}.
    */
   public static ClusterLayout mapped(Path directory, int nodeCount, String... moreFlags) {
     return of(directory, false, nodeCount, true, moreFlags);
@@ -120,7 +119,7 @@ public final class ClusterLayout {
         directory, isTemporary, members, peerPorts, List.of(moreFlags), List.of());
   }
 
-  /** The same with one more node, which will join. */
+  /** Returns a copy of this layout with one more node, which will join the cluster. */
   ClusterLayout withOneMore() {
     boolean isMapped = peerPorts.get(0) != members.get(0).peerPort();
     List<Integer> ports = FreePorts.find(PORTS_PER_NODE);

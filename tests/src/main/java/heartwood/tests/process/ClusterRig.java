@@ -49,7 +49,7 @@ public final class ClusterRig implements AutoCloseable {
   /**
    * Starts a new cluster with this number of nodes. Returns when there is a leader.
    *
-   * @param moreFlags of the server, and of its JVM if they begin with {@code -X}
+   * @param moreFlags extra flags for the server, or for its JVM if they begin with {@code -X}
    */
   public static ClusterRig start(int nodeCount, String... moreFlags) {
     return start(ClusterLayout.create(nodeCount, moreFlags));

@@ -24,7 +24,7 @@ public final class NodeMain {
   private static void endWithParent() {
     try {
       while (System.in.read() >= 0) {
-        // Nobody writes to it.
+        // The parent never writes to standard input.
       }
     } catch (IOException e) {
       // Treated like the end of the input.

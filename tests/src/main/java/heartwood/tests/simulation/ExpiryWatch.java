@@ -7,8 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that expired values do not come back: once a read has not found a value that was there
- * before, no later read may find it. Each value is written only once, so it does not matter whether
+ * Checks that expired values do not come back: once a read has shown that a value is gone, no later read may find it. Each value is written only once, so it does not matter whether
  * it was replaced, deleted or expired. Confined to the simulation.
  */
 final class ExpiryWatch {
@@ -36,13 +35,13 @@ final class ExpiryWatch {
     return goneCount;
   }
 
-  /** A write was acknowledged. */
+  /** Records an acknowledged write. */
   void onWritten(String key, String value, long completeMicros) {
     Life life = life(key, value);
     life.seenMicros = Math.min(life.seenMicros, completeMicros);
   }
 
-  /** A read returned a value, or nothing. */
+  /** Records a read and checks its result, which is null if it found no value. */
   void onRead(String key, @Nullable String value, long invokeMicros, long completeMicros) {
     if (value != null) {
       Life life = life(key, value);

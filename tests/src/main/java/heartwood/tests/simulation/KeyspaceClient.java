@@ -46,14 +46,20 @@ final class KeyspaceClient extends SimClient {
   private SimNode target;
   private @Nullable SimConnection connection;
 
-  /** The node at the other end of the connection; where MOVED points is the next one. */
+  /**
+   * The node at the other end of the connection. After MOVED, {@link #target} is the node to
+   * connect to next.
+   */
   private SimNode connectedTo;
 
   private long round;
 
   private final boolean isProbe;
 
-  /** What a probe still has to send after it has written and read; null if that has not begun. */
+  /**
+   * The final requests that a probe still has to send after a successful write and read; null until
+   * that phase begins.
+   */
   private @Nullable ArrayDeque<KeyspaceRequest> last;
 
   /** Commands and replies keep their order, as in a byte stream. */
@@ -159,7 +165,7 @@ final class KeyspaceClient extends SimClient {
     return String.valueOf(unanswered.peekFirst());
   }
 
-  /** The command that waits until there is an element, if the client is in one; otherwise null. */
+  /** The command in which this client is blocked without a timeout, or null. */
   @Nullable KeyspaceRequest waitingIn(SimConnection open) {
     return open == connection && waitsForEver() ? unanswered.getFirst().request() : null;
   }
@@ -196,7 +202,7 @@ final class KeyspaceClient extends SimClient {
 
   // ---- Replies ----
 
-  /** The node has sent a reply, which arrives after a while. */
+  /** Schedules the arrival of a reply that the node has sent. */
   void reply(SimConnection from, String text) {
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + delayMicros());
     events.schedule(lastReturnMicros - events.nowMicros(), () -> onReply(from, text));
@@ -252,7 +258,7 @@ final class KeyspaceClient extends SimClient {
   }
 
   private void fail(Sent sent, Outcome outcome) {
-    last = null; // They show something only if all succeed.
+    last = null; // The final requests prove something only if they all succeed.
     workload.onFailed(sent.request(), sent.client(), outcome, sent.atMicros());
   }
 
@@ -279,7 +285,7 @@ final class KeyspaceClient extends SimClient {
     lookElsewhere();
   }
 
-  /** The unanswered commands get no replies any more. */
+  /** Gives up on the unanswered commands and records their outcomes as unknown. */
   void forsake() {
     for (Sent sent : unanswered) {
       fail(sent, Outcome.UNKNOWN);
@@ -288,7 +294,7 @@ final class KeyspaceClient extends SimClient {
   }
 
   private void lookElsewhere() {
-    // In a healthy cluster, a client that keeps asking a node without a leader is itself to blame.
+    // Once the cluster is healthy, the client must not keep asking a node that has no leader.
     if (simulation.isCalm() || random.chance(0.5)) {
       target = random.chance(0.7) ? simulation.someLeader() : simulation.someNode();
     }

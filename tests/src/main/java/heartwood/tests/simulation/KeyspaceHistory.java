@@ -91,8 +91,8 @@ final class KeyspaceHistory {
   }
 
   /**
-   * Each value is written by one command only, as its last argument. A transaction has it at the
-   * end of each of its commands.
+   * Records the values that an entry writes. Each value is written by only one command, as its last
+   * argument. In a transaction, every command ends with the value.
    */
   private void readValues(LogEntry entry) {
     byte[] payload = entry.payload();

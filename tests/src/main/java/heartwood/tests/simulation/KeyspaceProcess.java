@@ -44,16 +44,16 @@ import org.jspecify.annotations.Nullable;
  * connections of its clients. Confined to the simulation.
  */
 final class KeyspaceProcess {
-  /** So small that a few clients with long values fill it. */
+  /** A backlog limit so small that a few clients with long values reach it. */
   private static final long BACKLOG_BYTES = 4_000;
 
-  /** One connection in so many comes to the port that answers at any node. */
+  /** One in this many connections uses the proxy port. */
   private static final int PROXIED = 3;
 
   private static final int DISPATCHER_TICKS = 10;
   private static final int SAMPLE_TICKS = 100;
 
-  /** All processes share it, since it is only read. */
+  /** The command table. All processes share it, because it is only read. */
   private static final CommandTable TABLE = new CommandTable();
 
   static {
@@ -105,7 +105,7 @@ final class KeyspaceProcess {
             });
   }
 
-  /** A node whose state has failed stops, as the server does. */
+  /** Runs a task and crashes the node if its storage fails, as the real server would stop. */
   private static void runOrCrash(Runnable task) {
     try {
       task.run();
@@ -114,7 +114,7 @@ final class KeyspaceProcess {
     }
   }
 
-  /** The Raft node is made after the process. */
+  /** Attaches the Raft node, which is created after the process. */
   void attach(RaftNode raft) {
     engine.attachTo(raft);
     dispatcher =
@@ -183,8 +183,8 @@ final class KeyspaceProcess {
   }
 
   /**
-   * A connection with unanswered commands, or with bytes that are still counted; null if there is
-   * none.
+   * Describes a connection with unanswered commands, or bytes that the dispatcher has not released.
+   * Null if there is neither.
    */
   @Nullable String unanswered() {
     for (SimConnection connection : connections) {
@@ -201,7 +201,7 @@ final class KeyspaceProcess {
         : "account of clients that are answered or gone";
   }
 
-  /** Whether a client is right to wait, because there is no element for it. */
+  /** Whether a client is legitimately blocked because no element is available for it. */
   private boolean waitsForNothing(SimConnection connection) {
     KeyspaceRequest request = connection.peer().waitingIn(connection);
     if (request == null) {
@@ -213,7 +213,7 @@ final class KeyspaceProcess {
     return !engine.state().isReady(batch, false);
   }
 
-  /** A unit of Raft's time has passed. Raft loop. */
+  /** Handles a Raft tick. Called on the raft loop. */
   void onTick() {
     engine.tick();
     ticks++;
@@ -225,7 +225,7 @@ final class KeyspaceProcess {
     }
   }
 
-  /** A reply that the event loop makes itself. */
+  /** A buffer for replies that the event loop creates itself. */
   private static final class Scratch implements ReplyScratch {
     private final ByteBuf buffer = Unpooled.buffer();
     private final ByteBufReplySink sink = new ByteBufReplySink(buffer, RespVersion.RESP2);

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command of a client, and the meaning of its reply for the judge of histories. Immutable.
+ * A command of a client, and the meaning of its reply for the history checker. Immutable.
  *
  * @param words the command as it is sent
  * @param kind what it does to its object; null if {@link ExpiryWatch} checks it instead
@@ -52,7 +52,10 @@ record KeyspaceRequest(
 
   private static final String CALL = "return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))";
 
-  /** Counts wrongly if any other command runs in between. */
+  /**
+   * A script that increments a counter with GET and SET. It miscounts if another write runs in
+   * between.
+   */
   private static final String COUNT =
       "local next = (redis.call('GET', KEYS[1]) or 0) + 1 "
           + "redis.call('SET', KEYS[1], next) return next";
@@ -80,8 +83,8 @@ record KeyspaceRequest(
   }
 
   /**
-   * A script that does the same and has the same reply. Returns this request if there is none: for
-   * reads of the past, for commands that wait, and for what {@link ExpiryWatch} checks.
+   * Wraps this request in a script with the same effect and reply. Returns the request unchanged
+   * for reads of the past, blocking commands, and requests that {@link ExpiryWatch} checks.
    */
   KeyspaceRequest byScript() {
     if (kind == null
@@ -118,7 +121,7 @@ record KeyspaceRequest(
     return reply.split(" ", -1)[1].substring(1);
   }
 
-  /** The reply as operations for the judge. */
+  /** Converts the reply to operations for the history checker. */
   List<Operation> operations(int client, String reply, long invokeNanos, long completeNanos) {
     List<Operation> told = new ArrayList<>();
     if (queue != null) {

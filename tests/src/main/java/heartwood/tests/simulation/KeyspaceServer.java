@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node that runs commands. The tables of its state survive its processes. It also sends these
- * tables to peers as snapshots, and takes theirs. Confined to the simulation.
+ * tables to peers as snapshots, and installs their snapshots. Confined to the simulation.
  */
 final class KeyspaceServer implements SimServer {
   /**
-   * So large that the overlay is never full: a full one makes threads wait, and no simulated thread
-   * may wait.
+   * Large enough that the overlay never fills up. A full overlay blocks threads, and simulated
+   * threads must not block.
    */
   private static final long OVERLAY_BYTES = 1 << 26;
 
@@ -63,8 +63,8 @@ final class KeyspaceServer implements SimServer {
   private boolean isStateLost;
 
   /**
-   * The version that the running program goes along with. Some nodes begin with an earlier program,
-   * and have the present one after a restart.
+   * The highest cluster version that the process supports. Some nodes start as an older release and
+   * are upgraded when they restart.
    */
   private int maxClusterVersion;
 
@@ -179,8 +179,7 @@ final class KeyspaceServer implements SimServer {
   }
 
   /**
-   * The tables as the next process finds them. Sometimes the last commit is lost, if the log can
-   * still replace it.
+   * The tables as the next process finds them. Sometimes the last commit is lost, if the log still has the entries to redo it.
    */
   private MemoryTables survivors() {
     if (random.chance(plan.stateLossChance())) {

@@ -51,8 +51,8 @@ final class KeyspaceWorkload implements Workload {
   private static final int PAST_MOMENTS = 16;
 
   /**
-   * One history in some hundreds needs more than this, and then takes as long as all others
-   * together.
+   * The search limit. One history in several hundred needs more, and would take as long as all the
+   * others together.
    */
   private static final long MAX_CONFIGURATIONS = 100_000;
 
@@ -63,7 +63,7 @@ final class KeyspaceWorkload implements Workload {
   private final ReplyFit replyFit = new ReplyFit();
   private final QueueRequests queues;
 
-  /** How many commands are about queues. Some runs have hardly any other. */
+  /** The share of commands that use queues. In some runs nearly all of them do. */
   private final double queueChance;
 
   private final List<KeyspaceServer> servers = new ArrayList<>();
@@ -71,7 +71,7 @@ final class KeyspaceWorkload implements Workload {
   private final List<KeyspaceClient> clients = new ArrayList<>();
   private final List<Operation> operations = new ArrayList<>();
 
-  /** Revisions from replies, to read at again. */
+  /** Revisions taken from replies, for later reads of the past. */
   private final List<String> moments = new ArrayList<>();
 
   private long lastValueId;
@@ -157,9 +157,9 @@ final class KeyspaceWorkload implements Workload {
   // ---- Commands ----
 
   /**
-   * One command, which a script may call, or a whole transaction.
+   * Draws one command, possibly wrapped in a script, or a whole transaction.
    *
-   * @param clusterVersion says which commands there are
+   * @param clusterVersion determines which commands are available
    */
   List<KeyspaceRequest> someRequests(double readChance, int clusterVersion) {
     boolean hasScripts = clusterVersion >= VERSION_WITH_SCRIPTS;
@@ -176,14 +176,17 @@ final class KeyspaceWorkload implements Workload {
     return requests;
   }
 
-  /** The commands that a patient client sends at the end. */
+  /** The commands that a probe client sends at the end of a run. */
   List<KeyspaceRequest> lastRequests(int clusterVersion) {
     List<KeyspaceRequest> last = clusterVersion >= VERSION_WITH_QUEUES ? queues.last() : List.of();
     last.forEach(replyFit::onSent);
     return last;
   }
 
-  /** Two keys that only transactions write, so a reader always finds the same value in both. */
+  /**
+   * Reads or writes a pair of keys. Only transactions write them, so a reader always finds the same
+   * value in both.
+   */
   private List<KeyspaceRequest> somePair(boolean isRead) {
     if (isRead) {
       return List.of(step(null, KeyspaceRequest.Form.PAIR, "MGET", PAIR, OTHER_OF_PAIR));
@@ -348,7 +351,7 @@ final class KeyspaceWorkload implements Workload {
     }
   }
 
-  /** The reply for one key of the pair. Nobody may see half of a transaction. */
+  /** The reply for one key of the pair. No client may see half of a transaction. */
   private String oneOfPair(String reply) {
     String both = reply.substring("*2 ".length());
     String one = both.substring(0, both.length() / 2);

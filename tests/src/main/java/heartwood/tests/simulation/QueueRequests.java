@@ -23,7 +23,7 @@ final class QueueRequests {
   private static final String SORTED = "{q}z";
   private static final String STREAM = "{q}s";
 
-  /** In seconds. 0 is for ever: until there is an element, or the client gives up. */
+  /** Timeouts in seconds. 0 blocks until there is an element or the client gives up. */
   private static final List<String> TIMEOUTS = List.of("0", "0", "0.001", "0.033", "0.5");
 
   private final SimRandom random;
@@ -132,7 +132,10 @@ final class QueueRequests {
     return request(List.of(command, queue, "0", "-1"), QueueCall.list(queue), null, Form.ELEMENTS);
   }
 
-  /** What shows at the end that every client is served, and which elements are left. */
+  /**
+   * The final requests of a run. They show that every client is served, and which elements are
+   * left.
+   */
   List<KeyspaceRequest> last() {
     List<KeyspaceRequest> last = new ArrayList<>();
     QUEUES.forEach(queue -> last.add(push(queue)));
@@ -163,7 +166,7 @@ final class QueueRequests {
     return List.copyOf(queues.subList(0, 1 + random.below(queues.size())));
   }
 
-  /** The reply to a request for queues as operations for the judge. */
+  /** Converts the reply to a queue request into operations for the history checker. */
   static List<Operation> operations(
       QueueCall call, int client, String reply, long invokeNanos, long completeNanos) {
     String queue = null;
@@ -183,12 +186,12 @@ final class QueueRequests {
     return request.form() == Form.POPPED || request.form() == Form.MOVED;
   }
 
-  /** Whether a request waits until there is an element. */
+  /** Whether a request blocks without a timeout. */
   static boolean waitsForEver(KeyspaceRequest request) {
     return waits(request) && waitMicros(request) == 0;
   }
 
-  /** How long a request waits at most; 0 if it does not wait, or for ever. */
+  /** The timeout of a request; 0 if it does not block or has no timeout. */
   static long waitMicros(KeyspaceRequest request) {
     if (!waits(request)) {
       return 0;

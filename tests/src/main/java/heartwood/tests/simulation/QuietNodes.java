@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps simulated nodes from logging until it is closed: they fail by the thousand, and the trace
- * is more useful.
+ * Silences the logs of simulated nodes until this object is closed. Nodes fail thousands of times,
+ * and the trace is more useful.
  */
 final class QuietNodes implements AutoCloseable {
   private final Logger logger = (Logger) LoggerFactory.getLogger("heartwood");

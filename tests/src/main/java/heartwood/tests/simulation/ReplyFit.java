@@ -20,7 +20,7 @@ final class ReplyFit {
   /** The key that each value was written to. */
   private final Map<String, String> keys = new HashMap<>();
 
-  /** A request is sent. */
+  /** Records the key to which a request writes its values. */
   void onSent(KeyspaceRequest request) {
     String value = request.value();
     if (request.queue() != null) {
@@ -30,7 +30,7 @@ final class ReplyFit {
     }
   }
 
-  /** A reply arrives for the oldest unanswered request of its connection. */
+  /** Checks a reply against the oldest unanswered request of its connection. */
   void requireFits(KeyspaceRequest request, String reply) {
     require(fits(request, reply), () -> request + " is answered by another's reply: " + reply);
   }
@@ -79,7 +79,7 @@ final class ReplyFit {
         : request.key().equals(key);
   }
 
-  /** The key of an object. For a field, the key is the part before the dot. */
+  /** The slot of a request's key. For a field, the key is the part before the dot. */
   private static int slotOf(KeyspaceRequest request) {
     byte[] key = request.key().split("\\.", 2)[0].getBytes(StandardCharsets.UTF_8);
     return Slots.slotOf(key, 0, key.length);

@@ -125,7 +125,9 @@ final class SeedRuns {
     }
   }
 
-  /** The figure per core only counts the processor time of the seeds themselves. */
+  /**
+   * Prints the progress. The rate per core counts only the processor time of the seeds themselves.
+   */
   private void note() {
     String of = maxSeeds == Long.MAX_VALUE ? "" : String.format(" of %,d", maxSeeds);
     out.printf(

@@ -33,7 +33,7 @@ final class SimConnection extends DispatchedClient implements Connection {
   private @Nullable CommandSpec lastCommand;
 
   /**
-   * @param isProxied whether it comes to the port that answers at any node
+   * @param isProxied whether the connection uses the proxy port
    */
   SimConnection(KeyspaceProcess process, long id, KeyspaceClient peer, boolean isProxied) {
     this.process = process;
@@ -50,7 +50,7 @@ final class SimConnection extends DispatchedClient implements Connection {
     return process.nodeNumber();
   }
 
-  /** Commands arrive. Client loop. */
+  /** Handles an incoming command. Called on the client loop. */
   void receive(Arguments command) {
     unread.addLast(command);
     resume();
@@ -64,7 +64,7 @@ final class SimConnection extends DispatchedClient implements Connection {
     }
   }
 
-  /** The apply thread has a reply. */
+  /** Passes a reply from the apply thread to the client loop. */
   void answer(String text) {
     process.clientLoop().execute(() -> deliver(text));
   }
@@ -80,7 +80,10 @@ final class SimConnection extends DispatchedClient implements Connection {
     peer.reply(this, SimReplies.text(bytes, offset, length));
   }
 
-  /** The connection is gone at once. The event loop then takes its bytes out of the accounts. */
+  /**
+   * Closes the connection at once. The event loop later releases the bytes that were counted for
+   * it.
+   */
   @Override
   public void close() {
     if (!isGone) {
@@ -238,7 +241,7 @@ final class SimConnection extends DispatchedClient implements Connection {
     return process.dispatcher().tryUnblock(this, withError);
   }
 
-  /** Another client sends CLIENT UNBLOCK. */
+  /** Simulates CLIENT UNBLOCK from another client. */
   void unblock(boolean withError) {
     if (!isGone) {
       process.clientLoop().execute(() -> tryUnblock(withError));

@@ -83,7 +83,7 @@ final class SimReplies implements Replies {
     onRoom = listener;
   }
 
-  /** A reply with its lines as words: {@code $1 x} for a bulk string. */
+  /** Converts a reply to text, with spaces for line breaks: {@code $1 x} for a bulk string. */
   static String text(byte[] bytes, int offset, int length) {
     return new String(bytes, offset, length, StandardCharsets.UTF_8).replace("\r\n", " ").strip();
   }

@@ -66,7 +66,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(names = "--trace", description = "Print every step.")
   private boolean isTracing;
 
-  /** Modes in small letters. */
+  /** Parses a mode name, ignoring case. */
   static final class ModeConverter implements ITypeConverter<SimulationMode> {
     @Override
     public SimulationMode convert(String word) {

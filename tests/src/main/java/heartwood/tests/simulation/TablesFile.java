@@ -26,7 +26,7 @@ import java.util.List;
 final class TablesFile {
   private TablesFile() {}
 
-  /** The last commit of the tables. */
+  /** Encodes the tables as of their last commit. */
   static byte[] encode(Tables tables) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * Stateless.
  */
 public final class Catalogue {
-  /** All of them. */
+  /** The core mutants, followed by the node mutants. */
   public static final List<Mutant> ALL =
       Stream.concat(CoreMutants.all().stream(), NodeMutants.all().stream()).toList();
 

@@ -3,8 +3,8 @@ package heartwood.tests.simulation.mutation;
 /**
  * A deliberate mistake in the product's source. Immutable.
  *
- * @param name short, for the command line and the table
- * @param sourceFile below the root of the repository
+ * @param name a short name, for the command line and the table
+ * @param sourceFile the path from the root of the repository
  * @param snippet the text to replace, which must occur exactly once
  * @param replacement the wrong text
  * @param mode the mode of the simulation that should notice it

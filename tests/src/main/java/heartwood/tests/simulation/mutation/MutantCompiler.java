@@ -21,7 +21,7 @@ final class MutantCompiler {
   private final Path root;
 
   /**
-   * @param root of the repository
+   * @param root the root of the repository
    */
   MutantCompiler(Path root) {
     this.root = root;

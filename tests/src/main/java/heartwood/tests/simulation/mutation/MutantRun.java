@@ -21,9 +21,9 @@ public final class MutantRun {
    * The result of a run.
    *
    * @param isCaught whether an invariant failed; otherwise the mutant has survived
-   * @param seed at which it was caught
-   * @param step of that seed
-   * @param millis from the start of the JVM
+   * @param seed the seed at which it was caught
+   * @param step the step of that seed at which it was caught
+   * @param millis the time since the start of the JVM
    * @param reason the broken invariant, or why the mutant has survived
    */
   public record Verdict(
@@ -48,7 +48,7 @@ public final class MutantRun {
   private final long maxSeconds;
 
   /**
-   * @param root of the repository, for the sources
+   * @param root the root of the repository, for the sources
    * @param seeds the number of seeds after which a mutant has survived
    * @param maxSeconds the time after which a mutant has survived
    */
