@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Checks the data directory of a stopped node: the checksum and the chain of every log entry, and
  * every row and version of the state.
  *
- * <p>It changes only what every start changes: it moves the journal into the log's tables, and
+ * <p>It makes only the changes that a normal start makes: it moves the journal into the log's tables, and
  * removes what interrupted steps have left.
  */
 public final class DataCheck {
@@ -151,7 +151,7 @@ public final class DataCheck {
   }
 
   /**
-   * Writes the number of rows for each table. The many tables with old versions are shown as one.
+   * Formats the number of rows for each table. The many tables with old versions are shown as one.
    */
   private static String counts(Map<String, Long> rowsByTable) {
     Map<String, Long> counts = new TreeMap<>();

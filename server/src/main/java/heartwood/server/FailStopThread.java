@@ -16,7 +16,7 @@ final class FailStopThread extends TurnThread {
 
   private final Consumer<Throwable> onFailure;
 
-  /** Confined to the thread whose turn it is. */
+  /** Confined to the thread that is running a task. */
   private boolean hasFailed;
 
   /**

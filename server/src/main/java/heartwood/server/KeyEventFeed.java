@@ -12,9 +12,9 @@ import heartwood.server.replication.ReplicatedKeyspace;
 import java.util.Map;
 
 /**
- * Lets subscribers of this node hear what happens to keys, once the node has applied everything
- * that was committed when it started. So it repeats nothing that was told before. Confined to the
- * raft loop, except where a method says apply thread.
+ * Publishes key events to this node's subscribers. Publishing begins once the node has applied
+ * everything that was committed when it started, so replayed entries repeat no events. Confined to
+ * the raft loop, except for the methods that name the apply thread.
  *
  * <p>{@code notify-keyspace-events} comes from the configuration, until CONFIG SET sets it for all
  * nodes. That value is part of the state, and this class copies it into the configuration.
@@ -37,7 +37,7 @@ final class KeyEventFeed {
             engine.exchange(), state::revision, config.get(Directives.NOTIFY_KEYSPACE_EVENTS));
   }
 
-  /** Apply thread, before the node applies anything. */
+  /** Called on the apply thread, before the node applies any entry. */
   void open() {
     engine.state().onKeyEventFlags(config.get(Directives.NOTIFY_KEYSPACE_EVENTS), this::take);
   }
@@ -72,7 +72,7 @@ final class KeyEventFeed {
 
           @Override
           public int count() {
-            return 0; // No client reads.
+            return 0; // This is not a client's read.
           }
         });
   }

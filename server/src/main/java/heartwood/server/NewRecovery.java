@@ -77,7 +77,10 @@ final class NewRecovery implements Recovery {
     this.before = configurationOf(applied, log, lastIndex);
   }
 
-  /** Reads a node's data. Changes only what every start changes, and nothing in the log. */
+  /**
+   * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
+   * entry.
+   */
   static NewRecovery of(ServerConfig config, RecoveryFiles files) {
     Applied applied = appliedOf(config, files);
     try (LmdbLogStore log = LmdbLogStore.open(files.log(), logOptions(config))) {

@@ -13,9 +13,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What the directives mean to the parts of a node. Stateless. */
+/** Converts the configuration directives into settings for the parts of a node. Stateless. */
 final class NodeSettings {
-  /** One unit of Raft's time. */
+  /** The length of a Raft tick. */
   static final int TICK_MILLIS = 10;
 
   private static final int SHARED_LOOP_PROCESSORS = 2;

@@ -33,7 +33,7 @@ record NodeThreads(
     implements AutoCloseable {
   private static final int STOP_SECONDS = 10;
 
-  /** A sync that takes longer is left to the log thread. */
+  /** After a sync that takes longer than this, the next syncs are left to the log thread. */
   private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** The number of readers. With two, a single long read does not block all others. */

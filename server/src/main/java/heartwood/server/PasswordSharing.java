@@ -34,14 +34,14 @@ import org.slf4j.LoggerFactory;
  * <p>In its {@link heartwood.server.net.News}, each node sends its peers the last change that it
  * has on disk. A node that receives a later change adopts it, writes it to disk and sends it on.
  * This also confirms the change. So a node that was down gets the change when it connects again,
- * and no node must remember which others lack it. The change is not in the log, because nodes of an
+ * and no node has to remember which others lack it. The change is not in the log, because nodes of an
  * older version would stop at such an entry.
  *
  * <p>A password in the configuration file is change number 0. It is not sent to peers, because the
  * files may differ while an operator edits one after the other. After CONFIG SET has changed the
  * password, the file's password is ignored, unless the file was edited later. In that case it is
- * the latest change. A password on the command line stands for that of the file. So after CONFIG
- * REWRITE it is the latest change at the next start, as it would win over the file in Redis.
+ * the latest change. A password on the command line is treated like one in the file. So after CONFIG
+ * REWRITE it is the latest change at the next start, just as it would override the file in Redis.
  *
  * <p>Changes are made while holding the monitor of {@link LiveConfig}, which also calls this class
  * while holding it. The raft loop needs this monitor, too, so nothing is written to disk while it
@@ -116,13 +116,12 @@ final class PasswordSharing implements SharedPassword, AutoCloseable {
               return made;
             },
             new ThreadPoolExecutor
-                .DiscardPolicy()); // After the end, changes are dropped: peers will tell them
-    // again.
+                .DiscardPolicy()); // Drops changes after close(); peers will resend them.
     if (kept != null && !kept.configured().equals(configured)) {
       synchronized (config) {
         if (!configured.equals(present.requirepass())) {
           logger.warn(
-              "requirepass of the command line or the file differs from the last start: it becomes"
+              "requirepass (command line or file) has changed since the last start and becomes"
                   + " the password of all nodes node={}",
               self);
           present = next(configured);
@@ -169,8 +168,7 @@ final class PasswordSharing implements SharedPassword, AutoCloseable {
   }
 
   /**
-   * Makes the node use the current password. If the configuration has the same password as text,
-   * the text stays.
+   * Makes the node use the current password. If the configuration has the same password in plain text, the plain text is kept.
    */
   private void enforce() {
     String wanted = present.requirepass();

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that a node's ports are free, before the node writes anything. Stateless. */
 final class PortCheck {
-  /** A process that has just ended, or a child that it was starting, may still have the port. */
+  /**
+   * How long to retry. A process that has just exited, or a child that it was starting, may still
+   * hold the port.
+   */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers like Redis Sentinel, so that plain clients find a living node by themselves. Confined to
+ * Answers like Redis Sentinel, so that plain clients find a live node by themselves. Confined to
  * the raft loop after the start.
  */
 final class SentinelService {
@@ -30,7 +30,7 @@ final class SentinelService {
   private final Runnable tellNews;
   private final ClientService service = new ClientService(CommandTable.ofSentinel(), new Hub());
 
-  /** The address that subscribers know; null before the first. */
+  /** The master that subscribers currently know, or null until one is chosen. */
   private @Nullable Member told;
 
   /**
@@ -47,7 +47,7 @@ final class SentinelService {
   }
 
   /**
-   * @param node its clients are those of the sentinel port
+   * @param node the node's services, with the client registry of the sentinel port
    */
   void register(NodePorts node) {
     PubSubCommands.registerSubscribing(service.commands(), service.hub());
@@ -81,7 +81,10 @@ final class SentinelService {
     return member.host() + " " + port;
   }
 
-  /** A leader of an earlier release names no master. Then it is the master itself. */
+  /**
+   * Handles a peer's news. A leader that runs an earlier release names no master, so it is treated
+   * as the master itself.
+   */
   void heard(NodeId from, News news) {
     NamedMaster master = news.master();
     choice.heardPort(from, news.sentinelPort());

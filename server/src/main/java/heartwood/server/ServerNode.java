@@ -79,7 +79,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerNode implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(ServerNode.class);
 
-  /** One unit of Raft's time. */
+  /** The length of a Raft tick. */
   private static final int TICK_MILLIS = NodeSettings.TICK_MILLIS;
 
   /** The additional time that requests wait for a leader after a start, in election timeouts. */
@@ -129,7 +129,7 @@ public final class ServerNode implements AutoCloseable {
     return start(config, configFile, Clock.systemUTC());
   }
 
-  /** The same with another clock, for tests. */
+  /** Like {@link #start(ServerConfig, Path)}, but with a given clock, for tests. */
   public static ServerNode start(ServerConfig config, @Nullable Path configFile, Clock clock) {
     List<String> reasons = NetworkRules.reasonsNotToStart(config);
     if (!reasons.isEmpty()) {
@@ -542,7 +542,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
-   * Offers failures of whole nodes on the admin port, if the directive dev allows any.
+   * Makes whole-node faults available on the admin port, if the {@code dev} directive is on.
    *
    * @param offered actions named kill, pause and restart, which get a node's number and may block
    */
@@ -626,7 +626,7 @@ public final class ServerNode implements AutoCloseable {
     if (!hasFailed) {
       if (!handOver.beforeTheEnd()) {
         logger.warn(
-            "{} stops while it leads, because no other node has taken over",
+            "{} is stopping while still the leader, because no other node took over",
             data.identity().nodeId());
       }
       network.finish(FINISH_MILLIS);

@@ -10,20 +10,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A thread that runs tasks one at a time, and for which another thread may stand in while it is
- * idle. Once such a task was slow, the others are left to this thread for a while.
+ * A thread that runs tasks one at a time. While it is idle, another thread may run a task in its
+ * place. If that task is slow, this thread runs the following tasks itself for a while.
  *
  * <p>Thread-safe.
  */
 class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
-  /** After a slow task, this many are left to the thread; twice as many if the next is slow too. */
+  /**
+   * How many tasks this thread runs itself after a slow stand-in task. The number doubles if the
+   * next stand-in task is slow too.
+   */
   private static final int MIN_TASKS_AFTER_SLOW = 16;
 
   private static final int MAX_TASKS_AFTER_SLOW = 4096;
 
   private final long slowNanos;
 
-  /** Tasks that run or wait. */
+  /** The number of running and queued tasks. */
   private final AtomicInteger unfinished = new AtomicInteger();
 
   /** Held while a task runs. */
@@ -34,7 +37,7 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
   private int tasksAfterSlow = MIN_TASKS_AFTER_SLOW;
 
   /**
-   * @param slowNanos a task that takes longer keeps the other thread from its own work
+   * @param slowNanos a task that takes longer than this is slow: it keeps the stand-in thread from its own work
    */
   TurnThread(ThreadFactory factory, long slowNanos) {
     super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
@@ -73,7 +76,7 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
       return false;
     }
     try {
-      if (!turn.tryLock()) { // A task that has come just now was faster.
+      if (!turn.tryLock()) { // A task that was just submitted got the lock first.
         return false;
       }
       long begin = System.nanoTime();
@@ -94,7 +97,7 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
     }
   }
 
-  /** Runs a task in its turn. */
+  /** Runs a task. The caller holds the lock. */
   void run(Runnable task) {
     task.run();
   }

@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Tells from a command's arguments which keys it may give elements that clients wait for. Confined
- * to the raft loop.
+ * Works out from a command's arguments which keys may gain elements that blocked clients wait for.
+ * Confined to the raft loop.
  */
 final class AddedElements {
   /** Commands that may add elements to keys that they do not name, or in another database. */
   private static final Set<String> ADDING_ANYWHERE = Set.of("copy", "move", "swapdb", "rewind");
 
-  /** Commands that add as many elements as they have arguments behind the key. */
+  /** Commands that add one element for each argument after the key. */
   private static final Set<String> PUSHES = Set.of("lpush", "rpush");
 
-  /** Commands that add a member for each score among their arguments, unless it is there. */
+  /** Commands that add a member for each score among their arguments, unless the member exists. */
   private static final Set<String> SCORING = Set.of("zadd", "zincrby", "geoadd");
 
   /** The usual form of a score. */
@@ -27,18 +27,21 @@ final class AddedElements {
 
   private static final int MAX_SCORE_BYTES = 24;
 
-  /** Commands after which a stream may have new entries for those who wait. */
+  /** Commands after which a stream may have new entries for blocked clients. */
   private static final Set<String> ADDING_ENTRIES = Set.of("xadd", "xgroup|setid");
 
-  /** Commands that add elements only where there are some, so that nobody waits. */
+  /** Commands that add only to a non-empty list, on which no client is blocked. */
   private static final Set<String> NEEDING_A_LIST = Set.of("lpushx", "rpushx", "linsert");
 
-  /** Each of these types has blocking commands. Only those find what its other commands add. */
+  /**
+   * The data types that have blocking commands. A blocking command can take only elements of its
+   * own type.
+   */
   private static final Set<String> GROUPS_WITH_CLIENTS = Set.of("list", "sorted-set", "stream");
 
   private final KeyPositions positions = new KeyPositions();
 
-  /** The keys where a command may make a new value with elements. */
+  /** The keys at which a command may create a non-empty value. */
   List<WaitedKey> keys(CommandSpec spec, Arguments args, int database) {
     List<WaitedKey> keys = new ArrayList<>();
     if (NEEDING_A_LIST.contains(spec.name())) {
@@ -77,7 +80,7 @@ final class AddedElements {
   }
 
   /**
-   * Whether there are certainly {@link #most} elements after a command, so that each serves a
+   * Whether {@link #most} elements are certain to exist after the command, so that each can serve a
    * client.
    */
   static boolean isSure(CommandSpec spec, Arguments args) {

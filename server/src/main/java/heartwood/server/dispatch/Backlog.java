@@ -3,8 +3,7 @@ package heartwood.server.dispatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of the unanswered commands of one event loop's clients. A single client may
- * always have a few; this bounds all of them together. Confined to the loop.
+ * Counts the bytes of the unanswered commands of one event loop's clients. Each client may always have a few unanswered commands; this class limits the total. Confined to the loop.
  */
 public final class Backlog {
   private final long limitBytes;
@@ -25,7 +24,7 @@ public final class Backlog {
     bytes -= less;
   }
 
-  /** What one client keeps for EXEC. */
+  /** The bytes that one client has queued for EXEC. */
   static final class Share {
     private long bytes;
     private @Nullable Backlog charged;
@@ -52,24 +51,27 @@ public final class Backlog {
     return queuedBytes;
   }
 
-  /** The bytes of unanswered commands alone. */
+  /** The bytes of unanswered commands, excluding those queued for EXEC. */
   long bytes() {
     return bytes;
   }
 
-  /** From this size on, a client's next command waits until its last one is answered. */
+  /**
+   * Whether the backlog is so large that a client's next command must wait until its previous one
+   * is answered.
+   */
   boolean isCrowded() {
     return bytes >= limitBytes / 2;
   }
 
-  /** From this size on, writes are refused: there is no memory left to let them wait. */
+  /** Whether writes must be refused because there is no memory left to queue them. */
   boolean isFull() {
     return bytes >= limitBytes;
   }
 
   /**
-   * From this size on, no more commands can be queued for EXEC. Clients that never send it must not
-   * stop the others, so this is a limit of its own.
+   * Whether no more commands can be queued for EXEC. This is a separate limit, so that clients that
+   * never send EXEC cannot block the others.
    */
   boolean isQueueFull() {
     return queuedBytes >= limitBytes;

@@ -26,7 +26,7 @@ final class BlockedClient implements BlockedTry {
 
   static final long FOR_EVER = Long.MAX_VALUE;
 
-  /** What a try has besides the client's own command, at most. */
+  /** The maximum number of bytes that a retry adds to the client's own command. */
   private static final int TRY_HEAD_BYTES = 64;
 
   private final BlockedClients owner;
@@ -43,10 +43,10 @@ final class BlockedClient implements BlockedTry {
 
   boolean isInEntry;
 
-  /** Tells the clients of one entry apart. */
+  /** Identifies the client within one entry. */
   int number;
 
-  /** How the wait must end if the client gets no element by what is under way for it. */
+  /** How the wait must end if the pending check or retry gives the client no element. */
   @Nullable Ending ending;
 
   /**
@@ -88,12 +88,12 @@ final class BlockedClient implements BlockedTry {
     return database;
   }
 
-  /** The keys with elements that it may take. */
+  /** The keys from which the client may take elements. */
   List<WaitedKey> keys() {
     return keys;
   }
 
-  /** The consumer group that it is in, or {@link BlockingRequest#EVERYONE}. */
+  /** The client's consumer group, or {@link BlockingRequest#EVERYONE}. */
   ByteBuffer group() {
     return group;
   }
@@ -106,7 +106,7 @@ final class BlockedClient implements BlockedTry {
     return untilNanos != FOR_EVER && nowNanos - untilNanos >= 0;
   }
 
-  /** The most bytes that a try takes in an entry. */
+  /** The maximum size of a retry in an entry. */
   int tryBytes() {
     return TRY_HEAD_BYTES + batch.writeLength();
   }

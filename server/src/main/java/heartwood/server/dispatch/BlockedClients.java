@@ -29,10 +29,10 @@ import java.util.function.Consumer;
  * The clients in blocking commands such as BLPOP. They wait on the leader, and waiting writes
  * nothing to the log. Confined to the raft loop, except where a method says any thread.
  *
- * <p>Some commands only read, such as XREAD. Their clients are in no entry: {@link BlockedReaders}.
+ * <p>Some commands only read, such as XREAD. Their clients never appear in an entry; see {@link BlockedReaders}.
  *
- * <p>When a command is proposed that may add elements to a key, the entry also has the commands of
- * the clients that wait for the key, the oldest first, right behind it. So a client is served
+ * <p>When a command is proposed that may add elements to a key, the entry also contains the commands of
+ * the clients that wait for the key, oldest first, directly after that command. So a client is served
  * before any later command sees the element, as in Redis:
  *
  * <pre>
@@ -44,18 +44,18 @@ import java.util.function.Consumer;
  * <ol>
  *   <li>A client is in at most one open entry. Its timeout, CLIENT UNBLOCK and a disconnection wait
  *       for the end of that entry.
- *   <li>No client hears that there is nothing before it was checked once, however short its timeout
+ *   <li>No client gets an empty reply before it has been checked once, however short its timeout
  *       is.
- *   <li>No client waits beside an element for long. A client is checked on the apply thread after
- *       all entries that were open when it began to wait, since these do not have it; and again
+ *   <li>No client waits for long while an element is available. A client is checked on the apply thread after
+ *       all entries that were open when it began to wait, since these do not include it; and again
  *       when it comes back from an entry. When a client was served, or leaves an element behind,
  *       the next one for the same key is checked.
  *   <li>No entry tries a client that is known to have disconnected, and only entries of one term
- *       try a client. Its node relies on both: see {@code WaitOutcomes}.
+ *       try a client. The client's node relies on both: see {@code WaitOutcomes}.
  * </ol>
  */
 final class BlockedClients {
-  /** How often to look whether a consumer group is still there, because its key may expire. */
+  /** How often to check that a consumer group still exists, because its key may expire. */
   private static final long GROUP_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final RaftNode node;
@@ -78,7 +78,7 @@ final class BlockedClients {
   /** Clients that will be checked in this turn of the loop. */
   private final List<BlockedClient> unchecked = new ArrayList<>();
 
-  /** Clients that found elements when they were checked. The next entry has them. */
+  /** Clients whose check found elements. The next entry retries their commands. */
   private final Set<BlockedClient> due = new LinkedHashSet<>();
 
   /** The clients that wait for a consumer group, which may disappear. */
@@ -86,7 +86,7 @@ final class BlockedClients {
 
   private long lastGroupCheckNanos;
 
-  /** The longest try since the last time when no client waited. */
+  /** The size of the largest retry since {@link #clients} was last empty. */
   private int longestTryBytes;
 
   BlockedClients(
@@ -120,7 +120,7 @@ final class BlockedClients {
   }
 
   /**
-   * Lets a client wait.
+   * Adds a blocked client.
    *
    * @param batch has only the client's command
    * @param beginNanos when the wait began, by the monotonic clock
@@ -142,7 +142,7 @@ final class BlockedClients {
     goOn(blocked);
   }
 
-  /** The client waits, from now on or again. */
+  /** Begins or resumes a client's wait, unless the wait has to end. */
   private void goOn(BlockedClient blocked) {
     Ending ending = blocked.ending;
     if (!node.isLeader() || node.core().currentTerm() != blocked.batch().term()) {
@@ -157,7 +157,7 @@ final class BlockedClients {
   }
 
   /**
-   * Finds out whether there is an element, once all entries are applied that are open now. Clients
+   * Checks for an element once all currently open entries are applied. Clients
    * that begin to wait together are checked together.
    */
   private void check(BlockedClient blocked) {
@@ -197,18 +197,18 @@ final class BlockedClients {
         goOn(blocked);
       }
     } else if (clients.get(blocked.client()) != blocked) {
-      blocked.keys().forEach(this::checkNext); // It has left, and the element is still there.
+      blocked.keys().forEach(this::checkNext); // The client left without taking the element.
     } else if (!blocked.isInEntry && due.add(blocked)) {
       writes.maybePropose();
     }
   }
 
-  /** An entry with the client was applied. Apply thread. */
+  /** Called on the apply thread after an entry that retries the client's command was applied. */
   void tried(BlockedClient blocked, boolean isDone) {
     raftLoop.execute(() -> onTried(blocked, isDone));
   }
 
-  /** An entry with the client has failed. */
+  /** Called when an entry that retries the client's command has failed. */
   void failed(BlockedClient blocked, boolean isUnknown) {
     if (isUnknown) {
       remove(blocked);
@@ -249,7 +249,7 @@ final class BlockedClients {
     lines.remove(blocked);
   }
 
-  /** The client has disconnected. An element that was found for it goes to the next one. */
+  /** Removes a disconnected client. Any element that was found for it goes to the next client. */
   private void drop(BlockedClient blocked) {
     boolean wasDue = due.contains(blocked);
     remove(blocked);
@@ -271,14 +271,17 @@ final class BlockedClients {
     return clients.isEmpty() ? 0 : WakeUp.MAX_TRY_BYTES + longestTryBytes;
   }
 
-  /** Whether clients were found to have elements, so that an entry is needed for them. */
+  /**
+   * Whether checks have found elements for blocked clients, so that an entry is needed to serve
+   * them.
+   */
   boolean isEntryDue() {
     return !due.isEmpty();
   }
 
   /**
-   * The clients whose commands an entry with these batches must try, and where. They are in this
-   * entry from now on.
+   * Chooses the blocked commands that an entry with these batches must retry, and their positions.
+   * Marks their clients as being in that entry.
    */
   List<Tries> triesFor(List<CommandBatch> batches) {
     if (clients.isEmpty() && readers.count() == 0) {
@@ -302,12 +305,12 @@ final class BlockedClients {
     }
     List<Tries> tries = wakeUp.end();
     if (!wakeUp.unsure().isEmpty()) {
-      raftLoop.execute(() -> wakeUp.unsure().forEach(this::checkNext)); // Then it is proposed.
+      raftLoop.execute(() -> wakeUp.unsure().forEach(this::checkNext)); // Runs after proposing.
     }
     return tries;
   }
 
-  // ---- Ends without an element ----
+  // ---- Ending a wait without an element ----
 
   /** To be called once a tick. */
   void tick() {
@@ -339,8 +342,8 @@ final class BlockedClients {
   }
 
   /**
-   * Ends waits. "No element" is only true if this node has led all the time: a round or the lease
-   * proves that.
+   * Ends waits. A "no element" reply is correct only if this node was the leader throughout, which
+   * a heartbeat round or the lease proves.
    */
   private void end(List<BlockedClient> blocked, Ending ending) {
     if (blocked.isEmpty()) {
@@ -390,7 +393,10 @@ final class BlockedClients {
     }
   }
 
-  /** The clients go to the next leader. Those in an open entry follow when its end is known. */
+  /**
+   * Returns the clients' commands, to be sent to the next leader. Those in an open entry follow
+   * once its outcome is known.
+   */
   void onLeadershipLost() {
     readers.onLeadershipLost();
     for (BlockedClient blocked : List.copyOf(clients.values())) {

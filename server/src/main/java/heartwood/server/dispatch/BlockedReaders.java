@@ -24,8 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients in blocking commands that only read, such as XREAD. All that wait for a key read it
- * after each entry that may have added to it, and nothing of that is in the log. Confined to the
+ * The clients in blocking commands that only read, such as XREAD. After each entry that may have added to a key, all clients that wait for the key read it again. These reads are not written to the log. Confined to the
  * raft loop, except where a method says any thread.
  *
  * <p>Each answer is linearizable. The first read proves that this node leads. Later ones see a
@@ -70,16 +69,19 @@ final class BlockedReaders {
     final long untilNanos;
     final List<WaitedKey> keys = new ArrayList<>();
 
-    /** Has the ids that the command began with, once it has begun. */
+    /** The client's command. After the first read it contains the resolved start ids. */
     CommandBatch batch;
 
-    /** Whether the apply thread may be answering the client. Until it is done, all else waits. */
+    /**
+     * Whether the apply thread may be answering the client. Any other action on the client waits
+     * until that is done.
+     */
     boolean isReading;
 
     /** Whether a key was written while the client was reading. */
     boolean isWoken;
 
-    /** How the wait must end when the present read has found nothing. */
+    /** How the wait must end if the current read finds nothing. */
     @Nullable Ending ending;
 
     Reader(CommandBatch batch, BlockingRequest asked, long untilNanos) {
@@ -113,7 +115,7 @@ final class BlockedReaders {
       byKey.computeIfAbsent(key, each -> new LinkedHashSet<>()).add(reader);
     }
     reader.isReading = true;
-    reader.isWoken = writes.hasOpenEntries(); // The first read may run before they are applied.
+    reader.isWoken = writes.hasOpenEntries(); // The first read may miss the open entries.
     node.readIndex(
         new ReadRequest() {
           @Override
@@ -135,7 +137,7 @@ final class BlockedReaders {
   }
 
   /**
-   * @param rest with what the client goes on waiting; null if it was answered
+   * @param rest the command with which the client keeps waiting, or null if the client was answered
    */
   private void onRead(Reader reader, @Nullable CommandBatch rest) {
     reader.isReading = false;
@@ -160,12 +162,12 @@ final class BlockedReaders {
     }
   }
 
-  /** Entries that may add to a key are about to be proposed. */
+  /** Wakes the readers of a key. Called before proposing an entry that may add to the key. */
   void wake(WaitedKey key) {
     byKey.getOrDefault(key, Set.of()).forEach(this::wake);
   }
 
-  /** The same for entries that may add to any key. */
+  /** Wakes all readers. Called before proposing an entry that may add to any key. */
   void wakeAll() {
     List.copyOf(clients.values()).forEach(this::wake);
   }
@@ -173,7 +175,7 @@ final class BlockedReaders {
   private void wake(Reader reader) {
     if (!reader.isWoken) {
       reader.isWoken = true;
-      raftLoop.execute(() -> maybeReadAgain(reader)); // Then the entry is proposed.
+      raftLoop.execute(() -> maybeReadAgain(reader)); // Runs after the entry is proposed.
     }
   }
 
@@ -210,7 +212,7 @@ final class BlockedReaders {
     apply.execute(() -> ends.giveBack(List.of(reader.batch)));
   }
 
-  // ---- Ends with nothing ----
+  // ---- Ending a wait without data ----
 
   /** To be called once a tick. */
   void tick() {
@@ -233,8 +235,8 @@ final class BlockedReaders {
   }
 
   /**
-   * Ends waits. "Nothing to read" is only true if this node has led all the time: a round or the
-   * lease proves that.
+   * Ends waits. A "nothing to read" reply is correct only if this node was the leader throughout,
+   * which a heartbeat round or the lease proves.
    */
   private void end(List<Reader> readers, Ending ending) {
     if (readers.isEmpty()) {
@@ -273,7 +275,7 @@ final class BlockedReaders {
     ends.answer(asks, reply);
   }
 
-  /** As {@link BlockedClients#unblock}. */
+  /** Like {@link BlockedClients#unblock}, but for a blocking read. */
   void unblock(DispatchedClient client, boolean withError) {
     Reader reader = clients.get(client);
     Ending ending = withError ? Ending.ERROR : Ending.TIMEOUT;
@@ -286,7 +288,10 @@ final class BlockedReaders {
     }
   }
 
-  /** The clients go to the next leader. Those that are reading follow when they have read. */
+  /**
+   * Returns the clients' commands, to be sent to the next leader. A read that is in progress
+   * finishes first.
+   */
   void onLeadershipLost() {
     for (Reader reader : List.copyOf(clients.values())) {
       if (!reader.isReading) {

@@ -50,7 +50,10 @@ final class BlockingPath {
     this.backlog = backlog;
   }
 
-  /** Whether a request may wait for elements. One with wrong arguments counts as such. */
+  /**
+   * Whether a request may wait for elements. Also true for a blocking command with invalid
+   * arguments.
+   */
   static boolean mayWait(CommandSpec spec, Request request) {
     BlockingRequest.Reader reader = spec.blocking();
     try {
@@ -61,7 +64,7 @@ final class BlockingPath {
   }
 
   /**
-   * Takes a request that {@link #mayWait}.
+   * Dispatches a request for which {@link #mayWait} is true.
    *
    * @param isLeader whether it waits on this node; if not, it is forwarded
    */
@@ -106,7 +109,7 @@ final class BlockingPath {
     return batch;
   }
 
-  /** A blocking command has come back from a leader. It goes on for the rest of its time. */
+  /** Dispatches a blocking command that a leader has returned, with its remaining timeout. */
   Outcome takeAgain(
       DispatchedClient client, CommandSpec spec, Request request, TransactionPath.Route route) {
     ElementWait wait = requireNonNull(client.elementWait());
@@ -143,7 +146,10 @@ final class BlockingPath {
     }
   }
 
-  /** On the raft loop, where the client began to wait, perhaps just now. */
+  /**
+   * Ends a local wait. Runs on the raft loop, so that it also finds a wait that was only just
+   * submitted.
+   */
   private void unblockHere(DispatchedClient client, boolean withError) {
     if (!ways.waits().tryUnblock(client, withError)) {
       ways.blocked().unblock(client, withError);

@@ -15,9 +15,7 @@ import java.util.function.LongSupplier;
  *
  * <p>To learn how old its state is, a follower asks its leader for a read index. Once it has
  * applied that much, it has every write that was acknowledged before it asked. A heartbeat does not
- * prove this, since it may come from a leader that was deposed. Reads trigger the next question in
- * good time, before the last answer is too old. A read that comes when it is too old waits for the
- * next answer, and is refused if none comes.
+ * prove this, since it may come from a leader that was deposed. Reads trigger the next request early, before the last answer is too old. If the last answer is already too old, a read waits for the next one, and is refused if none comes.
  */
 final class BoundedStaleness {
   private final RaftNode node;
@@ -33,7 +31,7 @@ final class BoundedStaleness {
   private volatile NodeClock.Moment complete = new NodeClock.Moment(0, 0);
 
   /**
-   * @param maxMillis the greatest age; 0: any age
+   * @param maxMillis the maximum age of the state, or 0 for no limit
    */
   BoundedStaleness(
       RaftNode node,
@@ -113,7 +111,7 @@ final class BoundedStaleness {
 
           @Override
           public int count() {
-            return 0; // Their clients accept old data.
+            return 0; // These clients accept stale data.
           }
         });
   }

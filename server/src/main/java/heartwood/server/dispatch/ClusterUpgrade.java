@@ -12,12 +12,11 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Raises the cluster's version when all members, learners included, have said that they go along. A
- * member that is silent counts as one that does not. Confined to the raft loop, except {@link
+ * Raises the cluster's version when all members, learners included, have reported that they accept the new version. A silent member prevents the upgrade. Confined to the raft loop, except {@link
  * #version}.
  */
 final class ClusterUpgrade {
-  /** Members tell their version once a second. */
+  /** How long a reported version stays valid. Members report theirs once a second. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeId self;
@@ -28,13 +27,13 @@ final class ClusterUpgrade {
   private final LongSupplier monotonicNanos;
   private final Map<NodeId, Told> told = new HashMap<>();
 
-  /** The version of the last entry that this node proposed as the leader in order to raise it. */
+  /** The last version that this node, as the leader, proposed to upgrade to. */
   private volatile int proposed;
 
   private record Told(int version, long atNanos) {}
 
   /**
-   * @param ownLimit the last version that this node's operator allows
+   * @param ownLimit the highest version that this node's operator allows
    */
   ClusterUpgrade(
       NodeId self,
@@ -51,12 +50,15 @@ final class ClusterUpgrade {
     this.monotonicNanos = monotonicNanos;
   }
 
-  /** A peer has said up to which version it goes. */
+  /** Records the highest version that a peer accepts. */
   void heard(NodeId peer, int version) {
     told.put(peer, new Told(version, monotonicNanos.getAsLong()));
   }
 
-  /** The version that peers must know: entries of it may already be on their way. Any thread. */
+  /**
+   * The version that peers must support, because entries of that version may already be in flight.
+   * Any thread.
+   */
   int version() {
     return Math.max(applied.clusterVersion(), proposed);
   }

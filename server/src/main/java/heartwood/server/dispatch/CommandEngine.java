@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wires everything between a node's clients and its data. The server, the simulation and the tests
- * all use this class: they hand in threads, clock, store and settings, and report what Raft does.
+ * all use this class: they supply threads, clock, store and settings, and report what Raft does.
  *
- * <p>Raft needs the state that this class makes. So the Raft node is made second, and {@link
+ * <p>Raft needs the state that this class creates. So the Raft node is created second, and {@link
  * #attachTo} must be called before any other method. Confined to the raft loop, except for the
  * getters, which any thread may call.
  */
@@ -67,7 +67,7 @@ public final class CommandEngine {
    * @param seed for the random choices of commands
    * @param onStateFailure gets the failure, on any thread, if the state cannot be read any more
    */
-  @SuppressWarnings("NullAway") // attachTo comes before anything else.
+  @SuppressWarnings("NullAway") // attachTo() is called before any other method.
   public CommandEngine(
       NodeId self,
       CommandTable table,
@@ -139,13 +139,13 @@ public final class CommandEngine {
   }
 
   /**
-   * Without a leader, this node hears of no changes. So its clients must not rely on what they have
-   * copied before.
+   * Invalidates all client-side caches when the leader is lost, because this node then receives no
+   * changes.
    */
   private void maybeForgetCopies() {
     boolean isKnown = leadership.present().isKnown();
     if (wasLeaderKnown && !isKnown) {
-      threads.apply().execute(copies::onAllChanged); // That takes long if there are many.
+      threads.apply().execute(copies::onAllChanged); // Slow if many keys are tracked.
     }
     wasLeaderKnown = isKnown;
   }
@@ -155,7 +155,7 @@ public final class CommandEngine {
     threads.raftLoop().execute(() -> timeWish.want(atLeastMillis));
   }
 
-  /** Hands in the Raft node that decides about the clients' writes. */
+  /** Sets the Raft node that replicates the clients' writes. */
   public void attachTo(RaftNode newNode) {
     node = newNode;
     logClock.follow(newNode.core().configuration().voters());
@@ -197,9 +197,9 @@ public final class CommandEngine {
         backlog);
   }
 
-  // ---- Time passes ----
+  // ---- Periodic work ----
 
-  /** To be called once a tick, after the node's own. */
+  /** Must be called once a tick, after the Raft node's tick. */
   public void tick() {
     ways.reads().tick();
     timeWish.tick();
@@ -237,8 +237,8 @@ public final class CommandEngine {
   // ---- What Raft reports ----
 
   /**
-   * A peer has told the time of its wall clock, and up to which version of the cluster it goes. On
-   * the raft loop.
+   * Records a peer's wall-clock time and the highest cluster version that it accepts. Called on the
+   * raft loop.
    */
   public void onNews(NodeId from, long wallMillis, int clusterVersion) {
     logClock.heard(from, wallMillis);
@@ -246,7 +246,7 @@ public final class CommandEngine {
   }
 
   /**
-   * The version that other nodes must know, because they may get entries of it: see {@code
+   * The version that other nodes must support, because they may receive entries of that version: see {@code
    * ClusterVersion}. Any thread.
    */
   public int clusterVersion() {
@@ -306,7 +306,9 @@ public final class CommandEngine {
         new Leadership(false, 0, null, leadership.present().lastLeader(), clock.monotonicNanos()));
   }
 
-  /** Starts the time that clients wait for a leader now, and not when the process began. */
+  /**
+   * Restarts the timeout for clients that wait for a leader, so that it excludes the startup time.
+   */
   public void beginLeaderWait() {
     Leadership present = leadership.present();
     if (!present.isKnown()) {
@@ -327,7 +329,7 @@ public final class CommandEngine {
     return exchange;
   }
 
-  /** Which keys the clients of this node have copies of. */
+  /** The table of keys that this node's clients have cached. */
   public TrackingTable copies() {
     return copies;
   }
@@ -348,7 +350,7 @@ public final class CommandEngine {
     return longReads;
   }
 
-  /** How many clients of this leader are in commands that wait. */
+  /** The number of clients that are blocked on this leader. */
   public int waitingCount() {
     return ways.waits().count() + ways.blocked().count();
   }

@@ -10,9 +10,9 @@ import heartwood.server.replication.AppliedView;
  * @param staleReads takes reads after READONLY
  * @param waits takes WAIT and WAITAOF
  * @param blocked takes blocking commands such as BLPOP
- * @param membership takes requests for other members
+ * @param membership takes requests to change the membership
  * @param ends answers commands that are not applied
- * @param applied tells how far this node has applied the log
+ * @param applied reports how far this node has applied the log
  */
 record CommandWays(
     WritePath writes,

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how much room for data this node's disk has left. Thread-safe.
+ * Reports how much room for data this node's disk has left. Thread-safe.
  *
  * @param refusal the error for commands that may add data; null while there is room for it
  * @param isTight whether there is so little room that each sweep must reach the disk before the

@@ -5,17 +5,17 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The settings that decide about commands. They may change while the node runs. Thread-safe.
+ * The settings that control how commands are dispatched. They may change while the node runs. Thread-safe.
  *
  * @param allowsCrossSlot whether a command may name keys of several slots on the redirect port
  * @param readsAtFollowers whether followers answer reads of their proxy port by themselves
- * @param leaderWaitMillis how long a command waits for a node to lead
+ * @param leaderWaitMillis how long a command waits for a leader
  * @param momentWaitMillis how long a read waits for a moment that is still to come
  * @param maxStalenessMillis how old a follower's state may be when it answers after READONLY; 0:
  *     any age
  * @param longReadMaxMillis how long a read of many rows may take
  * @param maxTrackedKeys the most keys that are remembered for CLIENT TRACKING; 0: no limit
- * @param maxClusterVersion up to which version this node goes along, see {@code ClusterVersion}
+ * @param maxClusterVersion the highest cluster version that this node accepts, see {@code ClusterVersion}
  */
 public record DispatchSettings(
     BooleanSupplier allowsCrossSlot,

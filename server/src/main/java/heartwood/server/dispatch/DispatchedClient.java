@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * ReturnedCommands}.
  */
 public abstract class DispatchedClient implements Client {
-  /** The way that a client's unanswered commands went. */
+  /** The route that a client's unanswered commands took. */
   enum Lane {
     /** Nothing is unanswered. */
     NONE,
@@ -49,12 +49,14 @@ public abstract class DispatchedClient implements Client {
   /** The term of the leader that the unanswered commands were sent to. */
   private long term;
 
-  /** The number of the command that the client waits in, such as WAIT; 0 if it is in none. */
+  /**
+   * The sequence number of the client's current wait, such as in WAIT, or 0 if it is not waiting.
+   */
   private volatile long wait;
 
   private long lastWait;
 
-  /** The blocking command that the client is in, even between two leaders; null if none. */
+  /** The client's current blocking command, or null. It is kept across a change of leader. */
   private @Nullable ElementWait elementWait;
 
   private int unansweredCount;
@@ -68,14 +70,15 @@ public abstract class DispatchedClient implements Client {
   /** The dispatcher that sent the unanswered commands. */
   private @Nullable LoopDispatcher dispatcher;
 
-  /** The bytes of the commands sent since the last time when nothing was unanswered. */
+  /** The bytes of the commands sent since the client last had none unanswered. */
   private long unansweredBytes;
 
   /** The account that counts those bytes. */
   private @Nullable Backlog backlog;
 
   /**
-   * The one unanswered command is the dispatcher's own question, which it asks for a held command.
+   * Whether the only unanswered command is a query that the dispatcher sent on behalf of a held
+   * command.
    */
   private boolean isAsking;
 
@@ -90,12 +93,12 @@ public abstract class DispatchedClient implements Client {
 
   /** The encoded reply to the dispatcher's own question. */
   record Answer(byte[] reply) {
-    /** The error; empty if it is none. */
+    /** The error message, or an empty string if the reply is not an error. */
     String error() {
       return reply[0] == '-' ? text().substring(1) : "";
     }
 
-    /** The numbers, if it is an array of them. */
+    /** Parses the reply as an array of integers. */
     List<Long> numbers() {
       List<Long> numbers = new ArrayList<>();
       String[] lines = text().split("\\s+", -1); // *2 :7 :8
@@ -128,7 +131,8 @@ public abstract class DispatchedClient implements Client {
   public abstract boolean isAuthenticated();
 
   /**
-   * The error that refuses a command with this number of arguments; null if the client may run it.
+   * The error for a command that the client may not run with this number of arguments, or null if
+   * it may.
    */
   public abstract @Nullable String refusal(CommandSpec spec, int argumentCount);
 
@@ -152,7 +156,7 @@ public abstract class DispatchedClient implements Client {
 
   /**
    * Whether the client can be redirected to the leader. A redirect names no database, so a client
-   * would go on in database 0 there. Commands of a client that has selected another database are
+   * would continue in database 0 there. Commands of a client that has selected another database are
    * forwarded instead.
    */
   final boolean followsRedirects() {
@@ -186,10 +190,10 @@ public abstract class DispatchedClient implements Client {
     onCommandEnded();
   }
 
-  /** The next command may be another one. */
+  /** Called when the dispatcher has finished with the current command. */
   protected void onCommandEnded() {}
 
-  /** Whether some of the next command has run already, so that it must end. */
+  /** Whether the next command has already run in part, and so must be completed. */
   public final boolean hasBegunCommand() {
     return isAsking || answer != null || transaction.replies() != null;
   }
@@ -204,12 +208,12 @@ public abstract class DispatchedClient implements Client {
     return unansweredCount() <= takenCount - mark; // They are answered in order.
   }
 
-  /** This number of commands is about to be answered. */
+  /** Records that {@code count} commands are about to be answered. */
   public final void onAnswered(int count) {
     onAnswered(count, 0);
   }
 
-  /** The same, with the size of the replies. */
+  /** Like {@link #onAnswered(int)}, but also records the size of the replies. */
   public final void onAnswered(int count, int bytes) {
     unansweredCount -= count;
     elementWait = null;
@@ -231,7 +235,7 @@ public abstract class DispatchedClient implements Client {
     }
   }
 
-  /** No command is unanswered, so the next one may go any way. */
+  /** Leaves the lane once no command is unanswered, so that the next command may use any lane. */
   final void leaveLane() {
     unansweredCount = 0;
     if (wait != 0 && elementWait == null) { // Writing a volatile field costs more than reading it.
@@ -284,18 +288,18 @@ public abstract class DispatchedClient implements Client {
     return term;
   }
 
-  /** The client begins a command that waits. */
+  /** Marks the client as blocked. */
   final void block() {
     wait = ++lastWait;
   }
 
-  /** The same for a command that waits for elements. */
+  /** Marks the client as blocked in a command that waits for elements. */
   final void block(ElementWait forElements) {
     elementWait = forElements;
     block();
   }
 
-  /** A command that came back was answered by this node itself. */
+  /** Clears the wait after this node has answered a returned command itself. */
   final void endWait() {
     elementWait = null;
     wait = 0;
@@ -316,9 +320,9 @@ public abstract class DispatchedClient implements Client {
   }
 
   /**
-   * The leader has put ids in the place of {@code $} in the client's blocking read.
+   * Called when the leader has replaced {@code $} with ids in the client's blocking read.
    *
-   * @param command what another leader must go on with, in the format of an entry
+   * @param command the command to send if the leader changes, in the format of an entry
    */
   protected void onWaitResolved(byte[] command) {}
 
@@ -330,7 +334,7 @@ public abstract class DispatchedClient implements Client {
     return wait != 0;
   }
 
-  /** Tells the commands apart that the client waits in; 0 if it is in none. Any thread. */
+  /** The sequence number of the client's current wait, or 0 if it is not waiting. Any thread. */
   final long presentWait() {
     return wait;
   }
@@ -355,14 +359,14 @@ public abstract class DispatchedClient implements Client {
     return unansweredCount;
   }
 
-  /** The client is gone: takes its bytes out of all accounts. */
+  /** Releases everything that is charged to a client that has disconnected. */
   public final void onLeft() {
     discharge();
     endReturn();
     transaction.end();
   }
 
-  /** The client is gone or has its answers: takes its bytes out of the account. */
+  /** Removes the client's bytes from the backlog, once it is answered or has disconnected. */
   public final void discharge() {
     Backlog charged = backlog;
     if (charged != null) {
@@ -452,7 +456,7 @@ public abstract class DispatchedClient implements Client {
     return transaction;
   }
 
-  /** The commands that the client can call, usually those on the data. */
+  /** The commands that the client can call. By default these are the data commands. */
   protected CommandTable commands(CommandTable ofData) {
     return ofData;
   }
@@ -477,7 +481,7 @@ public abstract class DispatchedClient implements Client {
     }
   }
 
-  /** Whether a command may go this way now. */
+  /** Whether a command may enter this lane now. */
   final boolean canEnter(Lane wanted) {
     return lane == Lane.NONE || lane == wanted;
   }

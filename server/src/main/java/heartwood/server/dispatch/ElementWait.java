@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client's own node keeps of its blocking command, from one leader to the next. Confined to
+ * The state of a blocking command that the client's own node keeps across leader changes. Confined to
  * the client's event loop.
  */
 final class ElementWait {
@@ -16,7 +16,7 @@ final class ElementWait {
   @Nullable Ending ending;
 
   /**
-   * @param timeoutMillis 0: for ever
+   * @param timeoutMillis the timeout, or 0 for none
    */
   ElementWait(long beginNanos, long timeoutMillis) {
     this.beginNanos = beginNanos;
@@ -24,8 +24,8 @@ final class ElementWait {
   }
 
   /**
-   * The timeout for the next leader; 0: for ever. A wait that is over gets a millisecond, because
-   * only a leader can say that there is no element.
+   * The remaining timeout to send to the next leader, or 0 for none. A wait that is already over
+   * gets one millisecond, because only a leader can confirm that there is no element.
    */
   long restMillis(long nowNanos) {
     if (ending != null) {

@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * EXEC: sends all queued commands on the keyspace as one command. Confined to an event loop.
  *
- * <p>Commands about the connection run here, once the others have run. So SELECT or CONFIG SET take
- * no effect if a watched key has changed, or if the transaction was not executed. Only a
+ * <p>Commands about the connection run here, once the others have run. So SELECT or CONFIG SET has no effect if a watched key has changed, or if the transaction was not executed. Only a
  * transaction that has such commands waits here for the replies of the others.
  */
 final class ExecPath {
@@ -81,7 +80,7 @@ final class ExecPath {
       } else if (spec.name().equals("select")) {
         database = selected(command.arguments(), database);
       }
-      // PUBLISH is no write, but its message comes out of the log.
+      // PUBLISH is not a write, but here its message is delivered through the log.
       writesAny |= spec.isWrite() || spec.action() instanceof AskNodes;
       addsAny |= spec.mayAddData();
     }

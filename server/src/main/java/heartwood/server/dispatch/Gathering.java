@@ -5,7 +5,7 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.ReadLine;
 
 /**
- * Collects the commands of one turn of an event loop, in a batch for each way, and hands the
+ * Collects the commands of one turn of an event loop, in a batch for each lane, and hands the
  * batches on at the end of the turn. So a hundred clients cost one hand-over. Confined to the loop.
  */
 final class Gathering {
@@ -29,7 +29,7 @@ final class Gathering {
    * The batch to add commands of this lane to. It is handed on when this turn has read all sockets,
    * or when it has reached the size of an entry.
    *
-   * @param term of the leader that the client's unanswered commands were sent to
+   * @param term the term of the leader that the client's unanswered commands were sent to
    */
   CommandBatch batch(Lane lane, long term) {
     if (log.bytes() >= WritePath.MAX_ENTRY_BYTES) {

@@ -38,7 +38,10 @@ final class HeldClients {
     leadership.onChange(() -> loop.execute(this::resumeWithoutLeader));
   }
 
-  /** Holds a client until a node leads; false if none has led for as long as a command may wait. */
+  /**
+   * Holds a client until there is a leader. Returns false if the time limit for that has already
+   * passed.
+   */
   boolean tryHoldForLeader(DispatchedClient client, Leadership present) {
     if (leaderWait.isOver(present.sinceNanos())) {
       return false;
@@ -48,8 +51,9 @@ final class HeldClients {
   }
 
   /**
-   * Holds a client that reads before a new cluster has a state, and else returns false. The first
-   * leader sends the first entry at once, so the client waits as if no node led yet.
+   * Holds a client's read until a new cluster has its initial state. Returns false if the client
+   * was not held. The first leader sends the first entry at once, so the time limit is the same as
+   * for waiting for a leader.
    */
   boolean tryHoldForFirstEntry(DispatchedClient client, Leadership present) {
     AppliedView.Point reached = applied.present();

@@ -5,14 +5,13 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Holds what a client is to hear about its copies until it has the replies to everything that it
- * had sent by then. Confined to the client's event loop.
+ * Delays each invalidation until the client has the replies to all commands that it sent earlier. Confined to the client's event loop.
  *
  * <p>So an invalidation never overtakes the reply with the old value, which may come from another
- * node. The client would keep that value, since it hears only once that a copy is old.
+ * node. The client would keep that value, since each cached copy is invalidated only once.
  */
 public final class HeldInvalidations {
-  /** When more than this is held, the client forgets all copies instead. */
+  /** Above this size, the held invalidations are replaced by one that invalidates all keys. */
   private static final int MAX_HELD_BYTES = 1 << 20;
 
   private final DispatchedClient client;
@@ -21,12 +20,12 @@ public final class HeldInvalidations {
   private int heldBytes;
 
   /**
-   * @param mark of the client: what must be answered first
+   * @param mark identifies the client's commands that must be answered first
    */
   private record Held(long mark, Invalidation invalidation) {}
 
   /**
-   * @param sending sends an invalidation when its time has come
+   * @param sending sends an invalidation once it is released
    */
   public HeldInvalidations(DispatchedClient client, Consumer<Invalidation> sending) {
     this.client = client;
@@ -45,7 +44,10 @@ public final class HeldInvalidations {
     release();
   }
 
-  /** To be called after the client was sent a reply, or a command of it has ended. */
+  /**
+   * Sends the invalidations that are due. Must be called after each reply to the client and after
+   * each of its commands.
+   */
   public void release() {
     while (!held.isEmpty()
         && !client.hasBegunCommand()

@@ -4,7 +4,7 @@ import heartwood.raft.node.NodeClock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Knows how long a command may wait for a leader. Thread-safe. */
+/** The limit on how long a command may wait for a leader. Thread-safe. */
 final class LeaderWait {
   private final NodeClock clock;
   private final LongSupplier maxMillis;

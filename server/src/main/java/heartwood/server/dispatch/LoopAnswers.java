@@ -27,8 +27,8 @@ final class LoopAnswers {
   }
 
   /**
-   * Whether the client has unanswered commands that a reply of this event loop cannot queue up
-   * behind.
+   * Whether a reply from this event loop must wait because it cannot be queued behind the client's
+   * unanswered commands.
    */
   static boolean mustWait(DispatchedClient client) {
     return client.lane() == Lane.FORWARD || client.lane() == Lane.WAIT;
@@ -39,7 +39,7 @@ final class LoopAnswers {
     return scratch.begin(client);
   }
 
-  /** The first word of the begun reply if it is an error, else null. */
+  /** The first word of the current reply if it is an error, otherwise null. */
   @Nullable String errorWord() {
     return CommandMeter.errorWord(scratch.bytes(), 0, scratch.length());
   }
@@ -58,7 +58,7 @@ final class LoopAnswers {
     gathering.batch(lane, client.term()).addAnswer(client, bytes, length);
   }
 
-  /** Takes the begun reply, to be sent as a part of another. */
+  /** Returns a copy of the current reply, to be sent as part of another reply. */
   byte[] takeBegun() {
     return Arrays.copyOf(scratch.bytes(), scratch.length());
   }
@@ -67,7 +67,7 @@ final class LoopAnswers {
     return simple(client, "OK");
   }
 
-  /** Tells that a command was queued for EXEC. */
+  /** Replies that the command was queued for EXEC. */
   Outcome queued(DispatchedClient client) {
     return simple(client, "QUEUED");
   }

@@ -183,8 +183,8 @@ public final class LoopDispatcher {
   }
 
   /**
-   * Refuses a command that some nodes may not know. The leader may know later than a follower that
-   * all do: then the follower sends the command again.
+   * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
+   * the leader does, so a forwarded command gets an error that makes the follower send it again.
    */
   private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
@@ -205,7 +205,7 @@ public final class LoopDispatcher {
   }
 
   /**
-   * @param error empty: the client gets OK
+   * @param error the error to send, or an empty string to send OK
    */
   private Outcome refuseInMulti(DispatchedClient client, Request request, String error) {
     Outcome outcome = error.isEmpty() ? answers.ok(client) : answers.error(client, error);
@@ -217,7 +217,10 @@ public final class LoopDispatcher {
     return outcome;
   }
 
-  /** Answers a request that is no command with an error. Held if its turn has not come. */
+  /**
+   * Answers a malformed request with an error. The request is held if earlier commands must be
+   * answered first.
+   */
   public Outcome refuse(DispatchedClient client, String message) {
     if (LoopAnswers.mustWait(client) || client.hasReturned()) {
       return Outcome.HELD;
@@ -417,7 +420,10 @@ public final class LoopDispatcher {
     return blocking.tryUnblock(client, withError);
   }
 
-  /** Enters a lane in which a command can no longer be delayed because of the size of its reply. */
+  /**
+   * Enters a lane that cannot delay commands with large replies, so {@link ReplyPace} limits them
+   * here.
+   */
   private boolean enterPaced(
       DispatchedClient client, Lane lane, CommandSpec spec, Request request) {
     boolean hasData = ReplyPace.hasData(spec, request);
@@ -518,9 +524,9 @@ public final class LoopDispatcher {
   // ---- Commands that came back ----
 
   /**
-   * Sends a command again that came back, with the settings that its client had at first.
+   * Dispatches a returned command again, with the client's original settings.
    *
-   * @param isTooLate whether the command has come back again and again for as long as it may wait
+   * @param isTooLate whether the command has kept coming back for the whole time that it may wait
    *     for a leader
    */
   Outcome dispatchAgain(DispatchedClient client, Unexecuted command, boolean isTooLate) {
@@ -571,9 +577,11 @@ public final class LoopDispatcher {
     returningCount += moreClients;
   }
 
-  // ---- The end ----
+  // ---- Shutdown ----
 
-  /** The node stops: takes no more commands of its clients. Any thread. */
+  /**
+   * Stops accepting commands from this node's clients, because the node is stopping. Any thread.
+   */
   public void stopTaking() {
     isStopping = true;
   }

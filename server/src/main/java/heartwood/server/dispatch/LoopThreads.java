@@ -5,6 +5,6 @@ import java.util.concurrent.Executor;
 /**
  * The threads that a dispatcher uses: its own event loop, and those that it hands commands on to.
  *
- * @param loop which the dispatcher is confined to
+ * @param loop the event loop that the dispatcher is confined to
  */
 record LoopThreads(Executor loop, Executor raftLoop, Executor apply) {}

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes requests of operators for other members or another leader. Confined to the raft loop.
+ * Handles operators' requests to change the membership or the leader. Confined to the raft loop.
  *
  * <p>A change is answered when it is committed. If leadership is lost before that, the result is
  * unknown: the next leader completes the change if it has it in its log.
@@ -163,7 +163,7 @@ public final class MembershipDesk {
   }
 
   /**
-   * @param error null: the request has succeeded
+   * @param error the error to send, or null if the request succeeded
    */
   private void answer(Ask ask, @Nullable String error) {
     apply.execute(

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers operations that were not applied, and says what is certain: "not executed" or "unknown".
- * Confined to the apply thread, which answers all others, so that the order of replies is kept.
+ * Answers operations that were not applied, with either "not executed" or "unknown". Confined to
+ * the apply thread, which also answers all other operations, so replies stay in order.
  */
 final class OperationEnds {
   private final ReplicatedKeyspace state;
@@ -32,13 +32,13 @@ final class OperationEnds {
     this.leadership = leadership;
   }
 
-  /** This is a linearizable moment: runs the reads. */
+  /** Runs the reads. Must be called at a point where they are linearizable. */
   void execute(CommandBatch batch) {
     batch.endInTurn(() -> state.executeReads(batch));
     replies.flush(); // This also sends replies that waited for this batch.
   }
 
-  /** The same on a follower: its leader is the one that moves log time on. */
+  /** Like {@link #execute}, but on a follower, which relies on its leader to advance log time. */
   void executeAtFollower(CommandBatch batch) {
     batch.endInTurn(() -> state.executeReadsAtFollower(batch));
     replies.flush();
@@ -64,8 +64,7 @@ final class OperationEnds {
   }
 
   /**
-   * No operation of the entry was executed or ever will be, and no later one that the same clients
-   * sent to this leader. Clients of this node get their commands back, and dispatch them again. A
+   * Returns the operations of an entry that will never be executed. This leader will not execute later operations of the same clients either. Clients of this node get their commands back, and dispatch them again. A
    * node that forwarded a command gets "not executed", and sends the command to the next leader
    * itself.
    */
@@ -101,13 +100,16 @@ final class OperationEnds {
     replies.flush();
   }
 
-  /** The writes may still be executed, or may never be; the reads were not. */
+  /**
+   * Answers an entry whose outcome is unknown. Its writes may or may not take effect; its reads
+   * were not run.
+   */
   void unknown(List<CommandBatch> batches) {
     batches.forEach(batch -> answer(batch, 0, true, ErrorReplies.NOT_EXECUTED));
     replies.flush();
   }
 
-  /** No entry could move log time on: fails the reads that wait for that. */
+  /** Fails the reads that wait for log time, because no entry could advance it. */
   void timeStandsStill() {
     int from = state.answeredOfFirstWaiting();
     for (CommandBatch batch = state.pollWaiting(); batch != null; batch = state.pollWaiting()) {

@@ -31,7 +31,10 @@ final class PastPath {
   private final Backlog backlog;
   private final PastRouting routing;
 
-  /** The read being dispatched is this class' own question about a moment, and not the client's. */
+  /**
+   * Whether the read being dispatched is an internal query for a moment, rather than a client's
+   * read.
+   */
   private boolean isAsking;
 
   PastPath(

@@ -10,18 +10,18 @@ import java.util.function.LongSupplier;
  * future moment waits, if the moment comes soon. Thread-safe.
  */
 final class PastRouting {
-  /** Where the answer is. */
+  /** Where a read can be answered. */
   enum Place {
     HERE,
     AT_LEADER,
-    /** On no node yet. */
+    /** No node can answer yet. */
     LATER,
-    /** On no node for too long a time. */
+    /** No node will be able to answer within the time limit. */
     NOWHERE
   }
 
   /**
-   * @param moment to read at, in a form that means the same on every node
+   * @param moment the moment to read at, in a form that means the same on every node
    * @param error the reply if no node can answer
    */
   record Way(Place place, Moment moment, String error) {}
@@ -62,7 +62,7 @@ final class PastRouting {
     return new Way(Place.HERE, moment, "");
   }
 
-  /** Replaces "so long ago" by a time of the log, which means the same on every node. */
+  /** Converts a relative time to an absolute log time, which means the same on every node. */
   private Moment absolute(Moment moment) {
     if (moment instanceof Moment.Ago ago) {
       return new Moment.Time(Math.max(0, clockMillis.getAsLong() - ago.millis()));

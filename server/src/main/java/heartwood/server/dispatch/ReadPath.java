@@ -25,7 +25,7 @@ final class ReadPath {
   private final LeaderWait leaderWait;
   private final ArrayDeque<Asked> parked = new ArrayDeque<>();
 
-  /** More reads than this are left to the apply thread. */
+  /** A batch with more reads than this is left to the apply thread. */
   private static final int MAX_QUICK_READS = 64;
 
   private record Asked(CommandBatch batch, long sinceNanos) {}

@@ -46,8 +46,7 @@ final class RefusedMulti {
   /**
    * The client has sent something.
    *
-   * @param isFirst whether everything that it sent before has been dispatched; if not, the pause
-   *     may be this node's own
+   * @param isFirst whether everything that it sent before has been dispatched; if not, this node may have caused the pause
    */
   void onSent(long nowNanos, boolean isFirst) {
     if (isOpen && isFirst && nowNanos - sentNanos >= PAUSE_NANOS) {
@@ -71,7 +70,7 @@ final class RefusedMulti {
     return isWord(request, "discard") ? "" : REFUSED;
   }
 
-  /** Whether the request is just this word, in any case. The word is given in lower case. */
+  /** Whether the request is just this word, ignoring case. The word is given in lower case. */
   static boolean isWord(Request request, String word) {
     if (request.count() != 1 || request.length(0) != word.length()) {
       return false;

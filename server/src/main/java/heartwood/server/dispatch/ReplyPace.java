@@ -47,7 +47,7 @@ final class ReplyPace {
         || (request.count() > 3 && spec.name().equals("set") && hasWordGet(request));
   }
 
-  /** SET key value GET: the word may be in any case and at any place. */
+  /** Whether a SET has the GET option, in any position and ignoring case. */
   private static boolean hasWordGet(Request request) {
     for (int i = 3; i < request.count(); i++) {
       if (request.length(i) == 3
@@ -78,7 +78,7 @@ final class ReplyPace {
    * the size of values.
    *
    * @param count how many commands were answered, with data or without
-   * @param bytes of their replies
+   * @param bytes the total size of their replies
    */
   void onAnswered(int count, int bytes) {
     int withData = Math.min(count, onTheirWay);

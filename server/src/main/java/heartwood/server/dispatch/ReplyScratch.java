@@ -3,8 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.resp.ReplySink;
 
 /**
- * The buffer for replies that an event loop makes itself. Confined to the loop, which uses it again
- * and again.
+ * The buffer for replies that an event loop makes itself. Confined to the loop, which reuses it.
  */
 public interface ReplyScratch {
   /**

@@ -11,7 +11,7 @@ final class SlotRules {
   /** The command names no key. */
   static final int NONE = -1;
 
-  /** Its keys have several slots, which is not allowed. */
+  /** The command's keys are in several slots, which is not allowed. */
   static final int CROSS = -2;
 
   private static final int KEPT_BYTES = 1 << 20;
@@ -25,8 +25,8 @@ final class SlotRules {
   }
 
   /**
-   * The slot of the first key, or {@link #NONE}, or {@link #CROSS} if the slots differ and must
-   * not.
+   * The slot of the first key, or {@link #NONE}. Returns {@link #CROSS} if the keys are in several
+   * slots and that is not allowed.
    */
   int commonSlot(CommandSpec spec, Request request) {
     int slot = firstSlot(spec, request);
@@ -41,7 +41,7 @@ final class SlotRules {
     return slot;
   }
 
-  /** Whether the keys of one command may lie in several slots. */
+  /** Whether the keys of one command may be in several slots. */
   boolean mayDiffer() {
     return allowsCrossSlot.getAsBoolean();
   }

@@ -20,7 +20,10 @@ final class SweepPace {
     this.state = state;
   }
 
-  /** To be called when the last sweep is applied. True: the caller must sweep now. */
+  /**
+   * Returns true if the caller must start a sweep now. Must be called only after the previous sweep
+   * was applied.
+   */
   boolean tryBegin(boolean isDiskTight) {
     if (hasSwept) {
       hasSwept = false;

@@ -5,9 +5,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Has log time moved on for reads that wait for it. A leader proposes an entry for that, and a
+ * Advances log time for reads that wait for it. A leader proposes an entry for that, and a
  * follower asks its leader to do so. The entry or the leader may be lost, so this class asks again
- * until log time has moved on, or until the reads have waited as long as a command may. Confined to
+ * until log time has advanced, or until the reads have waited as long as a command may. Confined to
  * the raft loop.
  */
 final class TimeWish {
@@ -20,7 +20,7 @@ final class TimeWish {
   private final BooleanSupplier isWanted;
   private final LeaderWait leaderWait;
 
-  /** Reads wait, and log time has not moved on far enough yet. */
+  /** Whether reads are waiting for log time to advance. */
   private boolean isAsking;
 
   private long wantedMillis;
@@ -29,7 +29,7 @@ final class TimeWish {
   private int ticks;
 
   /**
-   * @param isWanted whether reads still wait for log time to move on
+   * @param isWanted whether reads still wait for log time to advance
    * @param leaderWait after this time the reads fail
    */
   TimeWish(

@@ -10,8 +10,8 @@ import heartwood.server.tracking.Tracking;
 import heartwood.server.tracking.TrackingTable;
 
 /**
- * Notes what clients with CLIENT TRACKING are about to read, and signs what those with NOLOOP
- * write. Confined to an event loop.
+ * Records the keys that clients with CLIENT TRACKING are about to read, and marks the writes of
+ * NOLOOP clients with their author. Confined to an event loop.
  */
 final class TrackingPath {
   private final TrackingTable copies;
@@ -28,7 +28,7 @@ final class TrackingPath {
   /** To be called before a command is sent on its way. A second call changes nothing. */
   void beforeRead(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
-      return; // Its own node remembers the keys.
+      return; // The client's own node tracks the keys.
     }
     Tracking tracking = client.connection().state().tracking();
     if (!tracking.wantsReads()

@@ -23,7 +23,7 @@ final class Transaction {
 
   private boolean isOpen;
 
-  /** A command was refused, so EXEC will refuse all. */
+  /** Whether a command was refused, so that EXEC will abort the transaction. */
   private boolean isSpoiled;
 
   private final List<QueuedCommand> commands = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Transaction {
   /** The whole transaction, once EXEC has made it; it may have to wait before it is sent. */
   private @Nullable Arguments request;
 
-  /** What the commands on the keyspace have replied, while others still have to run. */
+  /** The replies to the keyspace commands, kept until the other commands have run. */
   private byte @Nullable [] replies;
 
   boolean isOpen() {
@@ -51,13 +51,13 @@ final class Transaction {
     return isSpoiled;
   }
 
-  /** A command was refused, if the client is in a transaction. */
+  /** Marks the open transaction, if any, as failed because a command was refused. */
   void spoil() {
     isSpoiled = isOpen;
   }
 
   /**
-   * @param commandSlot of its keys, or {@link SlotRules#NONE}
+   * @param commandSlot the slot of the command's keys, or {@link SlotRules#NONE}
    */
   void add(CommandSpec spec, Request command, int commandSlot, Backlog backlog) {
     commands.add(new QueuedCommand(spec, command));
@@ -70,7 +70,7 @@ final class Transaction {
     return commands;
   }
 
-  /** Whether the keys of the commands lie in several slots. */
+  /** Whether the keys of the commands are in several slots. */
   boolean hasSeveralSlots() {
     return hasSeveralSlots;
   }

@@ -32,7 +32,7 @@ final class TransactionPath {
     Outcome take(DispatchedClient client, CommandSpec spec, Request request);
 
     /**
-     * Sends a question of the dispatcher's own. The client's command is held, and finds the answer
+     * Sends an internal query. The client's command is held, and finds the answer
      * when it is dispatched again.
      */
     default Outcome ask(DispatchedClient client, CommandSpec spec, Request request) {
@@ -239,12 +239,15 @@ final class TransactionPath {
     return backlog.isQueueFull() ? ErrorReplies.OVERLOADED : null;
   }
 
-  /** The slot of a command's keys, as far as it concerns the client. */
+  /** The slot of a command's keys. Slots do not apply to clients of the proxy port. */
   private int slotOf(DispatchedClient client, CommandSpec spec, Request request) {
     return client.isProxied() ? SlotRules.NONE : slots.commonSlot(spec, request);
   }
 
-  /** The error that sends a client of a redirect port elsewhere; null if it is right here. */
+  /**
+   * The MOVED or CROSSSLOT error for a client of the redirect port, or null if this node can accept
+   * the command.
+   */
   private @Nullable String redirection(DispatchedClient client, CommandSpec spec, int slot) {
     if (slot == SlotRules.CROSS) {
       return ErrorReplies.CROSS_SLOT;

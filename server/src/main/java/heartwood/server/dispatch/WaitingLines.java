@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The clients that wait for each key, the oldest first. Those of different consumer groups, or that
- * wait for different types, do not take elements from each other, so each has a line of its own.
+ * The clients that wait for each key, the oldest first. Clients that are in different consumer groups, or that
+ * wait for different types, do not take elements from each other, so each group and type has its own queue.
  * Confined to the raft loop.
  */
 final class WaitingLines {

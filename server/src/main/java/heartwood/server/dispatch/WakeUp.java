@@ -13,16 +13,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the waiting clients whose commands an entry tries, and where. Confined to the raft loop.
+ * Chooses the waiting clients whose commands an entry retries, and the positions of the retries. Confined to the raft loop.
  *
- * <p>It only sees what the commands are, and not what they will find. So it may choose a client for
- * nothing, which then goes on waiting. It may also leave out a client that could be served: such
+ * <p>It only sees what the commands are, and not what they will find. So it may choose a client that finds no element and keeps waiting. It may also leave out a client that could be served: such
  * keys are {@link #unsure}, and the next client for each of them must be checked later.
  */
 final class WakeUp {
   /**
-   * The most bytes of tries in one entry, but for a single one. Clients beyond that are served by
-   * the next entry.
+   * The size limit for the retries in one entry. A single retry may exceed it. Clients that do not
+   * fit are served by the next entry.
    */
   static final int MAX_TRY_BYTES = 64 << 10;
 
@@ -34,7 +33,7 @@ final class WakeUp {
 
   private final List<Tries> tries = new ArrayList<>();
 
-  /** The clients to try behind the last write. */
+  /** The clients to retry after the latest write. */
   private List<BlockedTry> woken = new ArrayList<>();
 
   private int writeCount;
@@ -56,7 +55,10 @@ final class WakeUp {
     this.isGroupWaiting = isGroupWaiting;
   }
 
-  /** Adds a client that is known to have an element, before all writes. False if it has no room. */
+  /**
+   * Adds a client for which an element was found, ahead of all writes. Returns false if the entry
+   * has no room.
+   */
   boolean tryAdd(BlockedClient client) {
     if (!hasRoomFor(client)) {
       return false;
@@ -82,7 +84,7 @@ final class WakeUp {
     }
   }
 
-  /** What to try, after the last write. */
+  /** Returns the chosen retries. Must be called after the last write. */
   List<Tries> end() {
     endWrite();
     return tries;
@@ -131,7 +133,7 @@ final class WakeUp {
    *
    * @param adding the command that adds elements
    * @param count how many it adds
-   * @param isSure whether they are, unless the key has another type
+   * @param isSure whether they are certain to be added, unless the key has another type
    */
   private void wake(WaitedKey key, CommandSpec adding, int count, boolean isSure) {
     readers.wake(key);
@@ -152,7 +154,7 @@ final class WakeUp {
           && (isOpen || (!client.isInEntry && !client.client().isGone()))) {
         chosen.add(client);
         isEachServed &= !isOpen;
-        rest -= isOpen ? 0 : 1; // An open one may have been served already.
+        rest -= isOpen ? 0 : 1; // A client in the open set may have been served already.
       }
     }
     for (BlockedClient client : chosen) {
@@ -185,7 +187,7 @@ final class WakeUp {
     tryBytes += client.tryBytes();
   }
 
-  /** Adds the clients that wait for what another one may move on. */
+  /** Adds the clients that wait for a key to which {@code mover} may move an element. */
   private void wakeBehind(BlockedClient mover) {
     added
         .keys(mover.spec(), mover.args(), mover.database())

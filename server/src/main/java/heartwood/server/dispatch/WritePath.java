@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * later command of that client is executed before the failed one is sent again.
  */
 final class WritePath {
-  /** An entry of this size takes no further batch. */
+  /** No more batches are added to an entry of this size. */
   static final int MAX_ENTRY_BYTES = 256 * 1024;
 
   private final Executor apply;
@@ -48,7 +48,7 @@ final class WritePath {
 
   private final ArrayDeque<CommandBatch> open = new ArrayDeque<>();
 
-  /** Proposed entries whose end is not known yet, in order. */
+  /** Proposed entries whose outcome is not known yet, in order. */
   private final ArrayDeque<EntryProposal> proposed = new ArrayDeque<>();
 
   private @Nullable EntryProposal lastSweep;
@@ -67,7 +67,7 @@ final class WritePath {
    * @param refusalOfData the error for commands that may add data; null while there is room for it
    * @param clusterVersion the version of the applied state, see {@code ClusterVersion}
    */
-  @SuppressWarnings("NullAway") // attachTo comes before anything else.
+  @SuppressWarnings("NullAway") // attachTo() is called before any other method.
   WritePath(
       Executor apply,
       LongSupplier clockMillis,
@@ -87,7 +87,10 @@ final class WritePath {
     this.blocked = null;
   }
 
-  /** These need the write path too, so they are handed in later. */
+  /**
+   * Sets the Raft node and the blocked clients. They depend on the write path, so the constructor
+   * cannot take them.
+   */
   void attachTo(RaftNode raftNode, BlockedClients blockedClients) {
     node = raftNode;
     blocked = blockedClients;
@@ -112,7 +115,10 @@ final class WritePath {
     maybePropose();
   }
 
-  /** Moves log time on, to the clock's time or to a later one, with an entry without commands. */
+  /**
+   * Proposes an empty entry that advances log time to the clock's time or to {@code atLeastMillis},
+   * whichever is later.
+   */
   void proposeTime(long atLeastMillis) {
     lastTime = propose(List.of(), 0, Math.max(clockMillis.getAsLong(), atLeastMillis));
   }
@@ -132,12 +138,12 @@ final class WritePath {
     return lastRaise != null && lastRaise.fate() == Fate.NOT_EXECUTED;
   }
 
-  /** Whether an entry that moves log time on is proposed and not finished. */
+  /** Whether an entry that advances log time is proposed and not finished. */
   boolean isMovingTime() {
     return lastTime != null && lastTime.fate() == Fate.OPEN;
   }
 
-  /** Has every node remove the same expired keys and deleted rows. */
+  /** Proposes an entry that makes every node remove the same expired keys and deleted rows. */
   void proposeSweep() {
     lastSweep = propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
   }
@@ -211,7 +217,7 @@ final class WritePath {
     return nextEntryHasRoomFor(payloadBytes) ? count : 0;
   }
 
-  /** Whether the log takes so many bytes, and the commands of blocked clients with them. */
+  /** Whether the log has room for this many bytes plus the retries of blocked clients. */
   private boolean nextEntryHasRoomFor(long payloadBytes) {
     return node.core().hasRoomFor(payloadBytes + blocked.maxTryBytes());
   }
@@ -248,14 +254,13 @@ final class WritePath {
     return proposal;
   }
 
-  /** Whether the end of a proposed entry is not known yet. */
+  /** Whether the outcome of any proposed entry is still unknown. */
   boolean hasOpenEntries() {
     return !proposed.isEmpty();
   }
 
   /**
-   * Runs something on the apply thread when all entries are applied or have failed that are open
-   * now.
+   * Runs an action on the apply thread once all currently open entries are applied or have failed.
    */
   void afterOpenEntries(Runnable action) {
     Iterator<EntryProposal> lastFirst = proposed.descendingIterator();
@@ -271,8 +276,8 @@ final class WritePath {
 
   private void onFate(EntryProposal proposal) {
     if (proposal.hasFailedAfterCommit()) {
-      // At once, even if an entry of an earlier leadership is still open before it: later entries
-      // are applied and answered by now.
+      // Report this at once, even if an entry from an earlier term is still open ahead of it,
+      // because later entries are already being applied and answered.
       tellUnknown(proposal);
     }
     while (!proposed.isEmpty() && proposed.getFirst().fate() != Fate.OPEN) {

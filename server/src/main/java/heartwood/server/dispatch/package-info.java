@@ -1,5 +1,5 @@
 /**
- * The way of a command from its client to where it runs, and of its reply back.
+ * Routes each command from its client to where it runs, and routes the reply back.
  *
  * <pre>
  *   event loop              raft loop                  apply thread           event loop
@@ -21,8 +21,8 @@
  *   <li>All unanswered commands of a client went the same way, its lane, under the same leader. The
  *       next command waits if it must go another way, or if another node leads: {@code
  *       DispatchedClient}.
- *   <li>Writes, and reads that were sent behind them, are answered in the order of the log. A
- *       failure is told when the fate of everything proposed before it is known: {@code WritePath}.
+ *   <li>Writes, and reads that were sent after them, are answered in the order of the log. A
+ *       failure is reported once the outcome of everything proposed before it is known: {@code WritePath}.
  *   <li>Other reads are answered in the order in which the event loop handed them over. A batch
  *       that fails, or is ready early, waits for its turn ({@code ReadLine}), also behind reads
  *       that wait for log time ({@code WaitingReads}).
@@ -35,7 +35,7 @@
  * </ul>
  *
  * <p>This package knows Raft and commands, but not Netty. Begin with {@link
- * heartwood.server.dispatch.LoopDispatcher}, which chooses the way, and {@link
+ * heartwood.server.dispatch.LoopDispatcher}, which chooses the route, and {@link
  * heartwood.server.dispatch.DispatchedClient}, which keeps the order. Their helpers:
  *
  * <pre>

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class Faults {
   private static final Logger logger = LoggerFactory.getLogger(Faults.class);
 
-  /** A longer delay would look like a cut. */
+  /** A longer delay would look like a network partition. */
   private static final int MAX_DELAY_MILLIS = 10_000;
 
   private final boolean isOn;
@@ -51,7 +51,7 @@ public final class Faults {
     listener = newListener;
   }
 
-  /** What this node offers, and what is in effect; null if failures must not be caused. */
+  /** The faults that this node offers and those in effect; null if fault injection is off. */
   public NodeReport.@Nullable Faults present() {
     return isOn
         ? new NodeReport.Faults(List.copyOf(all().keySet()), peers.isCut(), peers.delayMillis())

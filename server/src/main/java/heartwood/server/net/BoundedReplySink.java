@@ -15,7 +15,7 @@ class BoundedReplySink extends ByteBufReplySink {
   static final String TOO_LARGE =
       "ERR the command was executed, but its reply is too large for the memory of this node";
 
-  /** The largest length line and line ends around the bytes of a bulk string. */
+  /** The maximum size of the length line and line endings around a bulk string. */
   private static final int FRAME_BYTES = 32;
 
   private static final long OVERFLOWN = 1L << 62;
@@ -72,8 +72,8 @@ class BoundedReplySink extends ByteBufReplySink {
   }
 
   /**
-   * Doubles the buffer. By itself it would grow in steps of a few megabytes, and copy everything at
-   * each step.
+   * Makes room by doubling the buffer, or returns false at the limit. By itself the buffer would
+   * grow in steps of a few megabytes, and copy everything at each step.
    */
   private boolean hasRoom(int length) {
     ByteBuf buffer = buffer();

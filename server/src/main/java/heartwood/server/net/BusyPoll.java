@@ -5,29 +5,38 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a busy event loop look for its next event for a moment before it sleeps. Waking a sleeping
+ * Lets a busy event loop poll briefly for its next event before it sleeps. Waking a sleeping
  * processor takes about as long as a message between two processes, and a single client pays that
  * several times for each command. Confined to its loop.
  *
  * <p>The loop polls only while events follow each other closely, so an idle node pays nothing.
- * Between two looks it offers its processor to other threads. If one of them keeps it for long, the
+ * Between two polls it yields its processor to other threads. If one of them keeps it for long, the
  * loop stops polling for a while: a sleeping thread is woken at once, but one that yields must wait
  * for its turn.
  */
 final class BusyPoll {
-  /** The loop is busy after so many waits in a row have begun soon after the one before. */
+  /**
+   * The loop counts as busy after this many waits in a row, each beginning soon after the previous
+   * one.
+   */
   static final int BUSY_WAITS = 8;
 
-  /** So many clients share the cost of a wake-up, and polling would only split their batches. */
+  /**
+   * With this many events in one turn, clients share the cost of a wake-up, and polling would only
+   * split their batches.
+   */
   private static final int MANY_EVENTS = 4;
 
   /** What "soon" means, as a multiple of the time to poll. */
   private static final int SOON_FACTOR = 4;
 
-  /** A longer absence from the processor shows that other threads need it. */
+  /** A yield that lasts longer than this shows that other threads need the processor. */
   private static final long CROWDED_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** The pause after such an absence is so many times as long, but no longer than the maximum. */
+  /**
+   * After a long yield, polling pauses for this multiple of its duration, up to {@link
+   * #MAX_PAUSE_NANOS}.
+   */
   private static final int PAUSE_FACTOR = 30;
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

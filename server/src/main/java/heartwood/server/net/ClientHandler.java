@@ -67,7 +67,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     SocketClient gone = client;
     if (gone != null) {
       gone.leaveModes();
-      gone.state().tracking().receiver(late -> {}); // The keys that it has read may stay for long.
+      gone.state().tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
       server.forget(gone);
       context.forwarder().forget(gone);
       gone.onLeft();
@@ -124,7 +124,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     ctx.fireUserEventTriggered(event);
   }
 
-  /** No more input will come, and all requests are taken: closes after the last reply. */
+  /**
+   * Closes the connection after the last reply, if the input has ended and all requests are
+   * dispatched.
+   */
   private void maybeFinish(ChannelHandlerContext ctx) {
     SocketClient from = client;
     if (isInputOver && from != null && from.isBlocked() && from.unansweredCount() == 1) {
@@ -202,7 +205,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     } catch (ProtocolException e) {
       onProtocolError(ctx, from, e);
     } catch (RuntimeException | Error e) {
-      // This request gets no reply, so the client would take the next reply for its own.
+      // This request gets no reply, so the client would match the next reply to it.
       logger.error("request failed, connection closed client={}", from.address(), e);
       ctx.close();
       return;
@@ -222,14 +225,16 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   private boolean take(ChannelHandlerContext ctx, SocketClient from, Request request) {
     if (isWord(request, "post") || isWord(request, "host:")) {
-      logger.warn("possible attack by {}: it speaks HTTP; connection closed", from.address());
+      logger.warn(
+          "HTTP request on a Redis port (possible attack), connection closed client={}",
+          from.address());
       ctx.close();
       return true;
     }
     return context.dispatcher().dispatch(from, request) == Outcome.TAKEN;
   }
 
-  /** Whether the command name is this word, in any case. The word is given in lower case. */
+  /** Whether the command name is this word, ignoring case. The word is given in lower case. */
   private static boolean isWord(Request request, String word) {
     if (request.length(0) != word.length()) {
       return false;

@@ -31,10 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Accepts the clients of one service, the data or Sentinel's, and knows all that are connected.
- * Thread-safe.
- */
+/** Accepts and tracks the clients of one service, either data or Sentinel. Thread-safe. */
 final class ClientServer implements ClientRegistry {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
@@ -82,7 +79,7 @@ final class ClientServer implements ClientRegistry {
     this.lastClientId = lastClientId;
   }
 
-  /** The node stops: ends the waits for elements. */
+  /** Ends all waits for elements, because the node is stopping. */
   void stopWaiting() {
     for (SocketClient client : clients.values()) {
       if (!client.context().loop().isShuttingDown()) {

@@ -11,7 +11,7 @@ import io.netty.channel.epoll.EpollIoOps;
 import java.time.Duration;
 
 /**
- * Netty's epoll handler, changed to keep watching a socket that waits for nothing. Confined to its
+ * Netty's epoll handler, changed to keep watching a socket that is registered for no events. Confined to its
  * event loop.
  *
  * <p>Netty 4.2 removes such a socket from epoll and forgets that it did. When a write has to wait
@@ -43,7 +43,7 @@ final class EpollWatch implements IoHandler {
   private final IoHandler epoll;
   private final BusyPoll busyPoll;
 
-  /** How many events the last look has handled. */
+  /** The number of events that the last poll handled. */
   private int handled;
 
   @SuppressWarnings("ThreadPriorityCheck") // Only speed depends on the yield.

@@ -16,8 +16,7 @@ import io.netty.buffer.ByteBuf;
  *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket
  * </pre>
  *
- * Only blocking commands have a ticket or are resolved, so only peers with cluster version 2 see
- * that.
+ * Only blocking commands have a ticket or are resolved, so only peers with cluster version 2 see these forms.
  */
 final class ForwardFormat {
   static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;
@@ -38,7 +37,7 @@ final class ForwardFormat {
 
   private ForwardFormat() {}
 
-  /** Writes what has no command. */
+  /** Writes a record that has flags but no command. */
   static void writeFlags(ByteBuf frame, long clientId, int flags) {
     frame.writeInt(COMMAND_HEAD_BYTES - 4).writeLong(clientId).writeByte(flags);
   }

@@ -104,11 +104,12 @@ final class ForwardServer {
     } catch (IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException e) {
       // Handled below.
     }
-    throw new MalformedException("forwarded command is not whole");
+    throw new MalformedException("forwarded command is incomplete");
   }
 
   /**
-   * A reply is lost, so the link closes: otherwise the other node would take the next reply for it.
+   * Closes the link after a reply was lost. Otherwise the other node would mistake the next reply
+   * for the lost one.
    */
   void fail(Throwable failure) {
     logger.warn(

@@ -47,7 +47,10 @@ final class ForwardedClient extends NettyClient {
     }
   }
 
-  /** Ends the wait that it is in, or that of the commands that are held. */
+  /**
+   * Ends the client's current wait. If it is not waiting yet, the request is queued after its held
+   * commands.
+   */
   void unblock(int flags) {
     if (isBlocked() || held.isEmpty()) {
       dispatch(flags, WaitTicket.NONE, NO_COMMAND);
@@ -69,7 +72,10 @@ final class ForwardedClient extends NettyClient {
     return context.dispatcher().dispatch(this, arguments) == Outcome.TAKEN;
   }
 
-  /** Its own node has looked the command up. That may be one that clients cannot call by name. */
+  /**
+   * Finds the command by the id that the forwarding node sent. It may be an internal command that
+   * clients cannot call by name.
+   */
   @Override
   protected @Nullable CommandSpec called(CommandTable table, Request request) {
     return table.byId(commandId);
@@ -143,10 +149,10 @@ final class ForwardedClient extends NettyClient {
 
   @Override
   public boolean isAuthenticated() {
-    return true; // Its own node has checked this.
+    return true; // The forwarding node has checked this.
   }
 
-  /** Its own node writes the moment into each command. */
+  /** Always null, because the forwarding node writes the moment into each command. */
   @Override
   public @Nullable Moment frozenAt() {
     return null;
@@ -183,7 +189,7 @@ final class ForwardedClient extends NettyClient {
     return isGone || !server.isOpen();
   }
 
-  /** Its own node reports that it has left. */
+  /** Called when the forwarding node reports that the client has disconnected. */
   void leave() {
     isGone = true;
   }

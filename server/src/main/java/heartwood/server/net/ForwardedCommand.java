@@ -13,7 +13,7 @@ import java.util.Arrays;
 
 /** A client's command that is forwarded to the leader. Confined to the client's event loop. */
 final class ForwardedCommand {
-  /** What has happened to it so far. */
+  /** The progress of a forwarded command. */
   enum State {
     UNSENT,
     /** It was sent over a link that may still answer it. */
@@ -31,7 +31,9 @@ final class ForwardedCommand {
   final boolean isSilent;
   State state = State.UNSENT;
 
-  /** See {@link ForwardFormat}; 0 if the client may wait in it. */
+  /**
+   * The {@link ForwardFormat} flags of an unblock request to send after the command, or 0 for none.
+   */
   int unblockFlags;
 
   ForwardedCommand(
@@ -44,9 +46,7 @@ final class ForwardedCommand {
     this.isSilent = isSilent;
   }
 
-  /**
-   * Whether it changes something. Then it is unknown whether it was executed if no answer comes.
-   */
+  /** Whether the command has side effects. If so, its outcome is unknown when no reply arrives. */
   boolean isWrite() {
     return spec.isWrite()
         || spec.action() instanceof ChangeMembers
@@ -61,7 +61,7 @@ final class ForwardedCommand {
         .writeBytes(bytes);
   }
 
-  /** The same for a blocking write. */
+  /** Writes a blocking write command and its ticket to the frame. */
   void writeTo(ByteBuf frame, long clientId, WaitTicket ticket) {
     frame
         .writeInt(ForwardFormat.COMMAND_HEAD_BYTES - 4 + ForwardFormat.TICKET_BYTES + bytes.length)

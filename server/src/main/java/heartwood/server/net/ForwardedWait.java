@@ -19,7 +19,10 @@ final class ForwardedWait {
   private final BoundedReplySink sink =
       new BoundedReplySink(Unpooled.buffer(0), MemoryBounds.MAX_REPLY_BYTES);
 
-  /** Since when only the log can answer, by the monotonic clock; null while the leader may. */
+  /**
+   * The monotonic time since which only the log can reveal the outcome.
+   * Null while the leader may still reply.
+   */
   private @Nullable Long inDoubtSinceNanos;
 
   ForwardedWait(WaitOutcomes outcomes, WaitTicket ticket, RespVersion version) {
@@ -42,7 +45,10 @@ final class ForwardedWait {
     return inDoubtSinceNanos != null;
   }
 
-  /** What the log says. A command that has been in doubt for too long is given up. */
+  /**
+   * The outcome according to the log. It is unknown once the command has been in doubt for too
+   * long.
+   */
   Outcome outcome(long maxDoubtNanos) {
     Outcome found = outcomes.of(ticket);
     Long since = inDoubtSinceNanos;

@@ -60,10 +60,10 @@ final class Forwarder implements Forwarding {
   private final WaitOutcomes outcomes;
   private final CommandSpec fenceSpec;
 
-  /** In the order of their arrival, in which waiting clients go to the next leader. */
+  /** The clients in order of arrival. Blocked clients move to the next leader in this order. */
   private final Map<Long, ForwardingClient> clients = new LinkedHashMap<>();
 
-  /** Begins at random, so that no other loop, node or start of this node has the same tickets. */
+  /** Starts at a random value, so that tickets differ between loops, nodes and restarts. */
   private long lastTicket = new SecureRandom().nextLong() >>> 1;
 
   private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
@@ -82,7 +82,7 @@ final class Forwarder implements Forwarding {
 
   private record Unsent(ForwardingClient from, ForwardedCommand command) {}
 
-  @SuppressWarnings("NullAway") // attachTo comes before anything else.
+  @SuppressWarnings("NullAway") // attachTo() is called before any other method.
   Forwarder(
       PeerNetwork network,
       EventLoop loop,
@@ -156,7 +156,10 @@ final class Forwarder implements Forwarding {
     }
   }
 
-  /** The client has left. The leader keeps a record of it until it hears that. */
+  /**
+   * Forgets a disconnected client and notifies the leader, which would otherwise keep a record of
+   * it.
+   */
   void forget(NettyClient client) {
     if (!client.hasForwarded) {
       return;
@@ -234,7 +237,7 @@ final class Forwarder implements Forwarding {
     for (Link former : List.copyOf(formerLinks)) {
       if (leader.equals(former.peer())) {
         formerLinks.remove(former);
-        link = former; // This node leads again.
+        link = former; // That peer is the leader again.
       }
     }
     if (open != null) {
@@ -316,8 +319,9 @@ final class Forwarder implements Forwarding {
   }
 
   /**
-   * The link broke and the leader stayed, so no new term will end the doubt about blocking writes.
-   * A fence in the log does: the leader has dropped their clients before it accepted this link.
+   * Sends a fence for each blocking write that is in doubt. If the link broke but the leader did
+   * not change, no new term will settle these writes. A fence in the log settles them, because the
+   * leader dropped their clients before it accepted this link.
    */
   private void sendFences(Link open) {
     Leadership present = leadership.present();
@@ -395,7 +399,7 @@ final class Forwarder implements Forwarding {
 
   /** A link to one leader. */
   private final class Link extends PeerLink {
-    /** Since when another node leads. */
+    /** When this link's peer was replaced as the leader. */
     private long formerSinceNanos;
 
     private boolean wasReady;

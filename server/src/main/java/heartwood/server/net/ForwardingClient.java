@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * later command by then, that would change their order, so the client is told that the earlier one
  * was not executed.
  *
- * <p>A blocking write is its only unanswered command. If the leader cannot answer that, it is in
+ * <p>A blocking write is always the client's only unanswered command. If the leader cannot answer it, the write is in
  * doubt until the log shows what became of it.
  */
 final class ForwardingClient {
@@ -84,7 +84,10 @@ final class ForwardingClient {
     return command.state == State.UNSENT;
   }
 
-  /** Ends the wait of its last command, if that is not sent yet. Returns false if it is. */
+  /**
+   * Attaches an unblock request to the client's last command. Returns false if there is no unsent
+   * command.
+   */
   boolean tryUnblockUnsent(int flags) {
     ForwardedCommand last = commands.peekLast();
     if (last == null || last.state != State.UNSENT) {
@@ -105,12 +108,12 @@ final class ForwardingClient {
     return client.isWaitingForElements();
   }
 
-  /** Its blocking write is about to be sent. */
+  /** Called just before the client's blocking write is sent. */
   void beginWait(ForwardedWait sent) {
     wait = sent;
   }
 
-  /** Stops watching the log for its blocking write, if it has one. */
+  /** Stops watching the log for the client's blocking write, if any. */
   void endWait() {
     if (wait != null) {
       wait.close();
@@ -118,7 +121,7 @@ final class ForwardingClient {
     }
   }
 
-  /** The ticket of its blocking write if that is in doubt, else null. */
+  /** The ticket of the client's blocking write if it is in doubt, otherwise null. */
   @Nullable WaitTicket ticketInDoubt() {
     return wait != null && wait.isInDoubt() ? wait.ticket() : null;
   }
@@ -160,7 +163,10 @@ final class ForwardingClient {
     }
   }
 
-  /** Commands that are not sent yet wait here for the answers of an old leader. */
+  /**
+   * Withdraws the unsent commands. They are given back once the old leader has answered the earlier
+   * ones.
+   */
   void withdrawUnsent() {
     for (ForwardedCommand command : commands) {
       if (command.state == State.UNSENT) {
@@ -170,7 +176,10 @@ final class ForwardingClient {
     maybeGiveBack();
   }
 
-  /** The leader has answered this number of commands, or has resolved a blocking read. */
+  /**
+   * Handles the leader's replies to {@code count} commands. With a count of 0, the bytes are a
+   * resolved blocking read.
+   */
   void onReplies(int count, byte[] replies) {
     if (count == 0 && isWaitingForElements()) {
       commands.getFirst().resolve(replies);
@@ -205,7 +214,7 @@ final class ForwardingClient {
     } catch (ProtocolException e) {
       throw new MalformedException("forwarded reply: " + e.getMessage());
     }
-    throw new MalformedException("forwarded reply is not whole");
+    throw new MalformedException("forwarded reply is incomplete");
   }
 
   private void onReply(byte[] reply) {
@@ -270,7 +279,7 @@ final class ForwardingClient {
     maybeGiveBack();
   }
 
-  /** This node could not reach a leader for as long as a command may wait. */
+  /** Fails the unsent commands, because no leader could be reached in time. */
   void failUnsent() {
     if (sentCount > 0) {
       return;

@@ -45,7 +45,10 @@ final class FragmentWriter extends ChannelDuplexHandler {
   /** The socket has not taken the last fragment yet, or the next turn has not begun. */
   private boolean isFragmentOut;
 
-  /** A message body of any length. It is written with a void promise, and consumed by that. */
+  /**
+   * A message body of any length. It is written with a void promise, and writing consumes its
+   * buffers.
+   */
   record Body(byte kind, List<ByteBuffer> parts) {
     long bytes() {
       long bytes = 0;

@@ -51,7 +51,10 @@ final class LoopContext {
     return pushScratch;
   }
 
-  /** Notes a client for the next {@link #flushAll}. To be called once per client in between. */
+  /**
+   * Notes a client for the next {@link #flushAll}. Call it at most once per client between two
+   * flushes.
+   */
   void flushLater(NettyClient client) {
     unflushed.add(client);
   }

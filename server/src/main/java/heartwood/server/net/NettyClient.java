@@ -16,31 +16,34 @@ abstract class NettyClient extends DispatchedClient {
       ("-" + ErrorReplies.UNBLOCKED + "\r\n").getBytes(StandardCharsets.UTF_8);
 
   /**
-   * Replies that another thread still makes, each with the replies that wait behind it; null if
+   * Replies that another thread is still writing, each with the replies that wait behind it; null if
    * there are none. Belongs to the apply thread.
    */
   @Nullable Deque<Outboxes.Outbox> deferred;
 
-  /** Bytes of all replies that this node has made for it. Belongs to the apply thread. */
+  /**
+   * The total bytes of replies that this node has produced for the client. Belongs to the apply
+   * thread.
+   */
   private long madeBytes;
 
   /**
-   * Bytes of all replies that it has taken, without those that the leader made. Only its event loop
-   * writes this.
+   * The total bytes of replies that have left for the client, excluding those that the leader
+   * produced. Only the client's event loop writes this field.
    */
   private volatile long takenBytes;
 
   /** Whether any of its commands went to another node. */
   boolean hasForwarded;
 
-  /** Whether its wait was ended because the node stops. */
+  /** Whether the client's wait was ended because the node is stopping. */
   private boolean isWaitStopped;
 
   /** The context that the client shares with all others of its loop. */
   abstract LoopContext context();
 
   /**
-   * Ends its wait for elements, on a node that takes no more commands. It still gets an element
+   * Ends the client's wait for elements when the node is stopping. The client still gets an element
    * that is on its way. Otherwise it only sees the connection close, as with Redis.
    */
   final void stopWaiting() {
@@ -111,7 +114,7 @@ abstract class NettyClient extends DispatchedClient {
   /** Closes the connection, because a reply is lost. */
   abstract void fail(Throwable failure);
 
-  /** This number of bytes was made for it. Apply thread. */
+  /** Counts reply bytes produced for the client. Called on the apply thread. */
   final void onMade(int bytes) {
     madeBytes += bytes;
   }
@@ -121,7 +124,7 @@ abstract class NettyClient extends DispatchedClient {
     return takenBytes;
   }
 
-  /** How many bytes made for it are not taken yet. Apply thread. */
+  /** The bytes of the client's replies that have not left yet. Called on the apply thread. */
   final long heldBytes() {
     return madeBytes - takenBytes;
   }
@@ -132,7 +135,7 @@ abstract class NettyClient extends DispatchedClient {
     context().room().onArrived(bytes);
   }
 
-  /** These bytes of its replies no longer use memory. */
+  /** Records that this many bytes of the client's replies no longer use memory. */
   final void onTaken(int bytes) {
     long before = takenBytes;
     takenBytes = before + bytes;

@@ -54,7 +54,7 @@ public final class NettyTransport implements Transport {
     final QuestionLink questions;
     long heardNanos = System.nanoTime();
 
-    /** It is not a member, and is dropped when it stays silent. */
+    /** Whether the peer is a non-member that will be dropped if it stays silent. */
     boolean isRetiring;
 
     /** Links to its old address, until the new ones are welcomed. */
@@ -163,7 +163,7 @@ public final class NettyTransport implements Transport {
     followQuestions();
   }
 
-  /** Members are asked about their subscribers. */
+  /** Updates the links on which members are asked about their subscribers. */
   private void followQuestions() {
     List<QuestionLink> links = new ArrayList<>();
     for (Peer peer : peers.values()) {
@@ -180,7 +180,7 @@ public final class NettyTransport implements Transport {
     return questions;
   }
 
-  /** Keeps the links that work as the former ones, if any do. */
+  /** Keeps one set of old links as a fallback for the new address, preferring a set that works. */
   private static void leaveBehind(Peer known, Peer peer) {
     Peer older = known.former;
     known.former = null;
@@ -260,7 +260,7 @@ public final class NettyTransport implements Transport {
     }
   }
 
-  /** Whether both connections to a peer stand. */
+  /** Whether both Raft connections to a peer are established. */
   boolean isConnected(NodeId node) {
     Peer peer = peers.get(node);
     return peer != null && (peer.isReady() || (peer.former != null && peer.former.isReady()));

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clockMillis the sender's wall clock
  * @param password the last change that the sender has on disk
- * @param clusterVersion up to which version of the cluster the sender goes: see {@link
+ * @param clusterVersion the highest cluster version that the sender accepts: see {@link
  *     ClusterVersion}
  * @param failed null if the sender does not lead
  * @param sentinelPort 0 if there is none

@@ -78,7 +78,7 @@ public final class NodeNetwork {
    * @param apply the apply thread
    * @param clusterVersion the version that a peer must know, see {@code ClusterVersion}
    */
-  @SuppressWarnings("NullAway") // prepare makes the servers before anything else is called.
+  @SuppressWarnings("NullAway") // prepare() creates the servers before they are used.
   public NodeNetwork(
       NodeIdentity identity,
       Member self,
@@ -222,7 +222,7 @@ public final class NodeNetwork {
     }
   }
 
-  /** The same for a node without a sentinel port. */
+  /** Creates the dispatchers and servers for a node without a sentinel port. */
   public void prepare(
       CommandEngine engine,
       CommandTable table,
@@ -300,7 +300,7 @@ public final class NodeNetwork {
     Channel bind() throws InterruptedException;
   }
 
-  @SuppressWarnings("ThrowSpecificity") // Netty throws the socket's checked exception unannounced.
+  @SuppressWarnings("ThrowSpecificity") // Netty throws an undeclared checked exception.
   private Channel listen(Bind bind) {
     try {
       Channel channel = bind.bind();
@@ -350,8 +350,7 @@ public final class NodeNetwork {
   }
 
   /**
-   * Takes no more commands of clients. Returns when all taken commands are answered, or after this
-   * time. Must not be called on an event loop.
+   * Stops accepting commands from clients. Returns when all accepted commands are answered, or after {@code maxMillis}. Must not be called on an event loop.
    */
   public void finish(long maxMillis) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxMillis);

@@ -18,7 +18,10 @@ final class OpenFiles {
     return clientCount < RESERVED || clientCount < Limit.MAX_FILES - RESERVED;
   }
 
-  /** Read only once there are many clients, because its classes would slow down every start. */
+  /**
+   * Holds the file limit. It is not read until there are many clients, because loading the
+   * management classes would slow down every start.
+   */
   private static final class Limit {
     static final long MAX_FILES = read();
 

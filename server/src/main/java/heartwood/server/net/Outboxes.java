@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * is then used again. {@link ReplyRoom} limits how much may be in all of them.
  */
 public final class Outboxes implements Replies {
-  /** An outbox larger than this leaves before the batch is done. */
+  /** An outbox above this size is sent before the batch ends. */
   private static final int MAX_BYTES = 1 << 20;
 
   private static final int INITIAL_BYTES = 16 * 1024;
@@ -255,7 +255,7 @@ public final class Outboxes implements Replies {
 
   /** Replies to clients of one loop. For each client it notes where its bytes end. */
   static final class Outbox implements Runnable, DeferredReply {
-    /** Where it goes when it is empty; null if it is not used again. */
+    /** The pool that this outbox returns to when it is empty, or null if it is not reused. */
     private final @Nullable SpareOutboxes home;
 
     private final ByteBuf bytes;
@@ -266,7 +266,7 @@ public final class Outboxes implements Replies {
     private int[] operations;
     private int runs;
 
-    /** Another thread is still making its only reply. */
+    /** Whether another thread is still writing this outbox's only reply. */
     private boolean isUnfinished;
 
     Outbox(@Nullable SpareOutboxes home, int initialBytes, int initialRuns) {
@@ -327,7 +327,7 @@ public final class Outboxes implements Replies {
     void send() {
       LoopContext receiver = context;
       if (receiver != null
-          && !receiver.loop().isShuttingDown()) { // A loop that has ended can tell no client.
+          && !receiver.loop().isShuttingDown()) { // A stopped loop cannot send replies.
         receiver.loop().execute(this);
       }
     }

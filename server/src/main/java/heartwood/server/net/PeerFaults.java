@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * directive {@code dev} puts it on its peer connections. Thread-safe.
  */
 public final class PeerFaults {
-  /** A connection on which more writes wait is closed, as one whose peer reads too slowly. */
+  /** A connection with more delayed writes than this is closed, as if its peer read too slowly. */
   private static final int MAX_DELAYED = 100_000;
 
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -25,7 +25,7 @@ public final class PeerFaults {
   private volatile int delayMillis;
 
   /**
-   * Cuts the node off, or ends that. Either way, the connections break: the peers notice the cut at
+   * Cuts the node off, or reconnects it. Either way, the connections break: the peers notice the cut at
    * once, and afterwards they do not wait for a connection on which bytes were lost.
    */
   public void setCut(boolean isCutNow) {
@@ -54,7 +54,10 @@ public final class PeerFaults {
 
   /** One connection. Confined to its event loop. */
   private final class Line extends ChannelDuplexHandler {
-    /** Writes in their order. A shorter delay must not let a later one overtake. */
+    /**
+     * The delayed writes, in order. A later write must not overtake an earlier one when the delay
+     * is reduced.
+     */
     private final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
 
     @Override

@@ -47,7 +47,7 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
     this.joiner = joiner;
   }
 
-  /** Takes a frame; its body is valid during the call. */
+  /** Handles a frame. Its body is valid only during the call. */
   abstract void onFrame(ChannelHandlerContext ctx, Frame frame);
 
   /** A fragment has arrived, and more will follow. */
@@ -127,7 +127,7 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
             ByteBuffer body = whole.nioBuffer();
             handOn = open(ctx, new Frame(kind, last.from(), last.group(), last.protocol(), body));
           } catch (RuntimeException | Error e) {
-            handOn = () -> refuse(ctx, e); // This also covers the end of direct memory.
+            handOn = () -> refuse(ctx, e); // This includes running out of direct memory.
           }
           parts.forEach(ByteBuf::release);
           ByteBuf joined = whole;

@@ -46,7 +46,7 @@ final class PeerFrames {
   /** Peers with an older protocol close the connection when they get news. */
   static final int NEWS_PROTOCOL = 1;
 
-  /** The same for questions. */
+  /** Peers with an older protocol close the connection when they get a question. */
   static final int QUESTION_PROTOCOL = 2;
 
   private static final int FRAGMENT_HEAD_BYTES = 2;

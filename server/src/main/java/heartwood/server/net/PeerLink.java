@@ -138,7 +138,7 @@ abstract class PeerLink {
     return isReady && peerProtocol >= protocol;
   }
 
-  /** Sends news, if the peer's protocol knows them. */
+  /** Sends news, if the peer's protocol supports it. */
   void tell(News news) {
     tryPost(PeerFrames.NEWS, PeerFrames.NEWS_PROTOCOL, news.encode());
   }
@@ -178,12 +178,12 @@ abstract class PeerLink {
   /** The connection broke, so sent messages may be lost. */
   abstract void onBroken();
 
-  /** Takes a frame that the peer sends back, if any are expected. */
+  /** Handles a frame from the peer. By default none is expected. */
   void onFrame(Frame frame) {
     throw new MalformedException("unexpected frame of kind " + frame.kind());
   }
 
-  /** Tells links of one purpose to one peer apart. */
+  /** Distinguishes links that have the same peer and purpose. */
   int stream() {
     return 0;
   }
@@ -238,7 +238,7 @@ abstract class PeerLink {
       PeerBindings bindings = network.bindings();
       if (!frame.from().equals(peer.id())
           || !bindings.bindPeer(peer.id(), PeerFrames.readWelcome(frame))) {
-        complain("the node there is not the one that was met before: its data was lost");
+        complain("the node at this address has a different identity: its data was lost");
         ctx.close();
         return;
       }

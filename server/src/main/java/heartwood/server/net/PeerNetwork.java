@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param silenceMillis after this time a connection that accepts no bytes is given up
  * @param clusterVersion the version that a peer must know, see {@link ClusterVersion}
  * @param joiner joins and reads messages that came in fragments, one at a time
- * @param faults what a person does to the connections; null without the directive dev
+ * @param faults the faults injected into the connections; null without the directive dev
  */
 record PeerNetwork(
     NodeIdentity identity,
@@ -68,7 +68,10 @@ record PeerNetwork(
     return thread;
   }
 
-  /** By then the others have elected another leader, or are about to. */
+  /**
+   * How long a connection may be unresponsive before it is closed. By then the other nodes have
+   * elected a new leader, or are about to.
+   */
   static int silenceMillis(int electionTimeoutMillis) {
     return Math.max(MIN_SILENCE_MILLIS, SILENT_ELECTION_TIMEOUTS * electionTimeoutMillis);
   }

@@ -60,7 +60,7 @@ final class PeerServer {
    */
   private final Map<String, Long> newestEpoch = new HashMap<>();
 
-  /** The same for the connections that forward commands. */
+  /** The newest forwarding connection of each stream of each peer. */
   private final Map<String, ForwardServer> newestForwards = new HashMap<>();
 
   private long lastEpoch;
@@ -118,8 +118,8 @@ final class PeerServer {
   }
 
   /**
-   * Closes all connections, also those accepted from now on. A loop that ends does not close a
-   * connection that it has just got, and the peer would keep writing to it. Any thread.
+   * Closes all connections, including those accepted from now on. A stopping loop does not close a
+   * connection that it has just accepted, and the peer would keep writing to it. Any thread.
    */
   void close() {
     accepted.close().syncUninterruptibly();

@@ -22,11 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Runs commands as any client of this node's proxy port does, for people at the admin port: so the
- * data has one way in, with one set of rules. Thread-safe.
+ * Runs commands for users of the admin port by connecting to this node's proxy port as an ordinary client. So all access to the data follows the same path and rules. Thread-safe.
  *
- * <p>Each call has a connection of its own: nothing of one person, such as a database or a
- * transaction, is left for the next.
+ * <p>Each call has its own connection, so no state, such as a selected database or a transaction, carries over to the next user.
  */
 public final class ProxyCaller {
   private static final int MAX_DEPTH = 32;
@@ -38,7 +36,7 @@ public final class ProxyCaller {
   private final IntSupplier port;
 
   /**
-   * @param port of this node's proxy; 0: it has none
+   * @param port this node's proxy port, or 0 if it has none
    */
   public ProxyCaller(Sockets sockets, ServerConfig config, IntSupplier port) {
     this.sockets = sockets;
@@ -100,7 +98,7 @@ public final class ProxyCaller {
       send(context);
     }
 
-    /** The next command waits for the reply to the one before: that may be an error. */
+    /** Sends the next command. Commands are not pipelined, because an error ends the call. */
     private void send(ChannelHandlerContext context) {
       ByteBuf request = context.alloc().buffer();
       RequestEncoder.encode(request, commands.get(answeredCount).toArray(String[]::new));

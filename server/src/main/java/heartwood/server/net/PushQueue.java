@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * however many messages they add. Thread-safe.
  */
 final class PushQueue {
-  /** With more waiting, the loop is so far behind that a client loses its connection instead. */
+  /**
+   * Above this size the loop is too far behind, so a client is disconnected instead of having its
+   * message queued.
+   */
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
   /** One message has an overhead of about this many bytes for each client. */

@@ -24,10 +24,10 @@ import java.util.Map;
 final class QuestionFormat {
   private static final int HEAD_BYTES = 8 + 1 + 3 * 8;
 
-  /** A question with the number by which its sender knows the answer. */
+  /** A question, with the id that its sender uses to match the answer. */
   record Numbered(long id, Question question) {}
 
-  /** Their places in this list are their codes. */
+  /** A kind's position in this list is its code on the wire. */
   private static final List<Kind> KINDS = List.of(Kind.values());
 
   private QuestionFormat() {}
@@ -83,7 +83,7 @@ final class QuestionFormat {
     return body.flip();
   }
 
-  /** Reads an answer whose id was already taken. */
+  /** Decodes an answer whose id has already been read. */
   static Tally decodeAnswer(ByteBuffer body) {
     try {
       Tally answer = new Tally();

@@ -15,16 +15,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection on which a leader asks a peer about its subscribers, and sends it published
- * messages. The peer answers on it, in order. It is apart from Raft's connections, so that no vote
+ * messages. The peer answers on it, in order. It is separate from Raft's connections, so that no vote
  * waits behind a message. Confined to the raft loop.
  *
  * <p>A peer that is slow holds up a question only once: the questions after that do not wait for
- * its answers until it is quick again. When it takes no more bytes, messages to it are lost.
+ * its answers until it is quick again. When it stops reading, messages to it are lost.
  */
 final class QuestionLink extends PeerLink {
   private static final Logger logger = LoggerFactory.getLogger(QuestionLink.class);
 
-  /** Tells it from the connection for votes. A peer of any release accepts both. */
+  /** Distinguishes this link from the connection for votes. A peer of any release accepts both. */
   private static final int STREAM = 1;
 
   /** After this time a question is answered without the peer. */
@@ -34,7 +34,7 @@ final class QuestionLink extends PeerLink {
   private boolean isSlow;
   private boolean isLosing;
 
-  /** A question of which some answers are missing. */
+  /** A question that is still waiting for answers. */
   interface Waiting {
     /** The peer's answer, or an empty one if it gives none. Called once for each peer. */
     void answered(Tally answer);
@@ -70,12 +70,12 @@ final class QuestionLink extends PeerLink {
     return STREAM;
   }
 
-  /** Sends a question. A peer that cannot be asked answers nothing at once. */
+  /** Sends a question. If it cannot be sent, an empty answer is reported at once. */
   void ask(long id, ByteBuffer question, Waiting waiting) {
     if (!tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
       if (isReady() && !isLosing) {
         isLosing = true;
-        logger.warn("published messages to {} are lost, because it takes no more", peer().id());
+        logger.warn("dropping published messages: peer {} cannot accept them", peer().id());
       }
       waiting.answered(new Tally());
       return;
@@ -98,7 +98,7 @@ final class QuestionLink extends PeerLink {
     Sent first = unanswered.pollFirst();
     try {
       if (first == null || body.getLong() != first.id) {
-        throw new MalformedException("answer to no question");
+        throw new MalformedException("answer does not match a pending question");
       }
     } catch (BufferUnderflowException e) {
       throw new MalformedException("answer is too short");

@@ -25,7 +25,7 @@ final class QuestionLinks implements Exchange.OtherNodes {
     this.apply = apply;
   }
 
-  /** Takes the links to the present members. */
+  /** Sets the links to the current members. */
   void follow(Collection<QuestionLink> present) {
     links = List.copyOf(present);
   }
@@ -41,7 +41,7 @@ final class QuestionLinks implements Exchange.OtherNodes {
     ByteBuffer body = QuestionFormat.encode(id, question);
     Sum sum = new Sum(asked.size() + 1, onAnswers);
     asked.forEach(link -> link.ask(id, body.duplicate(), sum));
-    sum.answered(new Tally()); // So that it also ends when there is no one to ask.
+    sum.answered(new Tally()); // Completes the sum even if there are no peers to ask.
   }
 
   void tick() {

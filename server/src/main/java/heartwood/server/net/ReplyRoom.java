@@ -23,7 +23,7 @@ final class ReplyRoom {
   /** Bytes of all replies that this node has made. Belongs to the apply thread. */
   private long madeBytes;
 
-  /** The same for the event loops, at most one batch old. */
+  /** A copy of {@link #madeBytes} for the event loops, at most one batch out of date. */
   private volatile long toldMadeBytes;
 
   /** Bytes of all replies that a socket has taken, without those that the leader made. */
@@ -72,8 +72,8 @@ final class ReplyRoom {
   }
 
   /**
-   * Has the listener called once, when bytes are taken from now on. Check {@link #isFor} again
-   * afterwards.
+   * Requests one call of the listener, the next time that bytes are taken. Check {@link #isFor}
+   * again afterwards.
    */
   void await() {
     isAwaited = true;

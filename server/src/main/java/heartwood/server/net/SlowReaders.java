@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * while there is room. Confined to the raft loop.
  */
 final class SlowReaders {
-  /** A client may have read nothing in this number of checks in a row. */
+  /** A client may be disconnected after it has read nothing for this many checks in a row. */
   private static final int MAX_LOOKS = 10;
 
   private final ReplyRoom room;

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 final class SocketClient extends NettyClient implements Connection {
   private static final Logger logger = LoggerFactory.getLogger(SocketClient.class);
 
-  /** Shorter replies count as taken at once. Listening for their end would cost more. */
+  /**
+   * Replies below this size count as sent at once, because a completion listener would cost too
+   * much.
+   */
   private static final int MIN_WATCHED_BYTES = 4096;
 
   private static final int MAX_PART_BYTES = 1 << 20;
@@ -64,7 +67,7 @@ final class SocketClient extends NettyClient implements Connection {
   /** When the client was last seen waiting for a reply, and so not idle. */
   private long lastOwedMillis;
 
-  /** Since when more bytes wait than the soft limit allows; 0: they do not. */
+  /** When the pending replies began to exceed the soft limit, or 0 if they are within it. */
   private long overSoftSinceMillis;
 
   private boolean isClosing;
@@ -112,7 +115,7 @@ final class SocketClient extends NettyClient implements Connection {
   /** Sends the client something that it did not ask for. Any thread. */
   private void push(int bytes, Runnable sending) {
     if (!context.pushes().tryAdd(bytes, sending)) {
-      cut("messages to it wait for too long");
+      cut("the push message queue is full");
     }
   }
 
@@ -130,7 +133,7 @@ final class SocketClient extends NettyClient implements Connection {
     }
   }
 
-  /** Tells this client, or the one that it has named, which copies are old. */
+  /** Sends an invalidation to this client, or to the client that it redirects to. */
   private void tell(Invalidation invalidation) {
     long redirect = state.tracking().redirect();
     if (redirect == 0) {
@@ -146,7 +149,7 @@ final class SocketClient extends NettyClient implements Connection {
     }
   }
 
-  /** Another client has asked that this one gets its invalidations. Any thread. */
+  /** Sends an invalidation that another client has redirected to this one. Any thread. */
   private void redirected(Invalidation invalidation) {
     push(invalidation.bytes(), () -> sendInvalidation(invalidation, true));
   }
@@ -160,7 +163,7 @@ final class SocketClient extends NettyClient implements Connection {
     }
   }
 
-  /** The client that should get its invalidations is gone. */
+  /** Notifies the client that the target of its redirected invalidations has disconnected. */
   private void sendBrokenRedirect(long gone) {
     if (state.version() == RespVersion.RESP3) {
       sendPush(
@@ -293,7 +296,7 @@ final class SocketClient extends NettyClient implements Connection {
         channel.write(copy).addListener(done -> onTaken(part));
       }
     } finally {
-      onTaken(length - sent); // 0, unless memory has ended.
+      onTaken(length - sent); // 0, unless memory ran out.
     }
   }
 
@@ -312,19 +315,19 @@ final class SocketClient extends NettyClient implements Connection {
   void flush() {
     isFlushListed = false;
     channel.flush();
-    long waiting = replyBytes(); // Mostly 0, and then no limit has to be looked up.
+    long waiting = replyBytes(); // Usually 0, which saves looking up the limit.
     if (waiting > 0 && handler.outputLimit(clientClass()).isOverHard(waiting)) {
       statistics.onOutputLimit();
-      cut("more replies wait for it than client-output-buffer-limit allows");
+      cut("unread replies exceed the hard client-output-buffer-limit");
     } else if (waiting > MemoryBounds.MAX_CLIENT_REPLY_BYTES && context.room().isOverflowing()) {
       cutForRoom();
     }
   }
 
-  /** This client's replies use the memory that other clients need. */
+  /** Disconnects the client because its unread replies use memory that other clients need. */
   void cutForRoom() {
     logger.warn(
-        "client cut off, replies that are not taken use up their memory client={} waitingBytes={}",
+        "client disconnected, its unread replies use too much memory client={} waitingBytes={}",
         address,
         replyBytes());
     channel.close();
@@ -344,7 +347,7 @@ final class SocketClient extends NettyClient implements Connection {
       overSoftSinceMillis = nowMillis;
     } else if (nowMillis - overSoftSinceMillis > limit.softSeconds() * 1000) {
       statistics.onOutputLimit();
-      cut("its replies wait for too long under client-output-buffer-limit");
+      cut("unread replies exceeded the soft client-output-buffer-limit for too long");
     }
     if (unansweredCount() > 0 || waiting > 0 || handler.isHeld()) {
       lastOwedMillis = nowMillis;
@@ -362,12 +365,15 @@ final class SocketClient extends NettyClient implements Connection {
     takenBytesWhileLeaving = takenBytes();
   }
 
-  /** The client may have gone altogether. That shows only when something is sent to it. */
+  /**
+   * Disconnects a half-closed client that has received nothing for too long. It may be gone
+   * entirely, which only a write would reveal.
+   */
   void lookWhileLeaving(long nowMillis) {
     if (takenBytes() != takenBytesWhileLeaving) {
       beginToLeave(nowMillis);
     } else if (nowMillis - lastTakenMillis > MAX_LEAVING_MILLIS) {
-      cut("it sends nothing any more and has no reply yet");
+      cut("it closed its sending side and has received nothing for too long");
     }
   }
 

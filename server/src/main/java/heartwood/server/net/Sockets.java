@@ -23,8 +23,8 @@ public record Sockets(
     ChannelFactory<? extends Channel> channels,
     ChannelFactory<? extends ServerChannel> serverChannels) {
   /**
-   * As in Redis: this number of keep-alive probes may go unanswered, each after a third of the
-   * time.
+   * How many keep-alive probes may go unanswered. As in Redis, they are sent at a third of the
+   * keep-alive interval.
    */
   private static final int KEEPALIVE_PROBES = 3;
 
@@ -63,7 +63,7 @@ public record Sockets(
     }
   }
 
-  /** Gives a connection up when sent bytes were not acknowledged for this time. */
+  /** Makes a connection fail if sent bytes stay unacknowledged for this long. */
   void giveUpAfter(Channel channel, int silenceMillis) {
     if (channel instanceof EpollSocketChannel) {
       channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, silenceMillis);

@@ -9,13 +9,15 @@ import java.util.function.LongSupplier;
  * except {@link #hub} and {@link #answer}.
  */
 public final class Exchange {
-  /** Messages may wait for this node to apply the log until they use this share of the heap. */
+  /**
+   * Messages that wait for this node to apply the log may use the heap size divided by this number.
+   */
   private static final int WAITING_SHARE = 32;
 
   /** The other nodes of the cluster. */
   public interface OtherNodes {
     /**
-     * Sends a question to all of them, after the questions before. Never waits.
+     * Sends a question to all other nodes, after any earlier questions. Never blocks.
      *
      * @param onAnswers gets the sum of the answers, on the apply thread. A node that cannot be
      *     reached, or does not answer soon, is left out
@@ -40,7 +42,7 @@ public final class Exchange {
     this.leaderTerm = leaderTerm;
   }
 
-  /** Connects this node with the others. Before the first question. */
+  /** Connects this node with the others. Must be called before the first question. */
   public void attachTo(OtherNodes newOthers) {
     others = newOthers;
   }
@@ -94,7 +96,7 @@ public final class Exchange {
     return question.answer(hub);
   }
 
-  /** Takes the message of a leader's question, if it is one. */
+  /** Queues the published message in a leader's question for delivery. Ignores other questions. */
   public void receive(Question question) {
     Place place = question.place();
     if (place != null) {

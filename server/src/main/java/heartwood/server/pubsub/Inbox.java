@@ -6,10 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers published messages in the order of the leader, each after this node has applied what the
- * leader had. Confined to the apply thread.
+ * Delivers published messages in the leader's order. Each message waits until this node reaches the revision at which the leader published it. Confined to the apply thread.
  *
- * <p>A message that comes after a later one is dropped: it is from a leader that was deposed
+ * <p>A message that arrives out of order is dropped: it is from a leader that was deposed
  * meanwhile, and other nodes may have delivered the later one first.
  */
 final class Inbox {
@@ -29,9 +28,9 @@ final class Inbox {
   }
 
   /**
-   * Takes a message.
+   * Queues a message for delivery.
    *
-   * @param maxBytes drops the message if more bytes than this wait
+   * @param maxBytes the message is dropped if the queue is larger than this
    */
   void receive(Place place, Message message, long maxBytes) {
     if (!place.isAfter(last) || waitingBytes > maxBytes) {

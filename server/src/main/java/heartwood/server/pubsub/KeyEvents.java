@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes on this node what committed revisions tell: key events, and the messages of
+ * Publishes on this node the events of committed revisions: key events, and the messages of
  * transactions and scripts. Every node does this for its own clients. Confined to the apply thread.
  */
 public final class KeyEvents implements KeyspaceEvent.Listener {
@@ -18,7 +18,7 @@ public final class KeyEvents implements KeyspaceEvent.Listener {
   private KeyEventFlags flags;
 
   /**
-   * @param revision the one that was committed last
+   * @param revision supplies the last committed revision
    */
   public KeyEvents(Exchange exchange, LongSupplier revision, KeyEventFlags flags) {
     this.exchange = exchange;
@@ -32,7 +32,7 @@ public final class KeyEvents implements KeyspaceEvent.Listener {
 
   @Override
   public void onCommitted(List<KeyspaceEvent> events) {
-    exchange.advanceTo(revision.getAsLong() - 1); // What was published before comes first.
+    exchange.advanceTo(revision.getAsLong() - 1); // Earlier messages are delivered first.
     for (KeyspaceEvent event : events) {
       if (event instanceof KeyspaceEvent.OfKey ofKey) {
         publish(ofKey);

@@ -37,7 +37,7 @@ public sealed interface Push {
       return message.bytes();
     }
 
-    /** It may have unsubscribed while the message was on its way. */
+    /** The client may have unsubscribed while the message was on its way. */
     @Override
     public boolean isWantedBy(Subscriptions client) {
       return client.has(kind, name);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What the leader asks all nodes about their subscribers. A message that is published is also a
  * question: how many receive it? Immutable.
  *
- * @param place where a published message belongs in the order of all; null for other questions
+ * @param place the position of a published message in the global order; null for other questions
  * @param words for a message its channel and payload; for the others see {@link Kind}
  */
 public record Question(Kind kind, @Nullable Place place, List<byte[]> words) {
@@ -28,9 +28,9 @@ public record Question(Kind kind, @Nullable Place place, List<byte[]> words) {
   }
 
   /**
-   * Where a message belongs. Terms increase, and numbers begin at 1 in each.
+   * A message's position in the global order. Terms increase, and numbers begin at 1 in each term.
    *
-   * @param revision what the leader had applied: a node delivers the message afterwards
+   * @param revision the leader's applied revision, which a node must reach before it delivers the message
    */
   public record Place(long term, long number, long revision) {
     boolean isAfter(Place other) {

@@ -1,5 +1,5 @@
 /**
- * Pub/sub: who listens to which channels, and how a message gets to all of them.
+ * Pub/sub: which clients subscribe to which channels, and how a message gets to all of them.
  *
  * <pre>
  *   PUBLISH on any node
@@ -11,8 +11,8 @@
  *     Hub ──Push──► clients                        Hub ──Push──► clients
  * </pre>
  *
- * <p>The leader numbers each message, so all nodes deliver in one order. Nothing is logged: a
- * message that a node misses is lost there, as in Redis. Each node alone knows its subscribers. To
+ * <p>The leader numbers each message, so all nodes deliver in one order. Messages are not written to the Raft log: a
+ * message that a node misses is lost there, as in Redis. Each node knows only its own subscribers. To
  * count them, the leader asks all nodes, with each message and for PUBSUB.
  *
  * <p>This package knows neither Netty nor Raft. Begin with {@link

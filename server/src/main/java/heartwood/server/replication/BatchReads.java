@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchReads {
   /**
-   * The greatest age of a stamp from which remaining times are counted. So a client that keeps
+   * The maximum age of the stamp from which TTLs are computed. So a client that keeps
    * requesting them causes at most one entry in this time, not one per request.
    */
   private static final int MAX_TOLD_AGE_MILLIS = 10;
@@ -52,12 +52,15 @@ final class BatchReads {
     this.replies = replies;
     this.counters = counters;
     this.clockMillis = clockMillis;
-    this.readSeeds = new SplitMix64(clockMillis.getAsLong()); // In the simulation it is planned.
+    this.readSeeds = new SplitMix64(clockMillis.getAsLong()); // Deterministic in the simulation.
     this.longReads = longReads;
     this.lateReads = replies.lateReads(longReads, this::readLate);
   }
 
-  /** Hands in who runs the commands that need all nodes. Without it there are none. */
+  /**
+   * Sets the handler for commands that involve all nodes. Without it, no command is treated as
+   * such.
+   */
   void attachTo(Questions newQuestions) {
     questions = newQuestions;
   }

@@ -48,7 +48,7 @@ final class BatchReplies {
     }
   }
 
-  /** The same for an operation whose reply was deferred. */
+  /** Counts an operation and ends its deferred reply. */
   void end(
       CommandBatch batch,
       int operation,
@@ -74,7 +74,7 @@ final class BatchReplies {
     }
   }
 
-  /** Counts an operation whose reply is deferred and ended without arguments. */
+  /** Counts an operation whose deferred reply is ended later by {@link #end(DeferredReply)}. */
   void ran(CommandBatch batch, int operation, Arguments arguments, long beginNanos) {
     meter.ran(
         batch.spec(operation),
@@ -101,7 +101,7 @@ final class BatchReplies {
     }
   }
 
-  /** The same for an operation whose reply was deferred. */
+  /** Ends an operation's deferred reply with an error instead of running the operation. */
   void reject(CommandBatch batch, int operation, String error, DeferredReply reply) {
     meter.rejected(batch.spec(operation));
     meter.error(error);

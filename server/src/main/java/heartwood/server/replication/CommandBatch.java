@@ -122,7 +122,9 @@ public final class CommandBatch {
     sideLength = encode(spec, client.database(), request, sideBytes, sideLength);
   }
 
-  /** A batch with only the first read of this one, with other arguments. */
+  /**
+   * Returns a new batch that contains only this batch's first read, with its arguments replaced.
+   */
   public CommandBatch withRead(Request request) {
     CommandBatch changed = new CommandBatch();
     changed.term = term;
@@ -136,7 +138,7 @@ public final class CommandBatch {
     return changed;
   }
 
-  /** The bytes that have the command of a write or a read. */
+  /** The array that contains the command of a write or a read. */
   public byte[] commandBytesOf(int operation) {
     return isWrite(operation) ? writeBytes : sideBytes;
   }
@@ -181,7 +183,7 @@ public final class CommandBatch {
     return count;
   }
 
-  /** Whether these are at most so many operations, each of which takes next to no time. */
+  /** Whether the batch has at most {@code maxOperations} operations, all of them very fast. */
   public boolean isQuick(int maxOperations) {
     if (count > maxOperations) {
       return false;

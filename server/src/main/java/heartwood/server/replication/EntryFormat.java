@@ -54,7 +54,7 @@ public final class EntryFormat {
     Bytes.putInt(payload, CHECKSUM_OFFSET, checksum(payload));
   }
 
-  /** Throws if the payload is damaged, or only a later program can apply it. */
+  /** Throws if the payload is damaged, or only a later release can apply it. */
   public static void requireIntact(byte[] payload) {
     if (payload.length < HEADER_BYTES || payload[0] < FIRST_FORMAT || payload[0] > FORMAT) {
       throw new MalformedException("entry format: not 1 or 2");

@@ -33,7 +33,7 @@ public final class EntryProposal implements Proposal {
   /**
    * Clients in blocking commands that the entry tries to serve.
    *
-   * @param afterWrites behind so many writes of the batches
+   * @param afterWrites how many of the batches' writes precede these retries
    */
   public record Tries(int afterWrites, List<BlockedTry> clients) {}
 
@@ -55,7 +55,7 @@ public final class EntryProposal implements Proposal {
   private Fate fate = Fate.OPEN;
   private boolean wasCommitted;
 
-  /** The same without blocked clients. */
+  /** Creates a proposal that retries no blocked commands. */
   public EntryProposal(
       List<CommandBatch> batches,
       int flags,
@@ -67,8 +67,8 @@ public final class EntryProposal implements Proposal {
   }
 
   /**
-   * @param tries in the order of their places
-   * @param flags of {@link EntryFormat}
+   * @param tries the retries, ordered by their position in the entry
+   * @param flags the flags of {@link EntryFormat}
    * @param version the cluster version by which the entry is applied
    * @param onFate called on the raft loop after each change of the fate
    */
@@ -116,7 +116,7 @@ public final class EntryProposal implements Proposal {
     return joined;
   }
 
-  /** The same with the commands of blocked clients between the writes. */
+  /** Joins the writes of all batches, and inserts the commands of blocked clients between them. */
   private static byte[] payloadOf(List<CommandBatch> batches, List<Tries> tries) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     joined.write(new byte[EntryFormat.HEADER_BYTES], 0, EntryFormat.HEADER_BYTES);
@@ -150,7 +150,7 @@ public final class EntryProposal implements Proposal {
     return List.of();
   }
 
-  /** The blocked clients to try behind so many writes. */
+  /** The blocked clients to retry after this many writes. */
   List<BlockedTry> triesAfter(int writeCount) {
     return tries.isEmpty() ? List.of() : after(tries, writeCount);
   }
@@ -225,7 +225,7 @@ public final class EntryProposal implements Proposal {
     end(Fate.UNKNOWN);
   }
 
-  /** Whether the entry was committed, but this node cannot tell the clients what it replied. */
+  /** Whether the entry was committed, but this node cannot give the clients their replies. */
   public boolean hasFailedAfterCommit() {
     return wasCommitted && fate == Fate.UNKNOWN;
   }

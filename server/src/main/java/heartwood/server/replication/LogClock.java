@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The monotonic clock moves log time forward from the last stamp, even if the wall clock is
  *       changed. Keys expire after the right duration even if the log is a day ahead.
- *   <li>If the wall clocks agree to a second, log time follows the node's own clock: forward at
+ *   <li>If the wall clocks agree to within a second, log time follows the node's own clock: forward at
  *       once, and back by running 5 % slower until both agree.
  *   <li>If a wall clock differs by more, a majority of the voters decides: log time jumps forward
  *       only to a time that the clocks of a majority have reached, and slows down only if the
@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class LogClock {
   private static final Logger logger = LoggerFactory.getLogger(LogClock.class);
 
-  /** Clocks that differ by no more than this agree. Synchronized clocks stay within it. */
+  /**
+   * Clocks that differ by no more than this are considered to agree. Synchronized clocks stay
+   * within it.
+   */
   static final long TOLERANCE_MILLIS = 1000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;

@@ -163,7 +163,7 @@ public final class LongReads {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while long reads end", e);
+      throw new IllegalStateException("interrupted while waiting for long reads to end", e);
     }
   }
 

@@ -18,7 +18,7 @@ final class Questions {
   private final Arguments arguments = new Arguments();
 
   /**
-   * @param refusal the error if this node leads no more
+   * @param refusal the error if this node is no longer the leader
    */
   Questions(PresentState state, BatchReplies replies, Exchange exchange, String refusal) {
     this.state = state;
@@ -27,7 +27,7 @@ final class Questions {
     this.refusal = refusal;
   }
 
-  /** Runs the operation if it is such a command, and else returns false. */
+  /** Runs the operation if it involves all nodes. Otherwise returns false. */
   boolean tryAsk(CommandBatch batch, int operation) {
     if (!(batch.spec(operation).action() instanceof AskNodes command)) {
       return false;
@@ -47,7 +47,7 @@ final class Questions {
       return true;
     }
     DeferredReply reply = replies.defer(batch, operation);
-    replies.ran(batch, operation, arguments, begin); // The time that it waits is no work.
+    replies.ran(batch, operation, arguments, begin); // Waiting time is not counted as work.
     exchange.ask(
         asked.question(),
         state.revision(),

@@ -62,7 +62,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** The most rows of deleted values that an entry removes. */
   private static final int SWEEP_ROWS = 256;
 
-  /** The same for an entry that only sweeps. */
+  /** The most rows of deleted values that a sweep entry removes. */
   private static final int SWEEP_ENTRY_ROWS = 2048;
 
   /** The most expired keys and fields that an entry removes. */
@@ -96,7 +96,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private Retention retention;
   private byte[] configuration;
 
-  /** Who is told what committed revisions did; null until this node has caught up. */
+  /** The listener for events of committed revisions; null until this node has caught up. */
   private KeyspaceEvent.@Nullable Listener events;
 
   /** Tells clients which of their cached keys have changed; null until it is attached. */
@@ -180,7 +180,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   /**
-   * Sets who hears which keys change. To be called before this applies anything.
+   * Sets the listener for changed keys. Must be called before any entry is applied.
    *
    * @param listener stays when the state is replaced by a snapshot
    */
@@ -190,7 +190,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   /**
-   * Sets who is told what committed revisions did, from now on. Apply thread.
+   * Sets the listener for events of revisions that are committed from now on. Called on the apply
+   * thread.
    *
    * @param listener stays when the state is replaced by a snapshot
    */
@@ -202,7 +203,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /**
    * Sets which key events are collected. Apply thread.
    *
-   * @param initial holds until CONFIG SET has set a value for all nodes
+   * @param initial the flags to use until CONFIG SET has set a value for all nodes
    * @param listener gets the value that all nodes share, now and whenever it changes
    */
   public void onKeyEventFlags(KeyEventFlags initial, Consumer<KeyEventFlags> listener) {
@@ -353,8 +354,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   /**
-   * Answers a blocking read if it has something to reply now. Returns null then, or the batch with
-   * which its client goes on waiting.
+   * Answers a blocking read if a reply is available now, and returns null. Otherwise returns the
+   * batch with which the client keeps waiting.
    *
    * @param isFirst whether its client has just sent it
    */
@@ -491,7 +492,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (version > state.store().rules()) {
       state.store().takeRules(version);
       applied.setClusterVersion(version);
-      logger.info("the cluster was raised to a later version clusterVersion={}", version);
+      logger.info("cluster version raised clusterVersion={}", version);
     }
   }
 
@@ -626,7 +627,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     replies.flush();
   }
 
-  /** The same on a follower. */
+  /** Like {@link #executeReads}, but on a follower. */
   public void executeReadsAtFollower(CommandBatch batch) {
     waitingReads.execute(batch, true);
     replies.flush();

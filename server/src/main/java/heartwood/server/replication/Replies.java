@@ -16,8 +16,7 @@ public interface Replies {
   @Nullable String error();
 
   /**
-   * Whether the reply that was written since {@link #begin} is null. Only the statistics ask, so it
-   * need not be known.
+   * Whether the reply that was written since {@link #begin} is null. This is used only for statistics, so an implementation may always return false.
    */
   default boolean isNull() {
     return false;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * <p>As with {@code matchIndex} and {@code commitIndex}, the value that a majority has reached is
  * in the middle of a sorted list. The list contains only the other nodes, because this node's own
  * clock is read for each call. So two values are stored for each result: one without the node's own
- * clock, and the furthest one that the own clock can change it to.
+ * clock, and the limit to which that clock can move the result.
  */
 final class VoterClocks {
   /** Later than any clock, but small enough not to overflow in sums. */

@@ -12,8 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Finds out from the log what became of the blocking commands that this node has forwarded, in case
  * the leader's reply is lost. Event loops watch and ask; the apply thread reports. Thread-safe.
  *
- * <p>Each try of such a command has its {@link WaitTicket} in the log. This node applies the try
- * too, so it can make the same reply as the leader. No try can follow an entry of a later term than
+ * <p>Each retry of such a command has its {@link WaitTicket} in the log. This node applies the retry too, so it can make the same reply as the leader. No retry can follow an entry of a later term than
  * the ticket's, or the ticket's {@link BlockedRetry#fence fence}. A command that was not served by
  * then never will be.
  */
@@ -25,7 +24,10 @@ public final class WaitOutcomes {
     /** Its reply is written. */
     SERVED,
     NOT_SERVED,
-    /** It may have been served where this node could not see the reply, as in a snapshot. */
+    /**
+     * The command may have been served without this node seeing the reply, for example in an entry
+     * that a snapshot replaced.
+     */
     UNKNOWN
   }
 
@@ -70,14 +72,14 @@ public final class WaitOutcomes {
     return found == Outcome.OPEN && isTermOver ? Outcome.NOT_SERVED : found;
   }
 
-  /** Where the reply goes of a try that another node has proposed. */
+  /** Returns the sink for the reply to a retry that another node has proposed. */
   ReplySink replyTo(Arguments retry, ReplySink unwatched) {
     Watch watch = watches.get(BlockedRetry.ticket(retry));
     return watch == null || BlockedRetry.isFence(retry) ? unwatched : watch.reply;
   }
 
   /**
-   * A try or a fence was applied.
+   * Called after a retry or a fence was applied.
    *
    * @param reply where its reply went. If this node has forwarded to itself, that is the link
    */

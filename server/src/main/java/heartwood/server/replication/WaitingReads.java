@@ -21,7 +21,8 @@ final class WaitingReads {
   private static final long NOT_WANTED = Long.MAX_VALUE;
 
   /**
-   * The event loop sends the replies to so many reads while the apply thread runs the next ones.
+   * Replies are flushed after this many reads, so that the event loop can send them while the apply
+   * thread runs the next reads.
    */
   private static final int READS_PER_FLUSH = 128;
 
@@ -129,7 +130,7 @@ final class WaitingReads {
     wantedMillis = NOT_WANTED;
   }
 
-  /** Whether a read is of a time that a future entry could still have as its stamp. */
+  /** Whether a read asks for a time that a future entry could still have as its stamp. */
   private boolean isOfLaterTime(CommandBatch batch, int operation) {
     return batch.isPastRead(operation)
         && batch.moment(operation) instanceof Moment.Time time

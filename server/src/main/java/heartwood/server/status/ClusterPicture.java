@@ -62,7 +62,7 @@ public final class ClusterPicture implements ClusterView {
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLong leaderChanges = new AtomicLong();
 
-  /** The last news of a leader about the other members; null if none has come yet. */
+  /** The failed members that a leader last reported; null before the first report. */
   private volatile @Nullable FailedMembers told;
 
   public ClusterPicture(
@@ -116,7 +116,7 @@ public final class ClusterPicture implements ClusterView {
     leaderChanges.incrementAndGet();
   }
 
-  /** Takes from the leader which members it considers failed. */
+  /** Records which members the leader considers failed. */
   public void heard(FailedMembers failed) {
     told = failed;
   }
@@ -213,7 +213,10 @@ public final class ClusterPicture implements ClusterView {
     return isReached ? Health.ONLINE : Health.SUSPECT;
   }
 
-  /** A follower says what its leader says, so that all nodes send clients to the same members. */
+  /**
+   * Whether a member counts as failed. A follower adopts its leader's view, so that all nodes send
+   * clients to the same members.
+   */
   private boolean isFailed(
       NodeId member, long silentNanos, Leadership present, Configuration configuration) {
     FailedMembers last = told;

@@ -7,7 +7,7 @@ import heartwood.server.pubsub.Hub;
 import heartwood.server.report.NodeStatistics.Listeners;
 import heartwood.server.tracking.TrackingTable;
 
-/** Counts what the clients of this node want to hear of. Stateless. */
+/** Counts the subscriptions, watches and tracked keys of this node's clients. Stateless. */
 public final class ListenerCounts {
   private ListenerCounts() {}
 

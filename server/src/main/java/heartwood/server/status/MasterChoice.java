@@ -17,14 +17,16 @@ import org.jspecify.annotations.Nullable;
  * Chooses the member that Sentinel clients use as the master. Changed on the raft loop, read by any
  * thread.
  *
- * <p>Any living member would do, since each forwards what it cannot answer. But clients give up
- * their connections when the master changes. So the leader keeps the present master, even one that
+ * <p>Any live member would do, since each forwards what it cannot answer. But clients drop their connections when the master changes. So the leader keeps the present master, even one that
  * no longer leads, until it cannot reach it. Then it names itself. The followers repeat what the
- * leader tells them, because some clients ask all nodes in turn and would change to and fro between
+ * leader tells them, because some clients ask all nodes in turn and would switch back and forth between
  * two answers.
  */
 public final class MasterChoice implements SentinelView {
-  /** A silent master may only be busy, and a change costs its clients their connections. */
+  /**
+   * How many election timeouts a master may stay silent. It may only be busy, and replacing it
+   * makes its clients reconnect.
+   */
   private static final int SILENT_TIMEOUTS = 3;
 
   private final NodeId self;
@@ -36,7 +38,7 @@ public final class MasterChoice implements SentinelView {
   private volatile @Nullable NamedMaster present;
 
   /**
-   * @param ownPort where this node answers like Redis Sentinel; 0: nowhere
+   * @param ownPort this node's sentinel port, or 0 if it has none
    */
   public MasterChoice(
       NodeId self,
@@ -83,12 +85,12 @@ public final class MasterChoice implements SentinelView {
         && silentNanos <= patienceNanos;
   }
 
-  /** The master for the peers; null if this node does not lead. */
+  /** The master to announce to the peers; null if this node is not the leader. */
   public @Nullable NamedMaster told() {
     return leadership.present().isSelf() ? present : null;
   }
 
-  /** A leader has told its choice. On the raft loop. */
+  /** Records the master that a leader has chosen. Called on the raft loop. */
   public void heard(NamedMaster master) {
     NamedMaster last = present;
     if (last == null || master.term() >= last.term()) {
@@ -96,7 +98,7 @@ public final class MasterChoice implements SentinelView {
     }
   }
 
-  /** A peer has told where it answers like Redis Sentinel; 0: nowhere. On the raft loop. */
+  /** Records a peer's sentinel port, which is 0 if it has none. Called on the raft loop. */
   public void heardPort(NodeId peer, int port) {
     ports.put(peer.number(), port);
   }

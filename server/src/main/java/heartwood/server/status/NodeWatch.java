@@ -268,7 +268,7 @@ public final class NodeWatch implements NodeReporter {
 
   /** Called on the sampling thread. */
   private Load load(NodeStatus status, RaftStatus raft) {
-    // A new leader does not know what a silent member has: 0 says nothing about it.
+    // Skip a matchIndex of 0: a new leader does not know what a silent member has.
     long slowest =
         status.matchIndexes().values().stream()
             .mapToLong(Long::longValue)

@@ -18,7 +18,7 @@ public final class OwnAddress {
 
   /**
    * @param redirectPort the port on which the node listens
-   * @param proxyPort the same for the proxy port; 0 if there is none
+   * @param proxyPort the proxy port on which the node listens; 0 if there is none
    */
   public OwnAddress(ServerConfig config, IntSupplier redirectPort, IntSupplier proxyPort) {
     this.config = config;

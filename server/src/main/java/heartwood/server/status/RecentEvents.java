@@ -26,7 +26,9 @@ final class RecentEvents {
   private long leaderlessMillis;
   private long lastSlowId;
 
-  /** The nodes that answer. After a start there is none yet, and that is no event. */
+  /**
+   * The nodes that answer. The set starts empty, so a node that has never answered causes no event.
+   */
   private final Set<NodeId> answering = new TreeSet<>();
 
   /** The nodes that have stopped answering. */

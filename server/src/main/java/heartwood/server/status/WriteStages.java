@@ -6,9 +6,8 @@ import heartwood.server.report.DurationMeter;
 import java.util.Map;
 
 /**
- * Where the time of writes goes on the leader. Each write counts once in each stage, so the means
- * of the stages add up to its mean time in the node. The commands of a batch count as read together
- * with its first one. Thread-safe.
+ * Measures the time that writes spend in each stage on the leader. Each write counts once in each stage, so the means
+ * of the stages add up to a write's mean time in the node. All commands of a batch are timed from when its first command was read. Thread-safe.
  *
  * <pre>
  *   read from its socket ─ queue ─► proposed ─ commit ─► applying begins ─ apply ─► reply is ready
@@ -37,7 +36,7 @@ final class WriteStages {
     apply.sample();
   }
 
-  /** By the names of their metrics. */
+  /** The totals of the stages, keyed by metric name. */
   Map<String, DurationMeter.Totals> totals() {
     return Map.of(
         "write_queue", queue.totals(),

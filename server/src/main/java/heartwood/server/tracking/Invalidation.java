@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a client that its copies of some keys are old. Immutable.
+ * Tells a client that its cached copies of some keys are stale. Immutable.
  *
- * @param keys null: all copies are old
+ * @param keys the stale keys, or null for all keys
  */
 public record Invalidation(@Nullable List<ByteBuffer> keys) {
-  /** All copies are old. */
+  /** Invalidates all keys. */
   public static final Invalidation ALL = new Invalidation(null);
 
-  /** The channel on which a client of RESP2 gets the invalidations of another. */
+  /** The channel on which a RESP2 client receives invalidations redirected from another client. */
   private static final String CHANNEL = "__redis__:invalidate";
 
   /** How much memory it uses, roughly. */
@@ -28,7 +28,7 @@ public record Invalidation(@Nullable List<ByteBuffer> keys) {
     return bytes;
   }
 
-  /** Writes it as a push of RESP3. */
+  /** Writes the invalidation as a RESP3 push. */
   public void writeTo(ReplySink sink) {
     sink.push(2);
     sink.bulk("invalidate");

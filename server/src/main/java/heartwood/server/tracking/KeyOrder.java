@@ -3,7 +3,7 @@ package heartwood.server.tracking;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 
-/** Orders keys by their bytes, without signs, as Redis lists them. Stateless. */
+/** Orders keys by their unsigned bytes, as Redis lists them. Stateless. */
 public enum KeyOrder implements Comparator<ByteBuffer> {
   BY_BYTES;
 

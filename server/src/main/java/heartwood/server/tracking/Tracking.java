@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the node tells one client that its copies are old. Confined to the thread that runs the
+ * The CLIENT TRACKING state of one client. Confined to the thread that runs the
  * client's commands, except for the methods that say "any thread". Only {@link TrackingTable}
  * switches it on and off.
  */
@@ -17,7 +17,7 @@ public final class Tracking {
   private volatile Consumer<Invalidation> receiver = invalidation -> {};
   private long author = KeyspaceChanges.NO_AUTHOR;
 
-  /** For how many commands CLIENT CACHING still holds, the present one included. */
+  /** The number of commands to which CLIENT CACHING still applies, including the current one. */
   private int choiceCommands;
 
   /**
@@ -76,12 +76,12 @@ public final class Tracking {
     return isRedirectBroken;
   }
 
-  /** CLIENT CACHING: holds for the next command, or for a whole transaction. */
+  /** Records CLIENT CACHING, which applies to the next command or to a whole transaction. */
   public void choose() {
     choiceCommands = 2;
   }
 
-  /** Whether CLIENT CACHING holds for the present command. */
+  /** Whether CLIENT CACHING applies to the current command. */
   public boolean isChosen() {
     return choiceCommands > 0;
   }
@@ -111,13 +111,13 @@ public final class Tracking {
     };
   }
 
-  /** Whether it hears of the keys that it has read. Any thread. */
+  /** Whether the client gets invalidations for the keys that it has read. Any thread. */
   boolean hearsOfReads() {
     TrackingOptions present = options;
     return present != null && present.mode() != Mode.BROADCAST;
   }
 
-  /** Whether it does not want to hear of this author's changes. Any thread. */
+  /** Whether the client wants no invalidations for this author's changes. Any thread. */
   boolean ignores(long changeAuthor) {
     TrackingOptions present = options;
     return present != null

@@ -4,23 +4,23 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * How a client wants to hear of changes, as CLIENT TRACKING ON says it. Immutable.
+ * The options of CLIENT TRACKING ON. Immutable.
  *
- * @param isNoLoop whether it does not want to hear of its own changes
+ * @param isNoLoop whether the client wants no invalidations for its own changes
  * @param redirect the client that gets the invalidations; 0: the client itself
- * @param prefixes in the mode {@link Mode#BROADCAST}, which keys it wants to hear of
+ * @param prefixes in the mode {@link Mode#BROADCAST}, the prefixes of the keys to track
  */
 public record TrackingOptions(
     Mode mode, boolean isNoLoop, long redirect, List<ByteBuffer> prefixes) {
-  /** Which keys a client hears of. */
+  /** Which keys a client gets invalidations for. */
   public enum Mode {
-    /** All that it has read. */
+    /** All keys that the client has read. */
     READ,
-    /** Those that it has read right after CLIENT CACHING YES. */
+    /** Keys that the client read directly after CLIENT CACHING YES. */
     OPTIN,
-    /** All that it has read, but not right after CLIENT CACHING NO. */
+    /** All keys that the client has read, except directly after CLIENT CACHING NO. */
     OPTOUT,
-    /** All that begin with one of its prefixes, read or not. */
+    /** All keys that begin with one of the client's prefixes, whether or not it has read them. */
     BROADCAST
   }
 }

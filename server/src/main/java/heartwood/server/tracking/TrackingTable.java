@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which clients of this node have read which keys. When a key changes, the node tells
- * each of its readers that the copy is old, and forgets them until they read it again. Thread-safe.
+ * each of its readers that the copy is stale, and forgets them until they read it again. Thread-safe.
  *
- * <p>When the table is full, it forgets keys, and their readers hear that their copies are old. As
- * in Redis, a key has the same name in all databases here.
+ * <p>When the table is full, it evicts keys and sends invalidations to their readers. As
+ * in Redis, keys are tracked by name, regardless of their database.
  */
 public final class TrackingTable implements KeyspaceChanges.Listener {
-  /** The table may use this share of the heap, whatever the limit of keys is. */
+  /** The table may use the heap size divided by this number, regardless of the key limit. */
   private static final int SHARE = 16;
 
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / SHARE;
 
-  /** What a key needs besides its own bytes, roughly. */
+  /** The approximate memory overhead of a key. */
   private static final int KEY_BYTES = 160;
 
   private static final int READER_BYTES = 48;
@@ -35,10 +35,13 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   /** How much later than the leader this node may apply a change, apart from failures. */
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How many keys one read removes at most while there are too many. */
+  /** The most keys that one read evicts while the table is over its limit. */
   private static final int MAX_FORGOTTEN = 100;
 
-  /** From this number of readers on, the table drops clients that have left when it doubles. */
+  /**
+   * Once a key has this many readers, those that have stopped tracking are removed each time the
+   * count doubles.
+   */
   private static final int MANY_READERS = 8;
 
   private final LongSupplier maxKeys;
@@ -48,8 +51,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    * The clients that have read a key.
    *
    * @param clients changes only inside of {@code compute}
-   * @param newerUntilNanos until then a change that this node applies may be older than the copies,
-   *     because the leader has read them; 0: never. The clients then hear of the next change too
+   * @param newerUntilNanos until this time, the clients' copies may be newer than a change that this node applies, because the leader served the reads. The clients are then notified of the next change too. 0 if this cannot happen
    */
   private record Readers(Set<Tracking> clients, long newerUntilNanos) {
     boolean mayBeNewer() {
@@ -63,11 +65,11 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   private final AtomicLong keyBytes = new AtomicLong();
   private final AtomicLong readerCount = new AtomicLong();
 
-  /** Goes round the keys, to find the next one to forget. */
+  /** Cycles through the keys to find the next one to evict. */
   private Iterator<ByteBuffer> next = Collections.emptyIterator();
 
   /**
-   * @param maxKeys the most keys in the table; 0: no limit but that of their memory
+   * @param maxKeys the most keys in the table, or 0 if only the memory limit applies
    */
   public TrackingTable(LongSupplier maxKeys) {
     this.maxKeys = maxKeys;
@@ -75,7 +77,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   // ---- Clients, on their event loops ----
 
-  /** Begins to tell a client of changes, or goes on in another way. */
+  /** Turns tracking on for a client, or changes its options. */
   public void start(Tracking client, TrackingOptions options) {
     client.options(options);
     clients.add(client);
@@ -90,7 +92,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     }
   }
 
-  /** Ends it, if it has begun. */
+  /** Turns tracking off for a client, if it is on. */
   public void stop(Tracking client) {
     TrackingOptions options = client.options();
     if (options == null) {
@@ -112,7 +114,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    * A client is about to read a key. To be called before the read begins, so that no change is
    * missed.
    *
-   * @param isElsewhere whether another node reads it, which may know later changes
+   * @param isElsewhere whether another node serves the read; that node may have applied later changes
    */
   public void remember(Tracking client, byte[] key, boolean isElsewhere) {
     add(client, ByteBuffer.wrap(key), isElsewhere ? System.nanoTime() + MAX_LAG_NANOS : 0);
@@ -193,7 +195,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     for (Tracking client : told.clients()) {
       boolean isIgnored = client.ignores(author);
       if (isIgnored || mayBeNewer) {
-        // It may already have the new value, and must hear of the next change.
+        // The client may already have the new value, so it must be notified of the next change.
         add(client, key, told.newerUntilNanos());
       }
       if (!isIgnored && client.hearsOfReads()) {
@@ -237,7 +239,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     return key.remaining() >= length && key.slice(0, length).equals(prefix);
   }
 
-  /** Tells all clients that all their copies may be old. Any thread. */
+  /** Tells all clients that all their copies may be stale. Any thread. */
   @Override
   public void onAllChanged() {
     readers.keySet().forEach(this::forget);

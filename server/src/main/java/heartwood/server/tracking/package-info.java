@@ -1,6 +1,5 @@
 /**
- * Client-side caching: which clients keep copies of which keys, and who must hear that a copy is
- * old.
+ * Client-side caching: which clients keep copies of which keys, and which must be notified when a copy is stale.
  *
  * <pre>
  *   GET k ──► TrackingTable.remember, then the read goes its way
