@@ -32,8 +32,8 @@ final class TransactionPath {
     Outcome take(DispatchedClient client, CommandSpec spec, Request request);
 
     /**
-     * Sends an internal query. The client's command is held, and finds the answer
-     * when it is dispatched again.
+     * Sends an internal query. The client's command is held, and finds the answer when it is
+     * dispatched again.
      */
     default Outcome ask(DispatchedClient client, CommandSpec spec, Request request) {
       if (client.lane() != Lane.NONE) {
@@ -123,14 +123,12 @@ final class TransactionPath {
         yield answers.ok(client);
       }
       case EXEC -> {
-        boolean isSpoiled = transaction.isSpoiled();
+        if (!transaction.isSpoiled()) {
+          yield answers.reject(client, spec, "ERR EXEC without MULTI");
+        }
         transaction.end();
         yield answers.reject(
-            client,
-            spec,
-            isSpoiled
-                ? "EXECABORT Transaction discarded because of previous errors."
-                : "ERR EXEC without MULTI");
+            client, spec, "EXECABORT Transaction discarded because of previous errors.");
       }
       case DISCARD -> {
         if (!transaction.isOpen()) {
