@@ -31,6 +31,12 @@ final class ReplyPace {
           "lmove",
           "rpoplpush",
           "spop",
+          "zpopmin",
+          "zpopmax",
+          "zmpop",
+          "sort",
+          "georadius",
+          "georadiusbymember",
           "xreadgroup",
           "xclaim",
           "xautoclaim");
