@@ -165,6 +165,9 @@ public final class ReplyDecoder {
     if (length < 0) {
       throw fault("bulk length: " + length + " (expected: >= 0)");
     }
+    if (length > maxReplyBytes) { // The sum below could overflow.
+      throw fault("bulk length: " + length + " (expected: <= " + maxReplyBytes + ")");
+    }
     requireRoom(lineEnd + 2L + length + 2L);
     int size = (int) length;
     if (in.readableBytes() < lineEnd + 2 + size + 2) {

@@ -171,7 +171,7 @@ class ReplyDecoderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"$94\r\n", "*30\r\n:1\r\n:1\r\n$83\r\n", "+"})
+  @ValueSource(strings = {"$94\r\n", "$9223372036854775806\r\n", "*30\r\n:1\r\n:1\r\n$83\r\n", "+"})
   void refusesRepliesThatAreTooLong(String head) {
     byte[] stream = latin1(head + "x".repeat(101));
 

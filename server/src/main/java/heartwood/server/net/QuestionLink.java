@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection on which a leader asks a peer about its subscribers, and sends it published
- * messages. The peer answers on it, in order. It is separate from Raft's connections, so that no vote
- * waits behind a message. Confined to the raft loop.
+ * messages. The peer answers on it, in order. It is separate from Raft's connections, so that no
+ * vote waits behind a message. Confined to the raft loop.
  *
  * <p>A peer that is slow holds up a question only once: the questions after that do not wait for
  * its answers until it is quick again. When it stops reading, messages to it are lost.
@@ -27,7 +27,7 @@ final class QuestionLink extends PeerLink {
   /** Distinguishes this link from the connection for votes. A peer of any release accepts both. */
   private static final int STREAM = 1;
 
-  /** After this time a question is answered without the peer. */
+  /** How long a question waits for the peer's answer. */
   private final long patienceNanos;
 
   private final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
@@ -95,7 +95,8 @@ final class QuestionLink extends PeerLink {
       return;
     }
     ByteBuffer body = frame.body();
-    Sent first = unanswered.pollFirst();
+    // After a malformed answer the question stays in the queue, so that onBroken ends it.
+    Sent first = unanswered.peekFirst();
     try {
       if (first == null || body.getLong() != first.id) {
         throw new MalformedException("answer does not match a pending question");
@@ -104,7 +105,8 @@ final class QuestionLink extends PeerLink {
       throw new MalformedException("answer is too short");
     }
     isSlow = System.nanoTime() - first.atNanos > patienceNanos;
-    first.end(QuestionFormat.decodeAnswer(body));
+    Tally answer = QuestionFormat.decodeAnswer(body);
+    unanswered.removeFirst().end(answer);
   }
 
   /** Stops waiting for answers that take too long. To be called regularly. */
