@@ -13,7 +13,11 @@ import heartwood.lua.runtime.Numbered;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The environment in which every script starts: Lua's libraries and the host's functions, all read-only. Each run gets its own table of globals, so it is cheap to start and cannot affect later runs. Immutable; thread-safe. */
+/**
+ * The environment in which every script starts: Lua's libraries and the host's functions, all
+ * read-only. Each run gets its own table of globals, so it is cheap to start and cannot affect
+ * later runs. Immutable; thread-safe.
+ */
 public final class Sandbox {
   /** The thread stack size needed to run any script. The deepest calls use at most half of it. */
   public static final int STACK_BYTES = 16 << 20;
@@ -22,7 +26,10 @@ public final class Sandbox {
   private final LuaTable stringMetatable = new LuaTable();
   private final LuaTable globalsMetatable = new LuaTable();
 
-  /** How many shared values have been numbered for {@code tostring}. Their numbers are the same in every run. */
+  /**
+   * How many shared values have been numbered for {@code tostring}. Their numbers are the same in
+   * every run.
+   */
   private int numbered;
 
   /**
@@ -60,7 +67,8 @@ public final class Sandbox {
   }
 
   /**
-   * Starts an independent run. The host may set more globals, such as KEYS, before it calls a script.
+   * Starts an independent run. The host may set more globals, such as KEYS, before it calls a
+   * script.
    *
    * @param seed the seed for {@code math.random}; Redis uses 0
    */

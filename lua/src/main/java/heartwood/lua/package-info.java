@@ -1,5 +1,6 @@
 /**
- * Lua 5.1 as Redis offers it to scripts, made for servers that run each script on every node. A script's behavior depends only on its text, its input and its budget.
+ * Lua 5.1 as Redis offers it to scripts, made for servers that run each script on every node. A
+ * script's behavior depends only on its text, its input and its budget.
  *
  * <pre>{@code
  * Sandbox sandbox = new Sandbox(host -> host.add("double", call -> call.number(1) * 2)); // once
@@ -19,8 +20,8 @@
  *   <li>{@link heartwood.lua.library}: the functions that scripts call
  * </ul>
  *
- * <p>Call depth is limited by a counter, so the limit is the same on all nodes. The thread that runs a
- * script therefore needs a stack of {@link heartwood.lua.Sandbox#STACK_BYTES}.
+ * <p>Call depth is limited by a counter, so the limit is the same on all nodes. The thread that
+ * runs a script therefore needs a stack of {@link heartwood.lua.Sandbox#STACK_BYTES}.
  *
  * <p>The module knows only the JDK. It has no threads, no clock and no I/O.
  */

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
  * Checks the data directory of a stopped node: the checksum and the chain of every log entry, and
  * every row and version of the state.
  *
- * <p>It makes only the changes that a normal start makes: it moves the journal into the log's tables, and
- * removes what interrupted steps have left.
+ * <p>It makes only the changes that a normal start makes: it moves the journal into the log's
+ * tables, and removes what interrupted steps have left.
  */
 public final class DataCheck {
   private static final int READ_BYTES = 4 << 20;

@@ -34,14 +34,15 @@ import org.slf4j.LoggerFactory;
  * <p>In its {@link heartwood.server.net.News}, each node sends its peers the last change that it
  * has on disk. A node that receives a later change adopts it, writes it to disk and sends it on.
  * This also confirms the change. So a node that was down gets the change when it connects again,
- * and no node has to remember which others lack it. The change is not in the log, because nodes of an
- * older version would stop at such an entry.
+ * and no node has to remember which others lack it. The change is not in the log, because nodes of
+ * an older version would stop at such an entry.
  *
  * <p>A password in the configuration file is change number 0. It is not sent to peers, because the
  * files may differ while an operator edits one after the other. After CONFIG SET has changed the
  * password, the file's password is ignored, unless the file was edited later. In that case it is
- * the latest change. A password on the command line is treated like one in the file. So after CONFIG
- * REWRITE it is the latest change at the next start, just as it would override the file in Redis.
+ * the latest change. A password on the command line is treated like one in the file. So after
+ * CONFIG REWRITE it is the latest change at the next start, just as it would override the file in
+ * Redis.
  *
  * <p>Changes are made while holding the monitor of {@link LiveConfig}, which also calls this class
  * while holding it. The raft loop needs this monitor, too, so nothing is written to disk while it
@@ -168,7 +169,8 @@ final class PasswordSharing implements SharedPassword, AutoCloseable {
   }
 
   /**
-   * Makes the node use the current password. If the configuration has the same password in plain text, the plain text is kept.
+   * Makes the node use the current password. If the configuration has the same password in plain
+   * text, the plain text is kept.
    */
   private void enforce() {
     String wanted = present.requirepass();

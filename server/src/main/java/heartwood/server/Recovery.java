@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Recovery permits NewRecovery, EarlierRecovery {
   /**
-   * Reads a node's data. Makes only the changes that a normal start makes, and changes no log entry.
+   * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
+   * entry.
    *
    * @throws StartException if the node is running, or its data cannot start a cluster
    */

@@ -37,7 +37,8 @@ class TurnThread extends ThreadPoolExecutor implements StandInExecutor {
   private int tasksAfterSlow = MIN_TASKS_AFTER_SLOW;
 
   /**
-   * @param slowNanos a task that takes longer than this is slow: it keeps the stand-in thread from its own work
+   * @param slowNanos a task that takes longer than this is slow: it keeps the stand-in thread from
+   *     its own work
    */
   TurnThread(ThreadFactory factory, long slowNanos) {
     super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);

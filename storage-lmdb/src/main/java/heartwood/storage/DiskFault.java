@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Explains a disk error to an operator: what failed, where, how many bytes are free, and what to
  * do. Stateless.
  *
- * <p>Java and LMDB report the system's error only as text. LMDB also reports a write that was cut short as an input/output error, so such an error on a disk without free space means a full
- * disk.
+ * <p>Java and LMDB report the system's error only as text. LMDB also reports a write that was cut
+ * short as an input/output error, so such an error on a disk without free space means a full disk.
  */
 public final class DiskFault {
   /** With less free space than this, an LMDB write may have been cut short by a full disk. */
@@ -100,9 +100,7 @@ public final class DiskFault {
     }
   }
 
-  /**
-   * Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if unknown.
-   */
+  /** Free bytes on the disk that holds a directory; {@code Long.MAX_VALUE} if unknown. */
   public static long freeBytes(Path directory) {
     try {
       return Files.getFileStore(directory).getUsableSpace();

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class FileFault {
   private FileFault() {}
 
-  /** Describes a failure in one line. The text names the exception's class only if the cause is unknown. */
+  /**
+   * Describes a failure in one line. The text names the exception's class only if the cause is
+   * unknown.
+   */
   public static String told(Throwable failure) {
     if (failure instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       return told(unchecked.getCause());
@@ -114,7 +117,10 @@ public final class FileFault {
     return null;
   }
 
-  /** Turns {@code SomeStrangeException} into "some strange exception". Used when there is no message. */
+  /**
+   * Turns {@code SomeStrangeException} into "some strange exception". Used when there is no
+   * message.
+   */
   private static String words(Throwable failure) {
     String name = failure.getClass().getSimpleName();
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);

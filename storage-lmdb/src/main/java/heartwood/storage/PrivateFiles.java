@@ -129,7 +129,10 @@ public final class PrivateFiles {
     }
   }
 
-  /** Checks ownership when running as root. For other users, the system itself refuses to change files they do not own. */
+  /**
+   * Checks ownership when running as root. For other users, the system itself refuses to change
+   * files they do not own.
+   */
   private static boolean isOurs(PosixFileAttributes found) {
     return !"root".equals(System.getProperty("user.name"))
         || found.owner().getName().equals("root");

@@ -15,9 +15,9 @@ public interface RowKinds {
 
   /**
    * The first byte of the keys of floor rows. The rest of such a key is a prefix: the floor applies
-   * to all rows whose keys begin with it. Callers must not ask for versions of those rows that died at or
-   * before the floor, so the store removes them from disk. No key continues that prefix with a zero
-   * byte. Floor rows have no history of their own.
+   * to all rows whose keys begin with it. Callers must not ask for versions of those rows that died
+   * at or before the floor, so the store removes them from disk. No key continues that prefix with
+   * a zero byte. Floor rows have no history of their own.
    */
   byte floors();
 
@@ -25,8 +25,9 @@ public interface RowKinds {
   long floorOf(ByteBuffer value);
 
   /**
-   * The revision up to which old versions must be removed from disk soon. It is at most the floor. Other versions below the floor may stay until their runs are merged for other reasons. 0 if none is
-   * urgent.
+   * The revision up to which old versions must be removed from disk soon. It is at most the floor.
+   * Other versions below the floor may stay until their runs are merged for other reasons. 0 if
+   * none is urgent.
    */
   long urgentFloorOf(ByteBuffer value);
 }

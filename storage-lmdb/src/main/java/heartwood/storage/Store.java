@@ -36,7 +36,8 @@ public interface Store extends AutoCloseable {
   /**
    * Drops the history before a revision, so that it can no longer be read. A revision that is not
    * committed yet counts as the last committed one. A horizon lower than the current one changes
-   * nothing. The rows are removed from disk later. Called on the apply thread, between transactions.
+   * nothing. The rows are removed from disk later. Called on the apply thread, between
+   * transactions.
    */
   void raiseHorizon(long revision);
 

@@ -22,7 +22,8 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
 
   /**
    * Like {@link #put(byte[], byte[])}, but {@code isFormerKept} says whether the former version can
-   * be read from the history afterwards. If this revision has already written the row, the flag of the first write applies.
+   * be read from the history afterwards. If this revision has already written the row, the flag of
+   * the first write applies.
    */
   void put(byte[] key, byte[] value, boolean isFormerKept);
 

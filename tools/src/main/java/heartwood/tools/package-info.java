@@ -4,6 +4,7 @@
  * <pre>
  *   Main ─┬─ node      server, demo
  *         ├─ watch     watch ─► admin ports over HTTP
+ *         ├─ bench     bench ─► servers under load
  *         ├─ cluster   cluster start|stop|…, status      ┐
  *         └─ cli       cli                               ├─► client ─► resp-codec
  *                                                        ┘

@@ -4,7 +4,10 @@ import heartwood.lua.runtime.LuaString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An expression in the syntax tree. Its line, if it has one, is the line reported in error messages. */
+/**
+ * An expression in the syntax tree. Its line, if it has one, is the line reported in error
+ * messages.
+ */
 sealed interface Expression {
   /** nil, a boolean, a number or a string. */
   record Constant(@Nullable Object value) implements Expression {}
@@ -32,7 +35,10 @@ sealed interface Expression {
   record Binary(Token operator, Expression left, Expression right, int line)
       implements Expression {}
 
-  /** A chain such as {@code a and b and c} or {@code a or b or c}. The parser appends the parts one by one. */
+  /**
+   * A chain such as {@code a and b and c} or {@code a or b or c}. The parser appends the parts one
+   * by one.
+   */
   record Logical(boolean isAnd, List<Expression> parts) implements Expression {}
 
   /** A chain such as {@code a .. b .. c}, concatenated in one operation. */

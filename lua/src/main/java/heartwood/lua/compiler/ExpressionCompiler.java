@@ -5,7 +5,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Compiles expressions to instructions. Chains of unlimited length, such as {@code a+b+c+…} and {@code a.b.c…}, are compiled in a loop. Recursion is used only for nesting whose depth the parser limits. */
+/**
+ * Compiles expressions to instructions. Chains of unlimited length, such as {@code a+b+c+…} and
+ * {@code a.b.c…}, are compiled in a loop. Recursion is used only for nesting whose depth the parser
+ * limits.
+ */
 final class ExpressionCompiler {
   /** The maximum number of list items held in registers before they are stored in their table. */
   private static final int ITEMS_AT_ONCE = 50;
@@ -22,7 +26,10 @@ final class ExpressionCompiler {
 
   // ---- Operands and registers ----
 
-  /** Compiles an expression and returns its operand: a constant, a variable or a new temporary register. */
+  /**
+   * Compiles an expression and returns its operand: a constant, a variable or a new temporary
+   * register.
+   */
   int operand(Expression expression) {
     if (expression instanceof Expression.Constant constant) {
       return code.constant(constant.value());
@@ -49,7 +56,10 @@ final class ExpressionCompiler {
     return register;
   }
 
-  /** Compiles two operands in Lua's evaluation order. A local variable on the left is read only when the instruction runs, so it reflects assignments made by calls on the right. */
+  /**
+   * Compiles two operands in Lua's evaluation order. A local variable on the left is read only when
+   * the instruction runs, so it reflects assignments made by calls on the right.
+   */
   private int[] operands(Expression left, Expression right) {
     if (left instanceof Expression.Local local && function.isOwnCell(local.variable())) {
       int later = operand(right);
@@ -97,7 +107,10 @@ final class ExpressionCompiler {
     code.free = mark;
   }
 
-  /** Whether the expression writes its target before it has read all its inputs. If so, the target must not be a variable. */
+  /**
+   * Whether the expression writes its target before it has read all its inputs. If so, the target
+   * must not be a variable.
+   */
   private static boolean needsTemporary(Expression expression) {
     return expression instanceof Expression.Logical
         || expression instanceof Expression.Table
@@ -174,7 +187,10 @@ final class ExpressionCompiler {
     }
   }
 
-  /** Loads the function into register {@code base}. For a method call, loads the object into the next register. */
+  /**
+   * Loads the function into register {@code base}. For a method call, loads the object into the
+   * next register.
+   */
   private void callee(Expression.Call call, Expression callee, int base) {
     if (call.method() == null) {
       into(callee, base);
@@ -194,7 +210,10 @@ final class ExpressionCompiler {
     }
   }
 
-  /** Compiles a call that yields {@code wanted} results, or an open list. Returns the register of the first result. */
+  /**
+   * Compiles a call that yields {@code wanted} results, or an open list. Returns the register of
+   * the first result.
+   */
   int call(Expression.Call call, int wanted) {
     int base = code.allocate();
     callee(call, call.callee(), base);
@@ -221,7 +240,10 @@ final class ExpressionCompiler {
     return count == Opcode.OPEN || call.method() == null ? count : count + 1;
   }
 
-  /** Compiles expressions into new consecutive registers. Returns their count, or OPEN if the last one can yield any number of values. */
+  /**
+   * Compiles expressions into new consecutive registers. Returns their count, or OPEN if the last
+   * one can yield any number of values.
+   */
   int openList(List<Expression> expressions) {
     for (int i = 0; i < expressions.size(); i++) {
       Expression expression = expressions.get(i);
@@ -234,7 +256,10 @@ final class ExpressionCompiler {
     return expressions.size();
   }
 
-  /** Compiles expressions into exactly {@code wanted} new consecutive registers and returns the first. */
+  /**
+   * Compiles expressions into exactly {@code wanted} new consecutive registers and returns the
+   * first.
+   */
   int closedList(List<Expression> expressions, int wanted) {
     int first = code.free;
     for (int i = 0; i < expressions.size(); i++) {
@@ -357,7 +382,10 @@ final class ExpressionCompiler {
     code.here(end);
   }
 
-  /** Emits code that jumps if the condition's truth value equals {@code when}, and falls through otherwise. */
+  /**
+   * Emits code that jumps if the condition's truth value equals {@code when}, and falls through
+   * otherwise.
+   */
   void jump(Expression condition, boolean when, Code.Label to) {
     int mark = code.free;
     if (condition instanceof Expression.Constant constant) {
@@ -431,7 +459,10 @@ final class ExpressionCompiler {
     }
   }
 
-  /** Rounds a size up to four bits of precision, as Lua 5.1 does. This affects {@code #} on tables with holes. */
+  /**
+   * Rounds a size up to four bits of precision, as Lua 5.1 does. This affects {@code #} on tables
+   * with holes.
+   */
   private static int sizeHint(int size) {
     int mantissa = size;
     int exponent = 0;

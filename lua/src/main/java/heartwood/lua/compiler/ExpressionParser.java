@@ -111,7 +111,9 @@ final class ExpressionParser {
     return new Expression.Logical(isAnd, new ArrayList<>(List.of(left, right)));
   }
 
-  /** Whether the left operand is a constant that never short-circuits. Lua omits such an operand. */
+  /**
+   * Whether the left operand is a constant that never short-circuits. Lua omits such an operand.
+   */
   private static boolean isDecided(boolean isAnd, Expression left) {
     return left instanceof Expression.Constant constant
         && (constant.value() != null && !Boolean.FALSE.equals(constant.value())) == isAnd;

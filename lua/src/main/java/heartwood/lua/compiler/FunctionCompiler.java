@@ -89,7 +89,10 @@ final class FunctionCompiler {
     return scope.upvalues.indexOf(variable);
   }
 
-  /** Brings variables into scope. Their values are in consecutive registers starting at {@code first}. */
+  /**
+   * Brings variables into scope. Their values are in consecutive registers starting at {@code
+   * first}.
+   */
   private void declare(List<Variable> variables, int first) {
     int register = first;
     for (Variable variable : variables) {
@@ -268,7 +271,9 @@ final class FunctionCompiler {
 
   // ---- Loops ----
 
-  /** Compiles a loop body. Returns the label of its breaks, which the caller places after the loop. */
+  /**
+   * Compiles a loop body. Returns the label of its breaks, which the caller places after the loop.
+   */
   private Code.Label loopBody(List<Statement> body) {
     Code.Label outerEnd = loopEnd;
     Code.Label breaks = new Code.Label();
@@ -331,7 +336,10 @@ final class FunctionCompiler {
     code.here(breaks);
   }
 
-  /** Compiles a loop body whose variables are fresh in each iteration. Returns the label of its breaks. */
+  /**
+   * Compiles a loop body whose variables are fresh in each iteration. Returns the label of its
+   * breaks.
+   */
   private Code.Label rounds(List<Variable> variables, List<Statement> body) {
     int firstTemporary = code.firstTemporary;
     int count = declared.size();

@@ -20,7 +20,10 @@ final class Lexer {
   private int position;
   private int lineNumber = 1;
 
-  /** The current token, its value if it is a name, string or number, and the line of the previous token. */
+  /**
+   * The current token, its value if it is a name, string or number, and the line of the previous
+   * token.
+   */
   Token token = Token.END_OF_FILE;
 
   @Nullable Object value;
@@ -185,7 +188,10 @@ final class Lexer {
     return Token.NAME;
   }
 
-  /** Interns a string, so that equal strings in a chunk share one object. This speeds up table lookups. */
+  /**
+   * Interns a string, so that equal strings in a chunk share one object. This speeds up table
+   * lookups.
+   */
   private LuaString shared(byte[] bytes) {
     LuaString string = LuaString.wrap(bytes);
     LuaString known = strings.putIfAbsent(string, string);
@@ -237,7 +243,10 @@ final class Lexer {
     }
   }
 
-  /** Returns the level of the long bracket at the current {@code [}: the number of equals signs before the second bracket. Returns -1 for a lone bracket and -2 for a malformed long bracket. */
+  /**
+   * Returns the level of the long bracket at the current {@code [}: the number of equals signs
+   * before the second bracket. Returns -1 for a lone bracket and -2 for a malformed long bracket.
+   */
   private int longBracketLevel() {
     int i = position + 1;
     while (i < source.length && source[i] == '=') {

@@ -17,7 +17,10 @@ public final class LuaCompiler {
     return compile(chunk, chunk, source);
   }
 
-  /** Like {@link #compile(String, byte[])}, but uses a separate chunk name in syntax errors, where Lua shows more of a long name. */
+  /**
+   * Like {@link #compile(String, byte[])}, but uses a separate chunk name in syntax errors, where
+   * Lua shows more of a long name.
+   */
   public static Prototype compile(String chunk, String chunkInErrors, byte[] source) {
     Expression.Function main = Parser.parse(chunkInErrors, source);
     return new FunctionCompiler(chunk, main, null).compile();

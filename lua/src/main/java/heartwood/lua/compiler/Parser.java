@@ -270,7 +270,10 @@ final class Parser {
 
   // ---- Tokens ----
 
-  /** Counts one level of nesting. Every recursive construct calls this, so that the Java stack cannot overflow. */
+  /**
+   * Counts one level of nesting. Every recursive construct calls this, so that the Java stack
+   * cannot overflow.
+   */
   void enter() {
     if (++depth > MAX_DEPTH) {
       throw lexer.plainError("chunk has too many syntax levels");

@@ -20,7 +20,10 @@ final class BaseLibrary {
   private static final LuaString METATABLE = LuaString.of("__metatable");
   private static final LuaString TO_STRING = LuaString.of("__tostring");
 
-  /** The charge for compiling one byte of source. It roughly covers the size of the instructions and the work of generating them. */
+  /**
+   * The charge for compiling one byte of source. It roughly covers the size of the instructions and
+   * the work of generating them.
+   */
   private static final int BYTES_PER_SOURCE_BYTE = 16;
 
   /** The maximum number of values in one call, matching Lua's stack limit. */
@@ -235,7 +238,10 @@ final class BaseLibrary {
     }
   }
 
-  /** Implements {@code collectgarbage} without collecting anything. It responds as if a collection had just finished. */
+  /**
+   * Implements {@code collectgarbage} without collecting anything. It responds as if a collection
+   * had just finished.
+   */
   private static Object collectGarbage(Arguments call) {
     String option = call.string(1, LuaString.of("collect")).toString();
     return switch (option) {

@@ -7,7 +7,9 @@ import java.util.function.IntBinaryOperator;
 
 /** The {@code bit} library: bitwise operations on 32-bit integers, with signed results. */
 final class BitLibrary {
-  /** Adding this to a number rounds it and leaves its low 32 bits at the low end of the mantissa. */
+  /**
+   * Adding this to a number rounds it and leaves its low 32 bits at the low end of the mantissa.
+   */
   private static final double INTEGER_IN_MANTISSA = 0x1.8p52;
 
   private BitLibrary() {}
@@ -41,7 +43,10 @@ final class BitLibrary {
     return result;
   }
 
-  /** Formats a number in hexadecimal. The second argument is the number of low digits to show; a negative count selects upper case. */
+  /**
+   * Formats a number in hexadecimal. The second argument is the number of low digits to show; a
+   * negative count selects upper case.
+   */
   private static Object toHex(Arguments call) {
     int value = bits(call, 1);
     int wanted = call.isAbsent(2) ? 8 : bits(call, 2);

@@ -119,7 +119,10 @@ final class Format {
     pad(sign + digits, sign.length(), precision < 0);
   }
 
-  /** Converts the argument to an unsigned integer as C does on x86-64. Numbers from 2^63 up to 2^64 keep their value, and negative ones wrap. */
+  /**
+   * Converts the argument to an unsigned integer as C does on x86-64. Numbers from 2^63 up to 2^64
+   * keep their value, and negative ones wrap.
+   */
   private long unsignedArgument() {
     double number = call.number(argument);
     if (number >= 0x1p63 && number < 0x1p64) {
@@ -165,7 +168,9 @@ final class Format {
     pad(Characters.isUpper(conversion) ? text.toUpperCase(Locale.ROOT) : text, sign, isFinite);
   }
 
-  /** Appends text padded to the width. Zero padding, where allowed, goes after the sign or prefix. */
+  /**
+   * Appends text padded to the width. Zero padding, where allowed, goes after the sign or prefix.
+   */
   private void pad(String text, int prefix, boolean allowsZeros) {
     int missing = Math.max(0, width - text.length());
     if (has('-')) {
@@ -179,7 +184,10 @@ final class Format {
 
   // ---- Strings ----
 
-  /** Appends a string up to its first zero byte, as C does. As in Lua, a long string is appended whole if no precision is given. */
+  /**
+   * Appends a string up to its first zero byte, as C does. As in Lua, a long string is appended
+   * whole if no precision is given.
+   */
   private void string(LuaString text) {
     if (precision < 0 && text.length() >= 100) {
       result.append(text);

@@ -12,7 +12,10 @@ import java.util.function.Function;
 
 /** The {@code cjson} library. Settings that a script changes last only until its run ends. */
 final class JsonLibrary {
-  /** Finds the settings for a call. They belong either to the run or to this instance of the library. */
+  /**
+   * Finds the settings for a call. They belong either to the run or to this instance of the
+   * library.
+   */
   private final Function<Arguments, JsonSettings> settings;
 
   private JsonLibrary(Function<Arguments, JsonSettings> settings) {

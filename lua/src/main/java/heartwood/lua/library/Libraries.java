@@ -4,7 +4,10 @@ import heartwood.lua.runtime.LuaTable;
 
 /** All libraries that Redis opens for its scripts. */
 public final class Libraries {
-  /** The number of steps that {@code os.clock} counts as one second. Scripts cannot see a real clock. */
+  /**
+   * The number of steps that {@code os.clock} counts as one second. Scripts cannot see a real
+   * clock.
+   */
   private static final double STEPS_PER_SECOND = 1e8;
 
   private Libraries() {}

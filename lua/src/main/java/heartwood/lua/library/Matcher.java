@@ -6,7 +6,10 @@ import heartwood.lua.runtime.Meter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Matches Lua patterns by backtracking. A pattern with many {@code .-} items can run almost indefinitely, so every step is charged to the meter. Confined to one call. */
+/**
+ * Matches Lua patterns by backtracking. A pattern with many {@code .-} items can run almost
+ * indefinitely, so every step is charged to the meter. Confined to one call.
+ */
 final class Matcher {
   private static final int MAX_CAPTURES = 32;
 
@@ -41,7 +44,9 @@ final class Matcher {
 
   // ---- Captures ----
 
-  /** Returns a capture by its zero-based number, or the whole match if the pattern has no captures. */
+  /**
+   * Returns a capture by its zero-based number, or the whole match if the pattern has no captures.
+   */
   Object capture(int number, int matchStart, int matchEnd) {
     if (number >= count) {
       if (number == 0) {
@@ -58,7 +63,9 @@ final class Matcher {
     return cut(starts[number], starts[number] + lengths[number]);
   }
 
-  /** Returns all captures. If there are none and {@code wantsMatch} is set, returns the whole match. */
+  /**
+   * Returns all captures. If there are none and {@code wantsMatch} is set, returns the whole match.
+   */
   @Nullable Object[] captures(boolean wantsMatch, int matchStart, int matchEnd) {
     @Nullable Object[] captures = new @Nullable Object[count == 0 && wantsMatch ? 1 : count];
     for (int i = 0; i < captures.length; i++) {
@@ -322,7 +329,10 @@ final class Matcher {
     return !isIncluded;
   }
 
-  /** Whether a character is in a class such as {@code %a}. An upper-case name negates the class. A name that is not a class matches itself. */
+  /**
+   * Whether a character is in a class such as {@code %a}. An upper-case name negates the class. A
+   * name that is not a class matches itself.
+   */
   private static boolean isInClass(int c, int name) {
     boolean isIn;
     switch (name | 0x20) {

@@ -4,7 +4,9 @@ import heartwood.lua.runtime.Arguments;
 import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Values;
 
-/** The {@code math} library. It uses {@link StrictMath}, so results are the same on every machine. */
+/**
+ * The {@code math} library. It uses {@link StrictMath}, so results are the same on every machine.
+ */
 final class MathLibrary {
   private static final double RADIANS_PER_DEGREE = Math.PI / 180;
 

@@ -6,7 +6,9 @@ import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the subset of MessagePack that Redis supports, which excludes binary and extension types. */
+/**
+ * Decodes the subset of MessagePack that Redis supports, which excludes binary and extension types.
+ */
 final class MessagePackDecoder {
   /** The maximum nesting depth of values. It protects the Java stack. */
   private static final int MAX_NESTING = 1000;

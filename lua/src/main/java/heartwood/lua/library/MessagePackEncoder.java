@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes values as MessagePack, each in its shortest form. */
 final class MessagePackEncoder {
-  /** Tables nested inside this many others are encoded as nil, so that encoding a cyclic table terminates. */
+  /**
+   * Tables nested inside this many others are encoded as nil, so that encoding a cyclic table
+   * terminates.
+   */
   private static final int MAX_NESTING = 16;
 
   private final Meter meter;
@@ -46,7 +49,9 @@ final class MessagePackEncoder {
     }
   }
 
-  /** Writes a header. A small length goes in the type byte, a larger one in the next 2 or 4 bytes. */
+  /**
+   * Writes a header. A small length goes in the type byte, a larger one in the next 2 or 4 bytes.
+   */
   private void header(int length, int small, int smallLimit, int large) {
     if (length < smallLimit) {
       packed.append(small | length);

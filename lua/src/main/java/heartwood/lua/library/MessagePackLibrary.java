@@ -36,7 +36,10 @@ final class MessagePackLibrary {
     return encoder.packed();
   }
 
-  /** Returns all values if limit and offset are both 0. Otherwise returns the next offset, followed by up to {@code limit} values. */
+  /**
+   * Returns all values if limit and offset are both 0. Otherwise returns the next offset, followed
+   * by up to {@code limit} values.
+   */
   private static Object unpack(Arguments call, long limit, long offset) {
     LuaString data = call.string(1);
     if (offset < 0 || limit < 0) {

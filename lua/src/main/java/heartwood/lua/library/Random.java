@@ -1,6 +1,9 @@
 package heartwood.lua.library;
 
-/** Generates the same random numbers that Redis gives to scripts, using POSIX lrand48. The seed is 0 unless the host or the script sets it. Confined to its run. */
+/**
+ * Generates the same random numbers that Redis gives to scripts, using POSIX lrand48. The seed is 0
+ * unless the host or the script sets it. Confined to its run.
+ */
 public final class Random {
   private static final long MULTIPLIER = 0x5DEECE66DL;
   private static final long MASK = (1L << 48) - 1;

@@ -6,7 +6,10 @@ import heartwood.lua.runtime.LuaFunction;
 import heartwood.lua.runtime.LuaTable;
 import org.jspecify.annotations.Nullable;
 
-/** Lua 5.1's quicksort. The algorithm must match Lua's, because it determines the order of equal items and the effect of an inconsistent order function. */
+/**
+ * Lua 5.1's quicksort. The algorithm must match Lua's, because it determines the order of equal
+ * items and the effect of an inconsistent order function.
+ */
 final class Sorter {
   private final Arguments call;
   private final LuaTable table;
@@ -54,7 +57,10 @@ final class Sorter {
     }
   }
 
-  /** Partitions a range around the pivot at {@code high - 1}. Smaller items end up before the returned index. */
+  /**
+   * Partitions a range around the pivot at {@code high - 1}. Smaller items end up before the
+   * returned index.
+   */
   private int partition(int low, int high, @Nullable Object pivot) {
     int i = low;
     int j = high - 1;

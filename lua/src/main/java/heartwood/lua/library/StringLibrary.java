@@ -38,7 +38,10 @@ final class StringLibrary {
 
   // ---- Bytes ----
 
-  /** Resolves a one-based position; a negative one counts from the end. Returns 0 if it is before the start. */
+  /**
+   * Resolves a one-based position; a negative one counts from the end. Returns 0 if it is before
+   * the start.
+   */
   private static long position(long position, int length) {
     return position < 0 ? Math.max(0, position + length + 1) : position;
   }

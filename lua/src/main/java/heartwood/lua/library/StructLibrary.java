@@ -159,7 +159,10 @@ final class StructLibrary {
     return packed.toLuaString();
   }
 
-  /** Converts to an integer as C does on x86-64. Negative numbers use two's complement, and numbers from 2^63 up to 2^64 keep their unsigned value. */
+  /**
+   * Converts to an integer as C does on x86-64. Negative numbers use two's complement, and numbers
+   * from 2^63 up to 2^64 keep their unsigned value.
+   */
   private static long integer(double number) {
     return number >= 0x1p63 && number < 0x1p64
         ? (long) (number - 0x1p63) ^ Long.MIN_VALUE

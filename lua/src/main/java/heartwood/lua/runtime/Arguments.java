@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of a call to a native function. Arguments are numbered from 1, as in Lua's messages; one
- * that is missing reads as nil. The typed readers convert as Lua's own library does, and raise its
- * errors. Valid until the function returns.
+ * The arguments of a call to a native function. Arguments are numbered from 1, as in Lua's
+ * messages; one that is missing reads as nil. The typed readers convert as Lua's own library does,
+ * and raise its errors. Valid until the function returns.
  */
 public final class Arguments {
   private final LuaState state;

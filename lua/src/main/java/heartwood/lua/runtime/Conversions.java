@@ -61,7 +61,10 @@ public final class Conversions {
     return text;
   }
 
-  /** Truncates towards zero, as C does on x86-64. A value out of range becomes {@code Long.MIN_VALUE}. */
+  /**
+   * Truncates towards zero, as C does on x86-64. A value out of range becomes {@code
+   * Long.MIN_VALUE}.
+   */
   public static long toLong(double number) {
     return number >= -0x1p63 && number < 0x1p63 ? (long) number : Long.MIN_VALUE;
   }

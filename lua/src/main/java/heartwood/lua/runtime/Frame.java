@@ -77,7 +77,10 @@ final class Frame {
     tailCalls++;
   }
 
-  /** Stores an open list of values in the registers starting at {@code to}, and sets {@link #top} just past it. */
+  /**
+   * Stores an open list of values in the registers starting at {@code to}, and sets {@link #top}
+   * just past it.
+   */
   void setOpen(int to, @Nullable Object[] source, int from, int count) {
     if (to + count > registers.length) {
       registers = Arrays.copyOf(registers, to + count);

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * loop, so the depth of a script's recursion does not depend on Java's stack, and a coroutine is
  * stopped by leaving the loop.
  *
- * <p>{@link #execute} must stay below 8000 bytes of bytecode: HotSpot does not compile larger methods. Rare cases are therefore handled by {@link Operations}.
+ * <p>{@link #execute} must stay below 8000 bytes of bytecode: HotSpot does not compile larger
+ * methods. Rare cases are therefore handled by {@link Operations}.
  */
 final class Interpreter {
   private final LuaState state;
@@ -22,8 +23,8 @@ final class Interpreter {
   }
 
   /**
-   * Runs until a frame marked {@link Frame#isEntry} returns. The result is a value,
-   * {@link Values}, or {@link Coroutine#YIELDED}.
+   * Runs until a frame marked {@link Frame#isEntry} returns. The result is a value, {@link Values},
+   * or {@link Coroutine#YIELDED}.
    */
   @Nullable Object execute(Frame newest) {
     Frame frame = newest;

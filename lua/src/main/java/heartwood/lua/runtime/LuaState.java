@@ -40,7 +40,7 @@ public final class LuaState {
   private int lastNumber;
 
   /**
-   * @param globals the run's own table: the script may change it
+   * @param globals the table of global variables
    * @param stringMetatable the metatable of strings, used by calls such as {@code ("x"):upper()}
    * @param lastNumber the highest number assigned to a value shared between runs
    */
@@ -73,7 +73,10 @@ public final class LuaState {
     attachments.put(type, attachment);
   }
 
-  /** Returns the attachment of a class, creating it if needed. An example is a library's settings for this run. */
+  /**
+   * Returns the attachment of a class, creating it if needed. An example is a library's settings
+   * for this run.
+   */
   public <T> T attachment(Class<T> type, Supplier<T> initial) {
     return type.cast(attachments.computeIfAbsent(type, key -> initial.get()));
   }
@@ -221,7 +224,9 @@ public final class LuaState {
     @Nullable Object handle(LuaError error);
   }
 
-  /** Runs a protected call. Returns true and the call's results, or false and the handler's result. */
+  /**
+   * Runs a protected call. Returns true and the call's results, or false and the handler's result.
+   */
   public Values protect(ProtectedCall call, ErrorHandler handler) {
     Frame frame = current.frame;
     Mark mark = new Mark(current, frame, frame == null ? 0 : frame.natives, nativeDepth);
@@ -262,12 +267,17 @@ public final class LuaState {
     nativeDepth = mark.nativeDepth;
   }
 
-  /** Creates an error in the running function. It includes the position if that is a script function. */
+  /**
+   * Creates an error in the running function. It includes the position if that is a script
+   * function.
+   */
   public LuaError fault(String message) {
     return error(message, 0);
   }
 
-  /** Creates an error that reports a caller's position. Level 1 is the running function's caller. */
+  /**
+   * Creates an error that reports a caller's position. Level 1 is the running function's caller.
+   */
   public LuaError error(String message, int level) {
     meter.steps(message.length() / CHARACTERS_PER_STEP);
     return error(LuaString.of(message), level);
@@ -293,7 +303,10 @@ public final class LuaState {
         : new LuaError(value, frame.closure.prototype.chunk(), frame.line());
   }
 
-  /** Returns the {@code chunk:line: } prefix for a stack level. It is empty for native functions and for levels lost to tail calls. */
+  /**
+   * Returns the {@code chunk:line: } prefix for a stack level. It is empty for native functions and
+   * for levels lost to tail calls.
+   */
   public String where(int level) {
     int rest = level;
     for (Frame frame = current.frame; frame != null; frame = frame.caller) {
@@ -335,7 +348,10 @@ public final class LuaState {
     return function instanceof NativeFunction;
   }
 
-  /** Runs a suspended coroutine until it yields or ends, and returns the values that it yielded or returned. */
+  /**
+   * Runs a suspended coroutine until it yields or ends, and returns the values that it yielded or
+   * returned.
+   */
   public @Nullable Object[] resume(Coroutine coroutine, @Nullable Object[] arguments) {
     int outerDepth = nativeDepth;
     enterNative();

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * rule: the array part is sized to the largest power of two for which more than half the slots are
  * in use. So the length of a list with holes also matches Lua.
  *
- * <p>A removed key keeps its slot until then, which is why a traversal may remove the keys that it visits.
+ * <p>A removed key keeps its slot until then, which is why a traversal may remove the keys that it
+ * visits.
  */
 public final class LuaTable extends Numbered {
   private static final @Nullable Object[] NO_SLOTS = new @Nullable Object[0];
@@ -46,7 +47,10 @@ public final class LuaTable extends Numbered {
     }
   }
 
-  /** Creates a list of the values, starting at key 1. Takes ownership of the array without copying it. */
+  /**
+   * Creates a list of the values, starting at key 1. Takes ownership of the array without copying
+   * it.
+   */
   public static LuaTable listOf(@Nullable Object... values) {
     LuaTable table = new LuaTable();
     table.array = values;
@@ -79,7 +83,10 @@ public final class LuaTable extends Numbered {
     return this;
   }
 
-  /** Whether an assignment can call {@link #set} directly: the table is writable and has no metatable. */
+  /**
+   * Whether an assignment can call {@link #set} directly: the table is writable and has no
+   * metatable.
+   */
   boolean isPlain() {
     return metatable == null && !readOnly;
   }
@@ -248,7 +255,10 @@ public final class LuaTable extends Numbered {
     return array.length + used;
   }
 
-  /** Returns the slot where a traversal continues after a key: 0 for nil, or -1 if the key has no slot. */
+  /**
+   * Returns the slot where a traversal continues after a key: 0 for nil, or -1 if the key has no
+   * slot.
+   */
   public int slotAfter(@Nullable Object key) {
     if (key == null) {
       return 0;

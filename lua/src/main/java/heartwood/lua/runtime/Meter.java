@@ -3,11 +3,12 @@ package heartwood.lua.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a script's remaining budget of steps and bytes. One step is one instruction, or a similar amount of work inside a library function. The byte count covers all strings, tables and functions that
- * were created, whether or not they are still in use.
+ * Tracks a script's remaining budget of steps and bytes. One step is one instruction, or a similar
+ * amount of work inside a library function. The byte count covers all strings, tables and functions
+ * that were created, whether or not they are still in use.
  *
- * <p>The counts depend on the script and its input alone, so every node stops at the same place. Changing any cost changes where scripts stop, so it requires a new version of the log's
- * commands.
+ * <p>The counts depend on the script and its input alone, so every node stops at the same place.
+ * Changing any cost changes where scripts stop, so it requires a new version of the log's commands.
  */
 public final class Meter {
   /** Bytes that a library function copies or compares for the price of one step. */
@@ -18,7 +19,10 @@ public final class Meter {
 
   private final long stepLimit;
 
-  /** The steps left until the next call of the watch. Without a watch, this is the whole remaining budget. */
+  /**
+   * The steps left until the next call of the watch. Without a watch, this is the whole remaining
+   * budget.
+   */
   long stepsLeft;
 
   /** The steps left in the budget in addition to {@link #stepsLeft}. */

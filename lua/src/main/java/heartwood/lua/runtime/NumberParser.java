@@ -84,7 +84,10 @@ public final class NumberParser {
     return text.equalsIgnoreCase("nan") ? (Double) Double.NaN : null;
   }
 
-  /** Parses hexadecimal digits with an optional point and binary exponent. Java's parser rounds them as C does. */
+  /**
+   * Parses hexadecimal digits with an optional point and binary exponent. Java's parser rounds them
+   * as C does.
+   */
   private static @Nullable Double hexadecimal(byte[] text, int start, int end) {
     int digits = 0;
     boolean hasPoint = false;

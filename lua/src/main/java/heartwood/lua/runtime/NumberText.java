@@ -87,7 +87,11 @@ public final class NumberText {
     return sign(number) + withPoint(digits, exponent + 1, keepZeros);
   }
 
-  /** Rounds a number to the given number of significant digits. Java's decimal form is close enough to round to the same digits, unless the discarded part is about half a unit. In that case the exact value is used, which is slower to compute. */
+  /**
+   * Rounds a number to the given number of significant digits. Java's decimal form is close enough
+   * to round to the same digits, unless the discarded part is about half a unit. In that case the
+   * exact value is used, which is slower to compute.
+   */
   private static BigDecimal round(double number, int significant) {
     double magnitude = Math.abs(number);
     MathContext rounding = new MathContext(significant, RoundingMode.HALF_EVEN);

@@ -3,8 +3,8 @@ package heartwood.lua.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the script's name for the value in a register, for messages such as {@code attempt to index field
- * 'x' (a nil value)}. It searches for the instruction that wrote the register.
+ * Finds the script's name for the value in a register, for messages such as {@code attempt to index
+ * field 'x' (a nil value)}. It searches for the instruction that wrote the register.
  */
 final class OperandNames {
   /**
@@ -20,7 +20,9 @@ final class OperandNames {
     this.code = prototype.code();
   }
 
-  /** The name of the value in a register at the frame's current instruction, or null if it has none. */
+  /**
+   * The name of the value in a register at the frame's current instruction, or null if it has none.
+   */
   static @Nullable Name of(Frame frame, int register) {
     return new OperandNames(frame.closure.prototype).find(frame.pc - 1, register);
   }
@@ -68,7 +70,10 @@ final class OperandNames {
         : "?";
   }
 
-  /** Finds the last instruction that wrote a register. Like Lua, it scans from the start and follows forward jumps. */
+  /**
+   * Finds the last instruction that wrote a register. Like Lua, it scans from the start and follows
+   * forward jumps.
+   */
   private int lastWriter(int pc, int register) {
     int writer = -1;
     for (int i = 0; i < pc; i++) {

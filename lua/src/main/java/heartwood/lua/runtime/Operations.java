@@ -3,7 +3,11 @@ package heartwood.lua.runtime;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the operators, including conversions, metamethods and errors. An {@code operand} parameter locates a value in the current instruction, so that error messages can name it. It is -1 if the value is not an operand. */
+/**
+ * Implements the operators, including conversions, metamethods and errors. An {@code operand}
+ * parameter locates a value in the current instruction, so that error messages can name it. It is
+ * -1 if the value is not an operand.
+ */
 public final class Operations {
   /** The maximum number of metatables that one access may go through. */
   private static final int MAX_CHAIN = 100;
@@ -78,7 +82,10 @@ public final class Operations {
     throw state.fault("loop in settable");
   }
 
-  /** Sets a value for a script without calling metamethods. Checks that the write is allowed, and charges for it. */
+  /**
+   * Sets a value for a script without calling metamethods. Checks that the write is allowed, and
+   * charges for it.
+   */
   public void rawSet(LuaTable table, @Nullable Object key, @Nullable Object value) {
     requireWritable(table);
     if (key == null) {
@@ -169,7 +176,10 @@ public final class Operations {
 
   // ---- Strings ----
 
-  /** Concatenates registers from right to left, as metamethods expect. Adjacent strings are joined in one step. */
+  /**
+   * Concatenates registers from right to left, as metamethods expect. Adjacent strings are joined
+   * in one step.
+   */
   @Nullable Object concat(@Nullable Object[] registers, int first, int last) {
     LuaString[] parts = new LuaString[last - first + 1];
     Object right = registers[last];
@@ -303,7 +313,10 @@ public final class Operations {
     return number;
   }
 
-  /** Runs one iteration of a generic for loop. The loop variables are stored after its three hidden registers. */
+  /**
+   * Runs one iteration of a generic for loop. The loop variables are stored after its three hidden
+   * registers.
+   */
   void iterate(@Nullable Object[] registers, int base, int count) {
     int to = base + 3;
     Object iterator = registers[base];

@@ -1,6 +1,9 @@
 package heartwood.lua.runtime;
 
-/** The bytes charged for each kind of value. These are fixed approximations of JVM sizes, not measurements. */
+/**
+ * The bytes charged for each kind of value. These are fixed approximations of JVM sizes, not
+ * measurements.
+ */
 final class Sizes {
   static final int STRING = 40;
   static final int TABLE = 64;

@@ -2,11 +2,17 @@ package heartwood.lua.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** The functions that {@code pairs} and {@code ipairs} return. The interpreter has a fast path for them. */
+/**
+ * The functions that {@code pairs} and {@code ipairs} return. The interpreter has a fast path for
+ * them.
+ */
 public final class Traversal {
   public static final NativeFunction NEXT = new NativeFunction(Traversal::next);
 
-  /** The iterator that {@code ipairs} returns. It yields the item after a given index, or nil at the end. */
+  /**
+   * The iterator that {@code ipairs} returns. It yields the item after a given index, or nil at the
+   * end.
+   */
   public static final NativeFunction NEXT_ITEM = new NativeFunction(Traversal::nextItem);
 
   private Traversal() {}

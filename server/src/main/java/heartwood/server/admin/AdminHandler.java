@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers the requests of one connection. Confined to the admin loop.
  *
- * <p>HTTP/1.1 requires answers in request order, and some answers take time. So a
- * request waits until the one before it has been answered.
+ * <p>HTTP/1.1 requires answers in request order, and some answers take time. So a request waits
+ * until the one before it has been answered.
  */
 final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger logger = LoggerFactory.getLogger(AdminHandler.class);

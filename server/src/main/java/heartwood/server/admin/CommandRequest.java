@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to {@code POST /v1/command}. It is a form: {@code word=GET&word=key}, with optional
- * fields {@code database}, {@code at} (a moment) and {@code password} (the password for Redis clients). Immutable.
+ * fields {@code database}, {@code at} (a moment) and {@code password} (the password for Redis
+ * clients). Immutable.
  *
  * @param commands the commands to run in this order; the reply is that of the last one
  */

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A node's metrics, for Prometheus. Every metric family is listed in {@code
- * docs/monitoring.md}.
+ * A node's metrics, for Prometheus. Every metric family is listed in {@code docs/monitoring.md}.
  *
- * <p>Labels have few values: commands by name, members, databases. Keys, users and client addresses are never used as labels.
+ * <p>Labels have few values: commands by name, members, databases. Keys, users and client addresses
+ * are never used as labels.
  */
 final class Metrics {
   private static final List<String> ROLES =

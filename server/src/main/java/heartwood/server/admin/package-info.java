@@ -6,11 +6,13 @@
  *   GET /v1/events   ─┤  AdminHandler   ├─ EventStream
  *   GET /metrics     ─┼─►  AccessRules ─┼─ Metrics ───── NodeStatistics, ClusterView
  *   GET /livez       ─┤                 ├─ HealthChecks
- *   GET /            ─┘                 └─ Pages
+ *   GET /            ─┘                 └─ Page
  * </pre>
  *
  * <p>All of it runs on one event loop of its own, so that a slow browser or a large answer holds up
- * neither Raft nor clients. It reads what {@code server.report} offers and changes nothing.
+ * neither Raft nor clients. It reads what {@code server.report} offers. Only two requests change
+ * something: {@code POST /v1/command} passes a command to the node's proxy port, and {@code POST
+ * /v1/fault} injects a fault if {@code dev} is set.
  *
  * <p>The only package that knows HTTP. Begin with {@link heartwood.server.admin.AdminServer}.
  */

@@ -12,9 +12,9 @@ import java.util.BitSet;
 import java.util.EnumSet;
 
 /**
- * The internal command that retries a waiting client's blocking command. The leader puts it
- * into the log after commands that may have added elements. It does nothing if there are none, or
- * if the client was served by an earlier attempt in the same entry. Confined to the apply thread.
+ * The internal command that retries a waiting client's blocking command. The leader puts it into
+ * the log after commands that may have added elements. It does nothing if there are none, or if the
+ * client was served by an earlier attempt in the same entry. Confined to the apply thread.
  *
  * <pre>
  *   argument 0   "blocked"
@@ -22,8 +22,9 @@ import java.util.EnumSet;
  * </pre>
  *
  * {@code client} is the client's number within the entry. {@code first} is 1 if the client has just
- * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that forwarded the command recognize its attempt; it is 0 if the command was not forwarded. A ticket alone is a fence: it does nothing,
- * and no attempt with that ticket follows it.
+ * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that
+ * forwarded the command recognize its attempt; it is 0 if the command was not forwarded. A ticket
+ * alone is a fence: it does nothing, and no attempt with that ticket follows it.
  */
 public final class BlockedRetry {
   private static final int ID = 640;

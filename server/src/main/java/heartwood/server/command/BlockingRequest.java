@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param firstKey the position of the first key to take elements from
  * @param keyCount the number of consecutive keys
  * @param readiness checks whether the command would do something now
- * @param group identifies the clients that wait for the same elements of a key: empty, or the name of a consumer
- *     group
+ * @param group identifies the clients that wait for the same elements of a key: empty, or the name
+ *     of a consumer group
  * @param beginning builds the arguments to use while the client waits; null if they do not change
  */
 public record BlockingRequest(
@@ -70,7 +70,8 @@ public record BlockingRequest(
   /**
    * Creates a request and parses its timeout.
    *
-   * @param type the only type that the command takes elements from. A key of this type is never empty
+   * @param type the only type that the command takes elements from. A key of this type is never
+   *     empty
    */
   public static BlockingRequest of(
       Arguments args, int timeoutArgument, int firstKey, int keyCount, KeyType type) {

@@ -65,7 +65,8 @@ public sealed interface CommandAction {
   record ReadPast(CommandTable commands) implements CommandAction {}
 
   /**
-   * A command that the leader answers with the help of all nodes, such as PUBLISH. It is routed to the leader like a read.
+   * A command that the leader answers with the help of all nodes, such as PUBLISH. It is routed to
+   * the leader like a read.
    *
    * @param command what it does inside a transaction or a script
    * @param isRepeatable whether it may be retried when its outcome is unknown

@@ -32,8 +32,9 @@ public final class CommandCall {
   private CommandCall() {}
 
   /**
-   * Runs a command inside the current one, in the same revision. If the command is refused, its reply is an error, and the writes of other commands are kept. HISTORY shows the inner command for
-   * the keys that it writes.
+   * Runs a command inside the current one, in the same revision. If the command is refused, its
+   * reply is an error, and the writes of other commands are kept. HISTORY shows the inner command
+   * for the keys that it writes.
    */
   public static void inner(
       CommandSpec spec, Arguments args, int database, Keyspace keyspace, ReplySink reply) {

@@ -172,7 +172,8 @@ public final class CommandSpec {
   }
 
   /**
-   * Checks whether a connection may run this command with this many arguments. Returns the error, or null if it may. The reasons are checked in Redis' order.
+   * Checks whether a connection may run this command with this many arguments. Returns the error,
+   * or null if it may. The reasons are checked in Redis' order.
    */
   public @Nullable String refusal(int argumentCount, Connection connection) {
     if (!accepts(argumentCount)) {

@@ -2,7 +2,8 @@ package heartwood.server.command;
 
 /**
  * Aborts a command and all enclosing commands because its whole revision must be discarded: a
- * script has used up its budget. It must be thrown at the same point on every node. Carries no stack trace.
+ * script has used up its budget. It must be thrown at the same point on every node. Carries no
+ * stack trace.
  */
 public final class DiscardException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -73,8 +73,9 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
   }
 
   /**
-   * The argument after a keyword is the key. The keyword may appear anywhere among other options, and its last occurrence counts. An argument of another option may be the same word. Clients are told that only the command
-   * itself can find the key.
+   * The argument after a keyword is the key. The keyword may appear anywhere among other options,
+   * and its last occurrence counts. An argument of another option may be the same word. Clients are
+   * told that only the command itself can find the key.
    *
    * @param others how many arguments other options have
    */

@@ -15,8 +15,8 @@ public final class Texts {
   }
 
   /**
-   * Refuses long patterns in the arguments starting at {@code from}. The event loop matches them with short names, so a
-   * long pattern would only waste its time.
+   * Refuses long patterns in the arguments starting at {@code from}. The event loop matches them
+   * with short names, so a long pattern would only waste its time.
    */
   public static void requireShortPatterns(Arguments args, int from) {
     long bytes = 0;

@@ -11,14 +11,16 @@
  *   command          the table, arguments, errors, moments of the past, the state of a connection
  *   command.data     commands on keys: functions of their arguments and the keyspace
  *   command.node     commands about a connection or a node: CLIENT, CONFIG, INFO, RAFT
+ *   command.transaction, .script, .pubsub, .tracking     MULTI, EVAL, SUBSCRIBE, CLIENT TRACKING
  * </pre>
  *
  * <p>To add a command, describe it in its group's file under a new id, write it in the class of its
  * family, and register it there. Begin with {@code CommandTable}, then read {@code
  * command.data.HashCommands} beside {@code hash.commands}.
  *
- * <p>A node has two {@link heartwood.server.command.Personality personalities}, one for each port:
- * a member of a Redis Cluster of one shard, and a plain master that knows no cluster.
+ * <p>A node has three {@link heartwood.server.command.Personality personalities}, one for each
+ * port: a member of a Redis Cluster of one shard, a plain master that knows no cluster, and a
+ * Sentinel.
  *
  * <p>This package and those below do not depend on Raft, Netty or LMDB. Commands never block.
  */

@@ -4,11 +4,12 @@ import heartwood.storage.version.VersionedStore;
 
 /**
  * The version of the rules by which all nodes of a cluster apply entries. It is part of the state,
- * and only an entry of the log raises it. So a node that replays old entries applies them by the rules in force when they were written, whichever release it runs.
+ * and only an entry of the log raises it. So a node that replays old entries applies them by the
+ * rules in force when they were written, whichever release it runs.
  *
  * <p>A new release that adds commands, or changes what an entry does, adds a version. The leader
- * raises the cluster's version once every member has reported that it supports the next one. From then on
- * nodes of earlier releases are refused. The versions:
+ * raises the cluster's version once every member has reported that it supports the next one. From
+ * then on nodes of earlier releases are refused. The versions:
  *
  * <pre>
  *   0  the commands of the first releases

@@ -27,7 +27,8 @@ public final class MemoryBounds {
   public static final long MAX_REPLIES_BYTES = Runtime.getRuntime().maxMemory() / REPLIES_SHARE;
 
   /**
-   * The limit for replies that a single client has not received yet. Its next read waits until the client has received some replies.
+   * The limit for replies that a single client has not received yet. Its next read waits until the
+   * client has received some replies.
    */
   public static final long MAX_CLIENT_REPLY_BYTES =
       Math.max(MIN_CLIENT_REPLY_BYTES, Runtime.getRuntime().maxMemory() / CLIENT_REPLY_SHARE);
@@ -37,8 +38,8 @@ public final class MemoryBounds {
       (int) Math.min(Integer.MAX_VALUE - (1 << 20), Runtime.getRuntime().maxMemory() / REPLY_SHARE);
 
   /**
-   * The maximum number of arguments in one command. Redis accepts 2^31 - 1. Here each argument takes some bytes
-   * of memory before the server can see that its command is too large.
+   * The maximum number of arguments in one command. Redis accepts 2^31 - 1. Here each argument
+   * takes some bytes of memory before the server can see that its command is too large.
    */
   public static final int MAX_ARGUMENTS = Math.max(1 << 20, MAX_COMMAND_BYTES / 16);
 

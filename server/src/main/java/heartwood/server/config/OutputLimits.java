@@ -8,7 +8,8 @@ import java.util.Map;
 /**
  * Limits the bytes of replies that may wait for a client, for each class of clients. Above the hard
  * limit, the client is disconnected at once. Above the soft limit, it is disconnected after some
- * seconds. Clients with subscriptions are in the pubsub class, and all others are normal. The slave class is accepted because Redis' configuration files contain it. Immutable.
+ * seconds. Clients with subscriptions are in the pubsub class, and all others are normal. The slave
+ * class is accepted because Redis' configuration files contain it. Immutable.
  */
 public final class OutputLimits {
   private static final int WORDS_PER_CLASS = 4;

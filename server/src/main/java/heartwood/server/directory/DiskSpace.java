@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
  * Watches the disk space for a node's data. Uses its own thread, because even reading the amount of
  * free space may take long. Thread-safe.
  *
- * <p>When there is less room than the mark ({@code disk-min-free}), a leader refuses commands that add data, and hands
- * leadership to a node with more room. Without this, the disk would become full and the node would
- * stop. Only the leader refuses commands, before it logs them, because every node must apply a
- * logged command.
+ * <p>When there is less room than the mark ({@code disk-min-free}), a leader refuses commands that
+ * add data, and hands leadership to a node with more room. Without this, the disk would become full
+ * and the node would stop. Only the leader refuses commands, before it logs them, because every
+ * node must apply a logged command.
  *
  * <pre>
  *   room = what the state's file may grow + its free pages - writes that are still in memory

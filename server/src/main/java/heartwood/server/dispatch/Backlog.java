@@ -3,7 +3,8 @@ package heartwood.server.dispatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of the unanswered commands of one event loop's clients. Each client may always have a few unanswered commands; this class limits the total. Confined to the loop.
+ * Counts the bytes of the unanswered commands of one event loop's clients. Each client may always
+ * have a few unanswered commands; this class limits the total. Confined to the loop.
  */
 public final class Backlog {
   private final long limitBytes;

@@ -29,11 +29,12 @@ import java.util.function.Consumer;
  * The clients in blocking commands such as BLPOP. They wait on the leader, and waiting writes
  * nothing to the log. Confined to the raft loop, except where a method says any thread.
  *
- * <p>Some commands only read, such as XREAD. Their clients never appear in an entry; see {@link BlockedReaders}.
+ * <p>Some commands only read, such as XREAD. Their clients never appear in an entry; see {@link
+ * BlockedReaders}.
  *
- * <p>When a command is proposed that may add elements to a key, the entry also contains the commands of
- * the clients that wait for the key, oldest first, directly after that command. So a client is served
- * before any later command sees the element, as in Redis:
+ * <p>When a command is proposed that may add elements to a key, the entry also contains the
+ * commands of the clients that wait for the key, oldest first, directly after that command. So a
+ * client is served before any later command sees the element, as in Redis:
  *
  * <pre>
  *   entry    LPUSH queue job │ blocked|retry BLPOP queue 0 │ LLEN queue …
@@ -46,10 +47,10 @@ import java.util.function.Consumer;
  *       for the end of that entry.
  *   <li>No client gets an empty reply before it has been checked once, however short its timeout
  *       is.
- *   <li>No client waits for long while an element is available. A client is checked on the apply thread after
- *       all entries that were open when it began to wait, since these do not include it; and again
- *       when it comes back from an entry. When a client was served, or leaves an element behind,
- *       the next one for the same key is checked.
+ *   <li>No client waits for long while an element is available. A client is checked on the apply
+ *       thread after all entries that were open when it began to wait, since these do not include
+ *       it; and again when it comes back from an entry. When a client was served, or leaves an
+ *       element behind, the next one for the same key is checked.
  *   <li>No entry tries a client that is known to have disconnected, and only entries of one term
  *       try a client. The client's node relies on both: see {@code WaitOutcomes}.
  * </ol>
@@ -157,8 +158,8 @@ final class BlockedClients {
   }
 
   /**
-   * Checks for an element once all currently open entries are applied. Clients
-   * that begin to wait together are checked together.
+   * Checks for an element once all currently open entries are applied. Clients that begin to wait
+   * together are checked together.
    */
   private void check(BlockedClient blocked) {
     if (unchecked.isEmpty()) {

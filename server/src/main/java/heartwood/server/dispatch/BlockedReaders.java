@@ -24,8 +24,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients in blocking commands that only read, such as XREAD. After each entry that may have added to a key, all clients that wait for the key read it again. These reads are not written to the log. Confined to the
- * raft loop, except where a method says any thread.
+ * The clients in blocking commands that only read, such as XREAD. After each entry that may have
+ * added to a key, all clients that wait for the key read it again. These reads are not written to
+ * the log. Confined to the raft loop, except where a method says any thread.
  *
  * <p>Each answer is linearizable. The first read proves that this node leads. Later ones see a
  * state that this node has applied since, so it was the latest at some time during the wait.

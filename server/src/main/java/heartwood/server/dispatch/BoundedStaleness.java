@@ -15,7 +15,9 @@ import java.util.function.LongSupplier;
  *
  * <p>To learn how old its state is, a follower asks its leader for a read index. Once it has
  * applied that much, it has every write that was acknowledged before it asked. A heartbeat does not
- * prove this, since it may come from a leader that was deposed. Reads trigger the next request early, before the last answer is too old. If the last answer is already too old, a read waits for the next one, and is refused if none comes.
+ * prove this, since it may come from a leader that was deposed. Reads trigger the next request
+ * early, before the last answer is too old. If the last answer is already too old, a read waits for
+ * the next one, and is refused if none comes.
  */
 final class BoundedStaleness {
   private final RaftNode node;

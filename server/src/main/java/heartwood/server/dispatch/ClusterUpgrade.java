@@ -12,7 +12,8 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Raises the cluster's version when all members, learners included, have reported that they accept the new version. A silent member prevents the upgrade. Confined to the raft loop, except {@link
+ * Raises the cluster's version when all members, learners included, have reported that they accept
+ * the new version. A silent member prevents the upgrade. Confined to the raft loop, except {@link
  * #version}.
  */
 final class ClusterUpgrade {

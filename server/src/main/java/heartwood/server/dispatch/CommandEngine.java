@@ -246,8 +246,8 @@ public final class CommandEngine {
   }
 
   /**
-   * The version that other nodes must support, because they may receive entries of that version: see {@code
-   * ClusterVersion}. Any thread.
+   * The version that other nodes must support, because they may receive entries of that version:
+   * see {@code ClusterVersion}. Any thread.
    */
   public int clusterVersion() {
     return upgrade.version();

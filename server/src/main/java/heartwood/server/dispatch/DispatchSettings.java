@@ -5,7 +5,8 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The settings that control how commands are dispatched. They may change while the node runs. Thread-safe.
+ * The settings that control how commands are dispatched. They may change while the node runs.
+ * Thread-safe.
  *
  * @param allowsCrossSlot whether a command may name keys of several slots on the redirect port
  * @param readsAtFollowers whether followers answer reads of their proxy port by themselves
@@ -15,7 +16,8 @@ import java.util.function.LongSupplier;
  *     any age
  * @param longReadMaxMillis how long a read of many rows may take
  * @param maxTrackedKeys the most keys that are remembered for CLIENT TRACKING; 0: no limit
- * @param maxClusterVersion the highest cluster version that this node accepts, see {@code ClusterVersion}
+ * @param maxClusterVersion the highest cluster version that this node accepts, see {@code
+ *     ClusterVersion}
  */
 public record DispatchSettings(
     BooleanSupplier allowsCrossSlot,

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a blocking command that the client's own node keeps across leader changes. Confined to
- * the client's event loop.
+ * The state of a blocking command that the client's own node keeps across leader changes. Confined
+ * to the client's event loop.
  */
 final class ElementWait {
   private final long beginNanos;

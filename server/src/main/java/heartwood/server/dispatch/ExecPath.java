@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * EXEC: sends all queued commands on the keyspace as one command. Confined to an event loop.
  *
- * <p>Commands about the connection run here, once the others have run. So SELECT or CONFIG SET has no effect if a watched key has changed, or if the transaction was not executed. Only a
+ * <p>Commands about the connection run here, once the others have run. So SELECT or CONFIG SET has
+ * no effect if a watched key has changed, or if the transaction was not executed. Only a
  * transaction that has such commands waits here for the replies of the others.
  */
 final class ExecPath {

@@ -5,7 +5,8 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Delays each invalidation until the client has the replies to all commands that it sent earlier. Confined to the client's event loop.
+ * Delays each invalidation until the client has the replies to all commands that it sent earlier.
+ * Confined to the client's event loop.
  *
  * <p>So an invalidation never overtakes the reply with the old value, which may come from another
  * node. The client would keep that value, since each cached copy is invalidated only once.

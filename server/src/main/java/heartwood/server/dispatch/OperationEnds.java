@@ -64,9 +64,10 @@ final class OperationEnds {
   }
 
   /**
-   * Returns the operations of an entry that will never be executed. This leader will not execute later operations of the same clients either. Clients of this node get their commands back, and dispatch them again. A
-   * node that forwarded a command gets "not executed", and sends the command to the next leader
-   * itself.
+   * Returns the operations of an entry that will never be executed. This leader will not execute
+   * later operations of the same clients either. Clients of this node get their commands back, and
+   * dispatch them again. A node that forwarded a command gets "not executed", and sends the command
+   * to the next leader itself.
    */
   void giveBack(List<CommandBatch> batches) {
     for (CommandBatch batch : batches) {

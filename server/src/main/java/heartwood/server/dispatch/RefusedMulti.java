@@ -46,7 +46,8 @@ final class RefusedMulti {
   /**
    * The client has sent something.
    *
-   * @param isFirst whether everything that it sent before has been dispatched; if not, this node may have caused the pause
+   * @param isFirst whether everything that it sent before has been dispatched; if not, this node
+   *     may have caused the pause
    */
   void onSent(long nowNanos, boolean isFirst) {
     if (isOpen && isFirst && nowNanos - sentNanos >= PAUSE_NANOS) {

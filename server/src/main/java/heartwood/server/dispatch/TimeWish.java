@@ -5,10 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Advances log time for reads that wait for it. A leader proposes an entry for that, and a
- * follower asks its leader to do so. The entry or the leader may be lost, so this class asks again
- * until log time has advanced, or until the reads have waited as long as a command may. Confined to
- * the raft loop.
+ * Advances log time for reads that wait for it. A leader proposes an entry for that, and a follower
+ * asks its leader to do so. The entry or the leader may be lost, so this class asks again until log
+ * time has advanced, or until the reads have waited as long as a command may. Confined to the raft
+ * loop.
  */
 final class TimeWish {
   private static final int ASK_AGAIN_TICKS = 5;

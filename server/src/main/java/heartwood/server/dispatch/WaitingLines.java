@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The clients that wait for each key, the oldest first. Clients that are in different consumer groups, or that
- * wait for different types, do not take elements from each other, so each group and type has its own queue.
- * Confined to the raft loop.
+ * The clients that wait for each key, the oldest first. Clients that are in different consumer
+ * groups, or that wait for different types, do not take elements from each other, so each group and
+ * type has its own queue. Confined to the raft loop.
  */
 final class WaitingLines {
   private final Map<WaitedKey, Map<Rivals, Set<BlockedClient>>> byKey = new HashMap<>();

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the waiting clients whose commands an entry retries, and the positions of the retries. Confined to the raft loop.
+ * Chooses the waiting clients whose commands an entry retries, and the positions of the retries.
+ * Confined to the raft loop.
  *
- * <p>It only sees what the commands are, and not what they will find. So it may choose a client that finds no element and keeps waiting. It may also leave out a client that could be served: such
- * keys are {@link #unsure}, and the next client for each of them must be checked later.
+ * <p>It only sees what the commands are, and not what they will find. So it may choose a client
+ * that finds no element and keeps waiting. It may also leave out a client that could be served:
+ * such keys are {@link #unsure}, and the next client for each of them must be checked later.
  */
 final class WakeUp {
   /**

@@ -22,7 +22,8 @@
  *       next command waits if it must go another way, or if another node leads: {@code
  *       DispatchedClient}.
  *   <li>Writes, and reads that were sent after them, are answered in the order of the log. A
- *       failure is reported once the outcome of everything proposed before it is known: {@code WritePath}.
+ *       failure is reported once the outcome of everything proposed before it is known: {@code
+ *       WritePath}.
  *   <li>Other reads are answered in the order in which the event loop handed them over. A batch
  *       that fails, or is ready early, waits for its turn ({@code ReadLine}), also behind reads
  *       that wait for log time ({@code WaitingReads}).

@@ -91,7 +91,10 @@ public final class BusiestKeys {
     return text.toString();
   }
 
-  /** Up to ten keys, the busiest first. Keys with only one sample are left out, because that may be chance. */
+  /**
+   * Up to ten keys, the busiest first. Keys with only one sample are left out, because that may be
+   * chance.
+   */
   public synchronized List<Key> top() {
     return tallies.values().stream()
         .filter(each -> each.samples > 1)

@@ -107,8 +107,8 @@ final class Exclusions {
   }
 
   /**
-   * The exclusion that hides a key at the given revision, or null. If there are several, the one that ends
-   * last.
+   * The exclusion that hides a key at the given revision, or null. If there are several, the one
+   * that ends last.
    */
   @Nullable Exclusion hiding(byte[] key, long revision, long lastRevision) {
     Exclusion last = null;

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * that set or deleted it, and for each revision that replaced the whole value, even if the field
  * did not exist. Confined to the thread of its keyspace, valid until the next write.
  *
- * <p>The value of a set's member is "1". The value of a sorted set's member is its score, as the 8 bytes of a
- * double.
+ * <p>The value of a set's member is "1". The value of a sorted set's member is its score, as the 8
+ * bytes of a double.
  *
  * <p>The events of the key divide time into stretches, and during each stretch the key refers to
  * one object. Within a stretch, each version of the field's row is an event. At the start of a

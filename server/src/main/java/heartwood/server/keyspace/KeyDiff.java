@@ -48,9 +48,11 @@ public final class KeyDiff {
   public interface Visitor {
     /**
      * @param type at the second moment, or at the first if the key is gone at the second
-     * @param firstRevision the revision that wrote the value of the first moment, or 0 if there was none
-     * @param secondRevision the revision that wrote or deleted the value of the second moment; 0 if the key has
-     *     expired. For a hash that has only lost expired fields, the first revision again
+     * @param firstRevision the revision that wrote the value of the first moment, or 0 if there was
+     *     none
+     * @param secondRevision the revision that wrote or deleted the value of the second moment; 0 if
+     *     the key has expired. For a hash that has only lost expired fields, the first revision
+     *     again
      */
     boolean key(byte[] key, Change change, KeyType type, long firstRevision, long secondRevision);
   }

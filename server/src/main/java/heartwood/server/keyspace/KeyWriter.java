@@ -101,7 +101,8 @@ public final class KeyWriter {
   }
 
   /**
-   * About how many bytes of memory the writes of this revision take until it is committed. The number is the same on every node, so it can be charged to a script's budget.
+   * About how many bytes of memory the writes of this revision take until it is committed. The
+   * number is the same on every node, so it can be charged to a script's budget.
    */
   public long writtenBytes() {
     return writtenBytes + writeCount * BYTES_A_WRITE;
@@ -228,7 +229,8 @@ public final class KeyWriter {
   }
 
   /**
-   * Emits the events that precede the command's own event: that the key has expired, or that it is new.
+   * Emits the events that precede the command's own event: that the key has expired, or that it is
+   * new.
    *
    * @param isReplaced whether the key is new even if it existed, because it gets the value of
    *     another
@@ -252,7 +254,8 @@ public final class KeyWriter {
   }
 
   /**
-   * Queues a dead object. If no read of the past can see it, it is swept without waiting for the horizon.
+   * Queues a dead object. If no read of the past can see it, it is swept without waiting for the
+   * horizon.
    */
   private static void queueDead(WriteTxn txn, KeyEntry entry, @Nullable Exclusion exclusion) {
     boolean isForgotten =

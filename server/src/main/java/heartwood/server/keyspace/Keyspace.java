@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its other jobs are in separate classes: {@link Databases} selects, swaps and empties
  * databases, {@link KeyWriter} changes keys, {@link HistoryRules} decides how much history is kept,
- * {@link CommandClock} has the command's time, {@link KeyspaceEvents} collects events for subscribers,
- * {@link KeyspaceChanges} collects cache invalidations, and {@link ReadBudget} limits long reads.
+ * {@link CommandClock} has the command's time, {@link KeyspaceEvents} collects events for
+ * subscribers, {@link KeyspaceChanges} collects cache invalidations, and {@link ReadBudget} limits
+ * long reads.
  *
  * <p>The apply thread has one keyspace for the life of its store: {@link #load} after it opened or
  * installed a state, then for each revision {@link #begin}, commands, {@link #commit} or {@link

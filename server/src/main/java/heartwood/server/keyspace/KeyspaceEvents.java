@@ -8,11 +8,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the events that the commands of a revision emit for subscribers. The listener receives them when the revision is
- * committed, and never if it is discarded. Confined to the thread of its keyspace.
+ * Collects the events that the commands of a revision emit for subscribers. The listener receives
+ * them when the revision is committed, and never if it is discarded. Confined to the thread of its
+ * keyspace.
  *
  * <p>Commands call {@link #ofKey} with Redis' name of the event, after they have changed the key.
- * PUBLISH inside a transaction or a script calls {@link #publish}. Nothing is collected while there is no listener, for example while a node applies old entries after its start.
+ * PUBLISH inside a transaction or a script calls {@link #publish}. Nothing is collected while there
+ * is no listener, for example while a node applies old entries after its start.
  */
 public final class KeyspaceEvents {
   private final Keyspace keyspace;

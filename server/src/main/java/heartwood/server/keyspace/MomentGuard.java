@@ -37,8 +37,8 @@ final class MomentGuard {
   }
 
   /**
-   * Whether the moment must hide the key with the given raw key. The row of a hidden key may differ from node
-   * to node.
+   * Whether the moment must hide the key with the given raw key. The row of a hidden key may differ
+   * from node to node.
    *
    * @param key null if it is not known
    */

@@ -46,8 +46,8 @@ final class Namespaces {
   private final SortedMap<Integer, NamespaceCounts> counts = new TreeMap<>();
 
   /**
-   * The values of {@link #counts}, indexed by database for fast lookup. An entry may be outdated: compare its
-   * namespace with {@link #ofDatabases}.
+   * The values of {@link #counts}, indexed by database for fast lookup. An entry may be outdated:
+   * compare its namespace with {@link #ofDatabases}.
    */
   private final @Nullable NamespaceCounts[] countsOfDatabases;
 

@@ -130,7 +130,8 @@ final class PendingRows {
   }
 
   /**
-   * Counts entries that are about to become pending. First moves the existing entries if a move is due.
+   * Counts entries that are about to become pending. First moves the existing entries if a move is
+   * due.
    */
   void willDeliver(int count) {
     if (deliveriesUntilMove == 0) {

@@ -54,7 +54,8 @@ public final class ReadBudget {
   }
 
   /**
-   * The rows that were announced since the revision or the read began. For writes the number is the same on every node, so it can be charged to a script's budget.
+   * The rows that were announced since the revision or the read began. For writes the number is the
+   * same on every node, so it can be charged to a script's budget.
    */
   public long visitedRows() {
     return visitedRows + steps / STEPS_A_ROW;

@@ -134,7 +134,10 @@ public final class Rewinding {
     return false;
   }
 
-  /** The rows that make up a value. A sorted set's tree rows are left out, because they are derived from its member rows. */
+  /**
+   * The rows that make up a value. A sorted set's tree rows are left out, because they are derived
+   * from its member rows.
+   */
   private static Cursor elements(Keyspace keyspace, KeyEntry entry) {
     byte[] from =
         entry.type() == KeyType.SORTED_SET

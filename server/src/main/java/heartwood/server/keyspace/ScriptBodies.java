@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * run them, even after a restart or a change of the leader. They have no history. Confined to the
  * thread of its keyspace.
  *
- * <p>Loaded scripts stay until all are removed. Of the scripts that were only run, the last {@link #MAX_PASSING} are kept:
- * each has a place in a ring, and a new one takes the place of the oldest.
+ * <p>Loaded scripts stay until all are removed. Of the scripts that were only run, the last {@link
+ * #MAX_PASSING} are kept: each has a place in a ring, and a new one takes the place of the oldest.
  *
  * <pre>
  *   44 │ 01 │ SHA-1 20   →   format 1 (1 byte) │ 1 if loaded, else 0 (1 byte) │ text

@@ -29,7 +29,8 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>A scan steps over the keys of removed members until the next checkpoint. So a set that has
- * lost many more members than it still holds gets a new object id, and its members are rewritten under the new id.
+ * lost many more members than it still holds gets a new object id, and its members are rewritten
+ * under the new id.
  */
 public final class SetValue {
   private static final int FORMAT = 1 << 4;
@@ -103,7 +104,10 @@ public final class SetValue {
     }
   }
 
-  /** Removes a member, and deletes the key if that was its last member. Returns whether the member existed. */
+  /**
+   * Removes a member, and deletes the key if that was its last member. Returns whether the member
+   * existed.
+   */
   public boolean remove(byte[] member) {
     if (!contains(member)) {
       return false;

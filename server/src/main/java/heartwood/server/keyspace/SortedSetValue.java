@@ -101,7 +101,10 @@ public final class SortedSetValue {
     }
   }
 
-  /** Removes a member, and deletes the key if that was its last member. Returns whether the member existed. */
+  /**
+   * Removes a member, and deletes the key if that was its last member. Returns whether the member
+   * existed.
+   */
   public boolean remove(byte[] member) {
     Double stored = score(member);
     if (stored == null) {

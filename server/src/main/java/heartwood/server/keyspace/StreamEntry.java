@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * An entry of a stream. Immutable. An entry that was read from a row is a view of that row, valid until the
- * next entry is read or the next write.
+ * An entry of a stream. Immutable. An entry that was read from a row is a view of that row, valid
+ * until the next entry is read or the next write.
  *
  * <pre>
  *   entry row   03 │ object id 8 │ 08 │ ms 8 │ sequence 8   →

@@ -272,7 +272,9 @@ public final class StreamGroup {
     pendingRows.forEach(from, to, isReverse, visitor);
   }
 
-  /** Visits the pending entries of one consumer starting at an id, until the visitor returns false. */
+  /**
+   * Visits the pending entries of one consumer starting at an id, until the visitor returns false.
+   */
   public void forEachPendingOf(StreamConsumer consumer, StreamId from, PendingVisitor visitor) {
     ByteBuffer wanted = ByteBuffer.wrap(consumer.name());
     long[] rest = {consumer.pendingCount()};

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * keyspace, valid within one command.
  *
  * <p>What each operation costs: adding an entry writes its row and the directory row. An entry is
- * found by its id, and removing old entries takes time proportional to their number. Unlike other values, a stream
- * may be empty.
+ * found by its id, and removing old entries takes time proportional to their number. Unlike other
+ * values, a stream may be empty.
  */
 public final class StreamValue {
   /** Means that the number of entries is unknown. */

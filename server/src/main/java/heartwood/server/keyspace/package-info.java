@@ -1,9 +1,11 @@
 /**
  * Stores the Redis types in a store of ordered keys, and offers the operations that commands use.
  *
- * <p>This package depends only on the storage port and the JDK. It knows nothing of Raft, Netty, LMDB or replies. All of it is confined to the thread that owns the {@link
+ * <p>This package depends only on the storage port and the JDK. It knows nothing of Raft, Netty,
+ * LMDB or replies. All of it is confined to the thread that owns the {@link
  * heartwood.server.keyspace.Keyspace}: the apply thread writes and reads the present, other threads
- * read copies. Time and randomness come from {@link heartwood.server.keyspace.CommandContext} alone.
+ * read copies. Time and randomness come from {@link heartwood.server.keyspace.CommandContext}
+ * alone.
  *
  * <p>Begin with {@code Keyspace}, which finds keys. {@code HashValue} is the model of a type; each
  * type has a class beside it. {@code KeyLayout} has the bytes of every raw key, {@code
@@ -43,7 +45,8 @@
  *
  * <ul>
  *   <li>RENAME moves a directory row; DEL, an overwrite or an expiry deletes it and queues the
- *       object; FLUSHDB maps the database to a new namespace and queues the old one. Their cost does not depend on the size of the data.
+ *       object; FLUSHDB maps the database to a new namespace and queues the old one. Their cost
+ *       does not depend on the size of the data.
  *   <li>A key exists if it has a row whose expiry is later than the stamp. Only DBSIZE and the
  *       sweep use the expiry index; lookups do not.
  *   <li>A field that expires has its expiry in its row. A second row below the object lists the

@@ -11,8 +11,8 @@ import io.netty.channel.epoll.EpollIoOps;
 import java.time.Duration;
 
 /**
- * Netty's epoll handler, changed to keep watching a socket that is registered for no events. Confined to its
- * event loop.
+ * Netty's epoll handler, changed to keep watching a socket that is registered for no events.
+ * Confined to its event loop.
  *
  * <p>Netty 4.2 removes such a socket from epoll and forgets that it did. When a write has to wait
  * later, Netty tries to change the missing registration, fails, and drops the rest of the reply.

@@ -16,7 +16,8 @@ import io.netty.buffer.ByteBuf;
  *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket
  * </pre>
  *
- * Only blocking commands have a ticket or are resolved, so only peers with cluster version 2 see these forms.
+ * Only blocking commands have a ticket or are resolved, so only peers with cluster version 2 see
+ * these forms.
  */
 final class ForwardFormat {
   static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;

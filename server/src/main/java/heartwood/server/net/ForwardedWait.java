@@ -20,8 +20,8 @@ final class ForwardedWait {
       new BoundedReplySink(Unpooled.buffer(0), MemoryBounds.MAX_REPLY_BYTES);
 
   /**
-   * The monotonic time since which only the log can reveal the outcome.
-   * Null while the leader may still reply.
+   * The monotonic time since which only the log can reveal the outcome. Null while the leader may
+   * still reply.
    */
   private @Nullable Long inDoubtSinceNanos;
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * later command by then, that would change their order, so the client is told that the earlier one
  * was not executed.
  *
- * <p>A blocking write is always the client's only unanswered command. If the leader cannot answer it, the write is in
- * doubt until the log shows what became of it.
+ * <p>A blocking write is always the client's only unanswered command. If the leader cannot answer
+ * it, the write is in doubt until the log shows what became of it.
  */
 final class ForwardingClient {
   private static final byte[] NOT_EXECUTED = error(ErrorReplies.NOT_EXECUTED);

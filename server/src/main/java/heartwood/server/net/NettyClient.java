@@ -16,8 +16,8 @@ abstract class NettyClient extends DispatchedClient {
       ("-" + ErrorReplies.UNBLOCKED + "\r\n").getBytes(StandardCharsets.UTF_8);
 
   /**
-   * Replies that another thread is still writing, each with the replies that wait behind it; null if
-   * there are none. Belongs to the apply thread.
+   * Replies that another thread is still writing, each with the replies that wait behind it; null
+   * if there are none. Belongs to the apply thread.
    */
   @Nullable Deque<Outboxes.Outbox> deferred;
 

@@ -350,7 +350,8 @@ public final class NodeNetwork {
   }
 
   /**
-   * Stops accepting commands from clients. Returns when all accepted commands are answered, or after {@code maxMillis}. Must not be called on an event loop.
+   * Stops accepting commands from clients. Returns when all accepted commands are answered, or
+   * after {@code maxMillis}. Must not be called on an event loop.
    */
   public void finish(long maxMillis) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxMillis);

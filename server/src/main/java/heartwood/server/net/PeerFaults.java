@@ -25,8 +25,8 @@ public final class PeerFaults {
   private volatile int delayMillis;
 
   /**
-   * Cuts the node off, or reconnects it. Either way, the connections break: the peers notice the cut at
-   * once, and afterwards they do not wait for a connection on which bytes were lost.
+   * Cuts the node off, or reconnects it. Either way, the connections break: the peers notice the
+   * cut at once, and afterwards they do not wait for a connection on which bytes were lost.
    */
   public void setCut(boolean isCutNow) {
     isCut = isCutNow;

@@ -22,9 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /**
- * Runs commands for users of the admin port by connecting to this node's proxy port as an ordinary client. So all access to the data follows the same path and rules. Thread-safe.
+ * Runs commands for users of the admin port by connecting to this node's proxy port as an ordinary
+ * client. So all access to the data follows the same path and rules. Thread-safe.
  *
- * <p>Each call has its own connection, so no state, such as a selected database or a transaction, carries over to the next user.
+ * <p>Each call has its own connection, so no state, such as a selected database or a transaction,
+ * carries over to the next user.
  */
 public final class ProxyCaller {
   private static final int MAX_DEPTH = 32;

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers published messages in the leader's order. Each message waits until this node reaches the revision at which the leader published it. Confined to the apply thread.
+ * Delivers published messages in the leader's order. Each message waits until this node reaches the
+ * revision at which the leader published it. Confined to the apply thread.
  *
  * <p>A message that arrives out of order is dropped: it is from a leader that was deposed
  * meanwhile, and other nodes may have delivered the later one first.

@@ -30,7 +30,8 @@ public record Question(Kind kind, @Nullable Place place, List<byte[]> words) {
   /**
    * A message's position in the global order. Terms increase, and numbers begin at 1 in each term.
    *
-   * @param revision the leader's applied revision, which a node must reach before it delivers the message
+   * @param revision the leader's applied revision, which a node must reach before it delivers the
+   *     message
    */
   public record Place(long term, long number, long revision) {
     boolean isAfter(Place other) {

@@ -11,9 +11,9 @@
  *     Hub ──Push──► clients                        Hub ──Push──► clients
  * </pre>
  *
- * <p>The leader numbers each message, so all nodes deliver in one order. Messages are not written to the Raft log: a
- * message that a node misses is lost there, as in Redis. Each node knows only its own subscribers. To
- * count them, the leader asks all nodes, with each message and for PUBSUB.
+ * <p>The leader numbers each message, so all nodes deliver in one order. Messages are not written
+ * to the Raft log: a message that a node misses is lost there, as in Redis. Each node knows only
+ * its own subscribers. To count them, the leader asks all nodes, with each message and for PUBSUB.
  *
  * <p>This package knows neither Netty nor Raft. Begin with {@link
  * heartwood.server.pubsub.Exchange}, then read {@link heartwood.server.pubsub.Hub}.

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchReads {
   /**
-   * The maximum age of the stamp from which TTLs are computed. So a client that keeps
-   * requesting them causes at most one entry in this time, not one per request.
+   * The maximum age of the stamp from which TTLs are computed. So a client that keeps requesting
+   * them causes at most one entry in this time, not one per request.
    */
   private static final int MAX_TOLD_AGE_MILLIS = 10;
 

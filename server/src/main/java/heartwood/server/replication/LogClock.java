@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The monotonic clock moves log time forward from the last stamp, even if the wall clock is
  *       changed. Keys expire after the right duration even if the log is a day ahead.
- *   <li>If the wall clocks agree to within a second, log time follows the node's own clock: forward at
- *       once, and back by running 5 % slower until both agree.
+ *   <li>If the wall clocks agree to within a second, log time follows the node's own clock: forward
+ *       at once, and back by running 5 % slower until both agree.
  *   <li>If a wall clock differs by more, a majority of the voters decides: log time jumps forward
  *       only to a time that the clocks of a majority have reached, and slows down only if the
  *       clocks of a majority are behind it. A single wrong clock has no effect.

@@ -52,7 +52,7 @@ final class PresentState {
     return executor;
   }
 
-  /** Whether the databases exist: the first entry that has commands creates them. */
+  /** Whether the databases exist: the first entry of the kind COMMANDS creates them. */
   boolean isInitialized() {
     return isInitialized;
   }

@@ -16,7 +16,8 @@ public interface Replies {
   @Nullable String error();
 
   /**
-   * Whether the reply that was written since {@link #begin} is null. This is used only for statistics, so an implementation may always return false.
+   * Whether the reply that was written since {@link #begin} is null. This is used only for
+   * statistics, so an implementation may always return false.
    */
   default boolean isNull() {
     return false;

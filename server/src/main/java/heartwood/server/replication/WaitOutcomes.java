@@ -12,9 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * Finds out from the log what became of the blocking commands that this node has forwarded, in case
  * the leader's reply is lost. Event loops watch and ask; the apply thread reports. Thread-safe.
  *
- * <p>Each retry of such a command has its {@link WaitTicket} in the log. This node applies the retry too, so it can make the same reply as the leader. No retry can follow an entry of a later term than
- * the ticket's, or the ticket's {@link BlockedRetry#fence fence}. A command that was not served by
- * then never will be.
+ * <p>Each retry of such a command has its {@link WaitTicket} in the log. This node applies the
+ * retry too, so it can make the same reply as the leader. No retry can follow an entry of a later
+ * term than the ticket's, or the ticket's {@link BlockedRetry#fence fence}. A command that was not
+ * served by then never will be.
  */
 public final class WaitOutcomes {
   /** What the applied entries say about a command. */

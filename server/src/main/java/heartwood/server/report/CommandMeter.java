@@ -29,7 +29,9 @@ public final class CommandMeter {
 
   private static final double[] PERCENTILES = {0.5, 0.99, 0.999};
 
-  /** The meters, indexed by command id. Internal commands share the meter of the client's command. */
+  /**
+   * The meters, indexed by command id. Internal commands share the meter of the client's command.
+   */
   private final @Nullable Meter[] meters = new Meter[MAX_ID];
 
   private final Map<String, Meter> byName = new ConcurrentHashMap<>();
@@ -55,7 +57,8 @@ public final class CommandMeter {
   }
 
   /**
-   * Called after a command has run. The commands of a transaction count too, but their time is attributed to EXEC.
+   * Called after a command has run. The commands of a transaction count too, but their time is
+   * attributed to EXEC.
    *
    * @param error the first word of its error reply, see {@link #errorWord}
    */
@@ -67,7 +70,8 @@ public final class CommandMeter {
   /**
    * Records a command that has run and whose reply may be null.
    *
-   * @param isNull whether the reply is null, which for a transaction means that none of its commands ran
+   * @param isNull whether the reply is null, which for a transaction means that none of its
+   *     commands ran
    */
   public void ran(
       CommandSpec command,

@@ -4,7 +4,8 @@ import heartwood.raft.message.NodeId;
 import java.util.Set;
 
 /**
- * The members from which a leader has heard nothing for a long time. The leader sends this set to its followers, which exchange no messages with each other and so cannot know. Immutable.
+ * The members from which a leader has heard nothing for a long time. The leader sends this set to
+ * its followers, which exchange no messages with each other and so cannot know. Immutable.
  *
  * @param term the leader's term
  */

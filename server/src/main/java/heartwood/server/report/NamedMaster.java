@@ -3,8 +3,8 @@ package heartwood.server.report;
 import heartwood.raft.message.NodeId;
 
 /**
- * The member that all nodes report to Sentinel clients as the master. The leader chooses it and tells
- * its followers. Immutable.
+ * The member that all nodes report to Sentinel clients as the master. The leader chooses it and
+ * tells its followers. Immutable.
  *
  * @param term the leader's term
  */

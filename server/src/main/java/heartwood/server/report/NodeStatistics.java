@@ -59,7 +59,8 @@ public interface NodeStatistics {
    * @param watching clients that watch keys
    * @param tracking clients that are notified when their cached keys change
    * @param trackedKeys keys that clients have cached
-   * @param trackedReaders cached copies of those keys, assuming that each client caches what it reads
+   * @param trackedReaders cached copies of those keys, assuming that each client caches what it
+   *     reads
    * @param trackedPrefixes key prefixes that clients track
    */
   record Listeners(

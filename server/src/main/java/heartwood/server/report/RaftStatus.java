@@ -15,7 +15,8 @@ package heartwood.server.report;
  *     from other nodes
  * @param isStateLost whether the node has a log but no state, and is waiting for a snapshot
  * @param clusterVersion the version by which entries are applied, see {@code ClusterVersion}
- * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it is behind
+ * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it
+ *     is behind
  */
 public record RaftStatus(
     String role,

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Chooses the member that Sentinel clients use as the master. Changed on the raft loop, read by any
  * thread.
  *
- * <p>Any live member would do, since each forwards what it cannot answer. But clients drop their connections when the master changes. So the leader keeps the present master, even one that
- * no longer leads, until it cannot reach it. Then it names itself. The followers repeat what the
- * leader tells them, because some clients ask all nodes in turn and would switch back and forth between
- * two answers.
+ * <p>Any live member would do, since each forwards what it cannot answer. But clients drop their
+ * connections when the master changes. So the leader keeps the present master, even one that no
+ * longer leads, until it cannot reach it. Then it names itself. The followers repeat what the
+ * leader tells them, because some clients ask all nodes in turn and would switch back and forth
+ * between two answers.
  */
 public final class MasterChoice implements SentinelView {
   /**

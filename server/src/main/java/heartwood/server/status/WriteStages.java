@@ -6,8 +6,9 @@ import heartwood.server.report.DurationMeter;
 import java.util.Map;
 
 /**
- * Measures the time that writes spend in each stage on the leader. Each write counts once in each stage, so the means
- * of the stages add up to a write's mean time in the node. All commands of a batch are timed from when its first command was read. Thread-safe.
+ * Measures the time that writes spend in each stage on the leader. Each write counts once in each
+ * stage, so the means of the stages add up to a write's mean time in the node. All commands of a
+ * batch are timed from when its first command was read. Thread-safe.
  *
  * <pre>
  *   read from its socket ─ queue ─► proposed ─ commit ─► applying begins ─ apply ─► reply is ready

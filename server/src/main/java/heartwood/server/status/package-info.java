@@ -3,8 +3,8 @@
  *
  * <p>{@link heartwood.server.status.ClusterPicture} reads the state of Raft, the peers and the
  * clocks, and implements {@code report.ClusterView}. {@link heartwood.server.status.NodeCounters}
- * does the same for the counters of INFO. This package only observes, and never changes what the
- * node does.
+ * does the same for the counters of INFO. {@link heartwood.server.status.MasterChoice} chooses the
+ * node that the Sentinel port announces. Nothing here affects Raft or the data.
  */
 @NullMarked
 package heartwood.server.status;

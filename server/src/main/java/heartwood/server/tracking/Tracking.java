@@ -7,9 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CLIENT TRACKING state of one client. Confined to the thread that runs the
- * client's commands, except for the methods that say "any thread". Only {@link TrackingTable}
- * switches it on and off.
+ * The CLIENT TRACKING state of one client. Confined to the thread that runs the client's commands,
+ * except for the methods that say "any thread". Only {@link TrackingTable} switches it on and off.
  */
 public final class Tracking {
   private volatile @Nullable TrackingOptions options;

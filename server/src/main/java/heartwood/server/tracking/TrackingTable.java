@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which clients of this node have read which keys. When a key changes, the node tells
- * each of its readers that the copy is stale, and forgets them until they read it again. Thread-safe.
+ * each of its readers that the copy is stale, and forgets them until they read it again.
+ * Thread-safe.
  *
- * <p>When the table is full, it evicts keys and sends invalidations to their readers. As
- * in Redis, keys are tracked by name, regardless of their database.
+ * <p>When the table is full, it evicts keys and sends invalidations to their readers. As in Redis,
+ * keys are tracked by name, regardless of their database.
  */
 public final class TrackingTable implements KeyspaceChanges.Listener {
   /** The table may use the heap size divided by this number, regardless of the key limit. */
@@ -51,7 +52,9 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    * The clients that have read a key.
    *
    * @param clients changes only inside of {@code compute}
-   * @param newerUntilNanos until this time, the clients' copies may be newer than a change that this node applies, because the leader served the reads. The clients are then notified of the next change too. 0 if this cannot happen
+   * @param newerUntilNanos until this time, the clients' copies may be newer than a change that
+   *     this node applies, because the leader served the reads. The clients are then notified of
+   *     the next change too. 0 if this cannot happen
    */
   private record Readers(Set<Tracking> clients, long newerUntilNanos) {
     boolean mayBeNewer() {
@@ -114,7 +117,8 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    * A client is about to read a key. To be called before the read begins, so that no change is
    * missed.
    *
-   * @param isElsewhere whether another node serves the read; that node may have applied later changes
+   * @param isElsewhere whether another node serves the read; that node may have applied later
+   *     changes
    */
   public void remember(Tracking client, byte[] key, boolean isElsewhere) {
     add(client, ByteBuffer.wrap(key), isElsewhere ? System.nanoTime() + MAX_LAG_NANOS : 0);

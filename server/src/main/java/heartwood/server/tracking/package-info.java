@@ -1,5 +1,6 @@
 /**
- * Client-side caching: which clients keep copies of which keys, and which must be notified when a copy is stale.
+ * Client-side caching: which clients keep copies of which keys, and which must be notified when a
+ * copy is stale.
  *
  * <pre>
  *   GET k ──► TrackingTable.remember, then the read goes its way

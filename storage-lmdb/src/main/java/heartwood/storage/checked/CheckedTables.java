@@ -8,8 +8,8 @@ import heartwood.storage.TablesWriter;
 import java.util.List;
 
 /**
- * Wraps other tables and stores a checksum after the value of every row: see {@link
- * RowChecksum}. It checks a row before it returns any part of it.
+ * Wraps other tables and stores a checksum after the value of every row: see {@link RowChecksum}.
+ * It checks a row before it returns any part of it.
  *
  * <p>Reads throw {@link StorageException.DamagedRow} if a checksum does not match. Thread-safe.
  */

@@ -23,7 +23,10 @@ public final class RowWalk {
   /** How many bytes a slice reads before it looks at the clock again. */
   private static final long BYTES_PER_LOOK = 64 << 10;
 
-  /** An estimate of a row's cost in addition to its key and value, because empty rows take time, too. */
+  /**
+   * An estimate of a row's cost in addition to its key and value, because empty rows take time,
+   * too.
+   */
   private static final int ROW_BYTES = 16;
 
   private final Tables tables;

@@ -16,7 +16,8 @@ public final class Floors {
   private long highest;
 
   /**
-   * Adds a floor: versions under this prefix that died at or before it must be removed. Call it only while building this object.
+   * Adds a floor: versions under this prefix that died at or before it must be removed. Call it
+   * only while building this object.
    */
   public void add(byte[] beginning, long floor) {
     byBeginning.put(beginning, floor);

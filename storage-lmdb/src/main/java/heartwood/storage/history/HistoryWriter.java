@@ -122,8 +122,8 @@ public final class HistoryWriter {
   }
 
   /**
-   * Ends the history of a checkpoint. Its run becomes valid when the transaction commits. Runs whose versions all
-   * died at or before the horizon are deleted.
+   * Ends the history of a checkpoint. Its run becomes valid when the transaction commits. Runs
+   * whose versions all died at or before the horizon are deleted.
    */
   public void endCheckpoint(TablesWriter writer, long horizon) {
     List<Run> runs = new ArrayList<>();

@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Rules out most of the keys that a run does not contain. It is a Bloom
- * filter in blocks of one cache line, so a query costs one memory access (Putze, Sanders, Singler:
- * "Cache-, Hash- and Space-Efficient Bloom Filters", 2007). With ten bits per key, about one answer
- * in fifty is a false positive.
+ * Rules out most of the keys that a run does not contain. It is a Bloom filter in blocks of one
+ * cache line, so a query costs one memory access (Putze, Sanders, Singler: "Cache-, Hash- and
+ * Space-Efficient Bloom Filters", 2007). With ten bits per key, about one answer in fifty is a
+ * false positive.
  *
  * <p>Immutable once filled.
  */
@@ -58,7 +58,7 @@ final class KeyFilter {
     return true;
   }
 
-  /** Chooses the cache line by the upper 32 bits, which the probes hardly use. */
+  /** Chooses the cache line from a remixed hash, so that it is independent of the probes. */
   private int line(long keyHash) {
     long lineCount = words.length / WORDS_PER_LINE;
     long spread = (keyHash * 0x9e3779b97f4a7c15L) >>> 32;

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 
 /**
  * Iterates over the rows of a run to find those that were visible at a revision. Every move returns
- * whether the walk is on a row, and {@link #isVisible} says whether that row was visible. It
- * also stops at invisible rows, because a caller that merges several walks may not need to look
- * further. An empty key means no bound. Confined to one thread.
+ * whether the walk is on a row, and {@link #isVisible} says whether that row was visible. It also
+ * stops at invisible rows, because a caller that merges several walks may not need to look further.
+ * An empty key means no bound. Confined to one thread.
  */
 public final class RunWalk implements AutoCloseable {
   /** After this many steps from row to row, a search is cheaper. */

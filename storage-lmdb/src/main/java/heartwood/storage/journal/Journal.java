@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The caller may also keep a full file, and read parts of its records later. Such files are not
  * overwritten, and have no records for {@link #recover}.
  *
- * <p>Like every write-ahead log, the journal cannot tell a last record that was damaged on disk from one
- * that was never finished. It also assumes that a torn write of a page leaves those 512-byte blocks
- * intact whose contents did not change.
+ * <p>Like every write-ahead log, the journal cannot tell a last record that was damaged on disk
+ * from one that was never finished. It also assumes that a torn write of a page leaves those
+ * 512-byte blocks intact whose contents did not change.
  */
 public final class Journal implements AutoCloseable {
   /** The default size of each file. */
@@ -154,8 +154,8 @@ public final class Journal implements AutoCloseable {
   /**
    * Writes a record and waits until it is durable.
    *
-   * @param record room for the header at position 0, then the body, up to the limit; preferably a direct
-   *     buffer
+   * @param record room for the header at position 0, then the body, up to the limit; preferably a
+   *     direct buffer
    * @return the sequence number of the record
    */
   public long append(ByteBuffer record) throws IOException {
@@ -191,7 +191,10 @@ public final class Journal implements AutoCloseable {
     return bodyPosition;
   }
 
-  /** The sequence number of the last record. Right after {@link #recover}, it is the number that recovery skipped. */
+  /**
+   * The sequence number of the last record. Right after {@link #recover}, it is the number that
+   * recovery skipped.
+   */
   public long lastSequence() {
     return lastSequence;
   }
@@ -235,7 +238,10 @@ public final class Journal implements AutoCloseable {
     return lastSequence;
   }
 
-  /** Like {@link #recover(long, Set, Consumer)}, for a caller that keeps no files. The caller may then write without calling {@link #turn}. */
+  /**
+   * Like {@link #recover(long, Set, Consumer)}, for a caller that keeps no files. The caller may
+   * then write without calling {@link #turn}.
+   */
   public long recover(long safeSequence, Consumer<ByteBuffer> bodies) {
     long sequence = recover(safeSequence, Set.of(), bodies);
     turn();

@@ -28,7 +28,9 @@ final class JournalWriter implements AutoCloseable {
   /** Writes begin and end at multiples of this. */
   private final int unitBytes;
 
-  /** Holds the file's bytes starting at {@link #bufferOffset}. They end at the buffer's position. */
+  /**
+   * Holds the file's bytes starting at {@link #bufferOffset}. They end at the buffer's position.
+   */
   private final ByteBuffer buffer;
 
   private long bufferOffset;

@@ -4,9 +4,12 @@ import heartwood.raft.message.LogEntry;
 import java.util.List;
 
 /**
- * Decides which payloads stay in the journal, instead of being copied to LMDB. A file can only be kept whole, so enough of it must be large payloads. Otherwise many small entries would be stored twice.
+ * Decides which payloads stay in the journal, instead of being copied to LMDB. A file can only be
+ * kept whole, so enough of it must be large payloads. Otherwise many small entries would be stored
+ * twice.
  *
- * @param leastPayloadBytes the smallest payload that may stay; LMDB would need whole pages for such a payload
+ * @param leastPayloadBytes the smallest payload that may stay; LMDB would need whole pages for such
+ *     a payload
  * @param leastShare the share of a file that such payloads must fill
  */
 record KeepRule(int leastPayloadBytes, double leastShare) {

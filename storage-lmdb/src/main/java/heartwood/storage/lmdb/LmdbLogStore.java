@@ -374,7 +374,9 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     return index >= tailFirst ? inTail : inTail + table.bytesBetween(index, tailFirst - 1);
   }
 
-  /** Switches the journal to another file, after waiting for the previous move to LMDB to finish. */
+  /**
+   * Switches the journal to another file, after waiting for the previous move to LMDB to finish.
+   */
   private void turn() {
     awaitMoved();
     List<JournaledEntry> entries = dirtyEntries();
@@ -422,7 +424,10 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     }
   }
 
-  /** Prepares the next journal file. Returns false if the disk has no room for it; LMDB's file may still have free space. */
+  /**
+   * Prepares the next journal file. Returns false if the disk has no room for it; LMDB's file may
+   * still have free space.
+   */
   private boolean isTurnPrepared(int full, int next) {
     try {
       journal.prepareTurn(keptFilesAnd(full, next));

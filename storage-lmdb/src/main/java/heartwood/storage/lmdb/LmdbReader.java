@@ -16,7 +16,8 @@ final class LmdbReader implements TablesReader {
   private final KeyBuffer keyBuffer = new KeyBuffer();
 
   /**
-   * The most recently closed cursor, kept for reuse. Most scans are short and cost less than opening a cursor.
+   * The most recently closed cursor, kept for reuse. Most scans are short and cost less than
+   * opening a cursor.
    */
   private @Nullable Cursor<ByteBuffer> idleCursor;
 

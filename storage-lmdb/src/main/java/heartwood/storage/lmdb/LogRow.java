@@ -25,8 +25,8 @@ import java.util.zip.CRC32C;
  *   chain of the base: the value in its former row; after a reset, mix(index, term)
  * </pre>
  *
- * <p>Version 1 contains the payload. Version 2 contains its location in the journal: file(4) position(4)
- * length(4).
+ * <p>Version 1 contains the payload. Version 2 contains its location in the journal: file(4)
+ * position(4) length(4).
  *
  * <p>The checksum detects a damaged entry. The chain detects an intact entry that does not belong
  * after the one before it, such as a page of an older write. Stateless.

@@ -60,7 +60,9 @@ final class LogTable implements AutoCloseable {
   /** Chain value of the last entry, or of the base if there are no entries; guarded by this. */
   private long lastChain;
 
-  /** The journal files in use. A file is released only after its entries have left {@link #view}. */
+  /**
+   * The journal files in use. A file is released only after its entries have left {@link #view}.
+   */
   private volatile KeptFiles files;
 
   /** Set once a write has failed, here or in the journal. Then all later writes fail. */

@@ -32,7 +32,10 @@ final class LogTail {
     return firstIndex;
   }
 
-  /** Adds entries, replacing all entries at or after the first new index. That index must not leave a gap in the log. */
+  /**
+   * Adds entries, replacing all entries at or after the first new index. That index must not leave
+   * a gap in the log.
+   */
   synchronized void put(List<JournaledEntry> added) {
     long first = added.get(0).entry().index();
     if (first <= firstIndex) {

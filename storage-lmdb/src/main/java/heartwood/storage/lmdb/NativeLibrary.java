@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads LMDB's native library and leaves no file behind. The binding unpacks the library into a
- * temporary file, and deletes it only when the JVM exits normally. Each crash would therefore leave a file behind.
+ * temporary file, and deletes it only when the JVM exits normally. Each crash would therefore leave
+ * a file behind.
  *
  * <p>Thread-safe.
  */

@@ -69,7 +69,10 @@ final class CheckpointDriver {
   /** Why a checkpoint or a merge has failed. Never reset. */
   private volatile @Nullable Throwable failure;
 
-  /** Rolls back a checkpoint that a crash interrupted, then reads how far the log has been applied in the tables. */
+  /**
+   * Rolls back a checkpoint that a crash interrupted, then reads how far the log has been applied
+   * in the tables.
+   */
   CheckpointDriver(
       Tables tables,
       RunTables runTables,

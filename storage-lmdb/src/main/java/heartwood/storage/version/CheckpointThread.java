@@ -40,7 +40,8 @@ final class CheckpointThread implements Runnable {
   private long workingSince;
 
   /**
-   * @param isBehind whether a checkpoint that has completed this fraction must continue without pauses
+   * @param isBehind whether a checkpoint that has completed this fraction must continue without
+   *     pauses
    */
   CheckpointThread(CheckpointDriver driver, DoublePredicate isBehind) {
     this.driver = driver;

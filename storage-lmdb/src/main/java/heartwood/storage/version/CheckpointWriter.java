@@ -257,7 +257,10 @@ final class CheckpointWriter implements AutoCloseable {
     return true;
   }
 
-  /** Preserves the version of the row that the tables hold, and collects its versions from the overlay. */
+  /**
+   * Preserves the version of the row that the tables hold, and collects its versions from the
+   * overlay.
+   */
   private void beginRow(TablesWriter writer, byte[] key) {
     boolean hasPast = isRemembered && target.kinds.hasPast(key);
     versionsLeft = 0;
@@ -318,7 +321,8 @@ final class CheckpointWriter implements AutoCloseable {
   }
 
   /**
-   * Writes a version that another one has replaced, if the history keeps it. Returns whether it was written.
+   * Writes a version that another one has replaced, if the history keeps it. Returns whether it was
+   * written.
    */
   private boolean writeDead(
       TablesWriter writer, int endedBy, byte[] key, long born, ByteBuffer value) {

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MetaRows {
   /**
-   * Since version 3 every row of every table has a checksum after its value. Each later version has the same layout and only records that newer rules were used to apply entries: see {@link VersionedStore#rules}.
+   * Since version 3 every row of every table has a checksum after its value. Each later version has
+   * the same layout and only records that newer rules were used to apply entries: see {@link
+   * VersionedStore#rules}.
    */
   private static final int FIRST_FORMAT = 3;
 

@@ -17,7 +17,10 @@ final class Prefetch {
 
   private static final int CACHE_LINE_BYTES = 64;
 
-  /** The number of versions fetched per row at most. Only a few hot keys have more, so few waits would overlap. */
+  /**
+   * The number of versions fetched per row at most. Only a few hot keys have more, so few waits
+   * would overlap.
+   */
   private static final int MAX_DEPTH = 32;
 
   private final int[] rows = new int[ROWS];
@@ -39,7 +42,9 @@ final class Prefetch {
     fetchKeys(overlay);
   }
 
-  /** Prefetches the keys and versions of the rows, starting at a cursor. The cursor does not move. */
+  /**
+   * Prefetches the keys and versions of the rows, starting at a cursor. The cursor does not move.
+   */
   void allVersions(Overlay overlay, OverlayCursor from) {
     count = from.peekRows(rows);
     fetchKeys(overlay);

@@ -3,8 +3,8 @@ package heartwood.storage.version;
 import java.nio.ByteBuffer;
 
 /**
- * One of the ordered layers that a scan merges. Every move returns whether the source is on a
- * row. The row may be a deletion, which hides the layers below. Confined to one thread.
+ * One of the ordered layers that a scan merges. Every move returns whether the source is on a row.
+ * The row may be a deletion, which hides the layers below. Confined to one thread.
  */
 interface RowSource extends AutoCloseable {
   /**

@@ -48,7 +48,10 @@ final class UnfinishedCheckpoint {
     }
   }
 
-  /** Whether a checkpoint was interrupted. Checks every kind of data, because the first slices may have written only one kind. */
+  /**
+   * Whether a checkpoint was interrupted. Checks every kind of data, because the first slices may
+   * have written only one kind.
+   */
   private static boolean isThere(Tables tables, CheckpointWriter.Target target) {
     try (TablesView view = tables.read()) {
       long revision = MetaRows.applied(view, target.meta()).revision();

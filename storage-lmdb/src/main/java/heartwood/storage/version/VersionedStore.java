@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VersionedStore implements Store {
   /**
-   * The default memory limit for overlays. Each of the two gets half: 64 MiB hold about 270,000 rows of 100 bytes. A
-   * checkpoint of that many random rows writes each page of a table of a million rows once. A
-   * smaller overlay would write as many pages for fewer rows.
+   * The default memory limit for overlays. Each of the two gets half: 64 MiB hold about 270,000
+   * rows of 100 bytes. A checkpoint of that many random rows writes each page of a table of a
+   * million rows once. A smaller overlay would write as many pages for fewer rows.
    */
   public static final long DEFAULT_OVERLAY_BYTES = 128L << 20;
 
@@ -191,8 +191,8 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * Like {@link #open}, but without a thread, for the simulation. Its driver must call {@link #maybeCheckpoint}
-   * and {@link #maybeMerge}.
+   * Like {@link #open}, but without a thread, for the simulation. Its driver must call {@link
+   * #maybeCheckpoint} and {@link #maybeMerge}.
    */
   public static VersionedStore openStepped(
       Tables tables, RowKinds kinds, long overlayLimitBytes, LongSupplier durableLogIndex) {
@@ -417,7 +417,11 @@ public final class VersionedStore implements Store {
     return rules;
   }
 
-  /** Switches to newer rules, starting with the entry being applied. A checkpoint follows at once, so that an older release detects the change before it replays such an entry. Called on the apply thread. */
+  /**
+   * Switches to newer rules, starting with the entry being applied. A checkpoint follows at once,
+   * so that an older release detects the change before it replays such an entry. Called on the
+   * apply thread.
+   */
   public void takeRules(int newRules) {
     if (newRules < rules || newRules > LAST_RULES) {
       throw new IllegalArgumentException(
@@ -567,8 +571,8 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * Whether a checkpoint that has completed this fraction must continue without pauses. It should be
-   * complete when the next overlay has used four fifths of its share. Any thread.
+   * Whether a checkpoint that has completed this fraction must continue without pauses. It should
+   * be complete when the next overlay has used four fifths of its share. Any thread.
    */
   private boolean isBehind(double done) {
     return isFull() || done <= 1.25 * view.active.filledShare(overlayLimitBytes / 2);

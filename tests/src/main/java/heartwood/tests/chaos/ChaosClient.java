@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that sends commands, waits, records the replies, and switches to another node when one does
- * not answer. Every second client uses proxy ports, and the others follow redirects. Every third
- * sends several commands at once, on proxy ports sometimes as a transaction. Some commands run in a
- * script. Some commands wait for elements of queues, and other clients end such waits. Each client
- * has its own thread.
+ * A client that sends commands, waits, records the replies, and switches to another node when one
+ * does not answer. Every second client uses proxy ports, and the others follow redirects. Every
+ * third sends several commands at once, on proxy ports sometimes as a transaction. Some commands
+ * run in a script. Some commands wait for elements of queues, and other clients end such waits.
+ * Each client has its own thread.
  */
 final class ChaosClient implements Runnable {
   private static final Duration REPLY_TIMEOUT = Duration.ofMillis(2500);
@@ -147,7 +147,8 @@ final class ChaosClient implements Runnable {
   }
 
   /**
-   * @param invokeNanos a time before the requests were generated, because sorted set scores are assigned in the order of generation
+   * @param invokeNanos a time before the requests were generated, because sorted set scores are
+   *     assigned in the order of generation
    */
   private void ask(RawConnection open, List<Request> requests, long invokeNanos) {
     int openPort = port;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * The sequence of faults of a run, decided only by a seed. A fault aimed at the leader hits whichever node leads when the fault begins. Immutable.
+ * The sequence of faults of a run, decided only by a seed. A fault aimed at the leader hits
+ * whichever node leads when the fault begins. Immutable.
  */
 record FaultPlan(List<Fault> faults) {
   private static final int MIN_HOLD_MILLIS = 400;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Requests for two queues at a time, and for a third one that elements are moved to. A sorted set
  * and a stream are queues too. Stateless.
  *
- * <p>Some clients wait for an element without a timeout, and disconnect if no reply arrives for a while.
+ * <p>Some clients wait for an element without a timeout, and disconnect if no reply arrives for a
+ * while.
  */
 final class QueueRequests {
   private static final int QUEUES = 2;

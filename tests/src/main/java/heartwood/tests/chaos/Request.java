@@ -87,7 +87,8 @@ record Request(
   }
 
   /**
-   * Converts a read with {@code AT now} to an ordinary read, so that it is also checked for linearizability.
+   * Converts a read with {@code AT now} to an ordinary read, so that it is also checked for
+   * linearizability.
    *
    * @return null if the reply is not about the present
    */

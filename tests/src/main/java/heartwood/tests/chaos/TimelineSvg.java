@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Draws a run: faults as coloured bars, above them the successful operations per 100 ms, and a latency chart underneath. Stateless.
+ * Draws a run: faults as coloured bars, above them the successful operations per 100 ms, and a
+ * latency chart underneath. Stateless.
  */
 final class TimelineSvg {
   private static final int WIDTH = 1400;
@@ -89,7 +90,10 @@ final class TimelineSvg {
     label(TOP + CHART, "0");
   }
 
-  /** Draws the latency of successful operations, p50 and p99 of each half second, on a logarithmic scale. */
+  /**
+   * Draws the latency of successful operations, p50 and p99 of each half second, on a logarithmic
+   * scale.
+   */
   private void latency() {
     int top = TOP + CHART + GAP;
     List<List<Long>> latencies = new ArrayList<>();

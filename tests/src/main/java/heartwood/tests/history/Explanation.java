@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why an operation fits no valid order, from what is known about its result. Stateless. */
+/**
+ * Explains why an operation fits no valid order, from what is known about its result. Stateless.
+ */
 final class Explanation {
   private Explanation() {}
 

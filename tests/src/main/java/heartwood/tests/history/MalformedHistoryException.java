@@ -2,7 +2,10 @@ package heartwood.tests.history;
 
 import java.io.IOException;
 
-/** Thrown when a file is not a valid history, or has an unsupported version. The message names the line. Immutable. */
+/**
+ * Thrown when a file is not a valid history, or has an unsupported version. The message names the
+ * line. Immutable.
+ */
 public final class MalformedHistoryException extends IOException {
   private static final long serialVersionUID = 1L;
 

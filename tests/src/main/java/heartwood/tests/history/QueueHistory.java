@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Then the operation that took it had begun by that time. If no client has the element, the
- * result of that operation must be unknown, and each such operation explains only one missing element.
+ * result of that operation must be unknown, and each such operation explains only one missing
+ * element.
  *
  * <p>[1] Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", 2013.
  */

@@ -12,12 +12,13 @@ import java.util.TreeSet;
 /**
  * Searches for an order of one object's operations that explains all results. Confined.
  *
- * <p>This is the search of Wing and Gong [1] with Lowe's memoization and lazy ordering [2]. It goes through
- * time event by event. An operation gets its place in the order as late as possible: when its own
- * end comes, or the end of an operation that must follow it. A configuration consists of the event,
- * the pending operations that have a place, the number of placed unknown operations of each class,
- * and the state. So it stays small however long the history is, and when nothing is pending only
- * the state is left. The search always starts with the operation that is ending, so it rarely backtracks in a history without faults.
+ * <p>This is the search of Wing and Gong [1] with Lowe's memoization and lazy ordering [2]. It goes
+ * through time event by event. An operation gets its place in the order as late as possible: when
+ * its own end comes, or the end of an operation that must follow it. A configuration consists of
+ * the event, the pending operations that have a place, the number of placed unknown operations of
+ * each class, and the state. So it stays small however long the history is, and when nothing is
+ * pending only the state is left. The search always starts with the operation that is ending, so it
+ * rarely backtracks in a history without faults.
  *
  * <p>It skips four kinds of steps, because they cannot help: (1) delaying a pending operation that
  * fits now and changes nothing: everything that can follow without it can follow with it. (2)
@@ -119,8 +120,8 @@ final class Search {
   }
 
   /**
-   * Places all operations that fit and change nothing. One of them may allow the next to be placed. A
-   * SET is left out, because it stands for any unread value and would change something later.
+   * Places all operations that fit and change nothing. One of them may allow the next to be placed.
+   * A SET is left out, because it stands for any unread value and would change something later.
    */
   private long placeIdle(int event, long placedBefore, String state) {
     long placed = placedBefore;

@@ -1,7 +1,7 @@
 /**
- * Records the requests of clients and their replies, and checks that a single server that
- * never fails could have given the same answers. This is linearizability for each key. It is exact
- * about commands that were not executed, and about unknown results.
+ * Records the requests of clients and their replies, and checks that a single server that never
+ * fails could have given the same answers. This is linearizability for each key. It is exact about
+ * commands that were not executed, and about unknown results.
  *
  * <pre>
  *   HistoryFile ──Operation…──► HistoryChecker ──one key──► KeyHistory ──events──► Search ──► Verdict

@@ -21,7 +21,8 @@ public final class Await {
   }
 
   /**
-   * Like {@link #until(String, Duration, BooleanSupplier)}, but builds the description only on failure.
+   * Like {@link #until(String, Duration, BooleanSupplier)}, but builds the description only on
+   * failure.
    *
    * @param what describes the progress, for the message of a failure
    */

@@ -97,7 +97,9 @@ public final class ClusterLayout {
   }
 
   /**
-   * Like {@link #create}, but uses the given directory and never deletes it. The nodes do not listen on their announced peer ports: a proxy forwards {@link MemberAddress#peerPort} to {@link #peerPort}.
+   * Like {@link #create}, but uses the given directory and never deletes it. The nodes do not
+   * listen on their announced peer ports: a proxy forwards {@link MemberAddress#peerPort} to {@link
+   * #peerPort}.
    */
   public static ClusterLayout mapped(Path directory, int nodeCount, String... moreFlags) {
     return of(directory, false, nodeCount, true, moreFlags);

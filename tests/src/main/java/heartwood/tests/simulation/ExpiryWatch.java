@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that expired values do not come back: once a read has shown that a value is gone, no later read may find it. Each value is written only once, so it does not matter whether
- * it was replaced, deleted or expired. Confined to the simulation.
+ * Checks that expired values do not come back: once a read has shown that a value is gone, no later
+ * read may find it. Each value is written only once, so it does not matter whether it was replaced,
+ * deleted or expired. Confined to the simulation.
  */
 final class ExpiryWatch {
   private static final class Life {

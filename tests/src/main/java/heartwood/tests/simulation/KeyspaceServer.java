@@ -179,7 +179,8 @@ final class KeyspaceServer implements SimServer {
   }
 
   /**
-   * The tables as the next process finds them. Sometimes the last commit is lost, if the log still has the entries to redo it.
+   * The tables as the next process finds them. Sometimes the last commit is lost, if the log still
+   * has the entries to redo it.
    */
   private MemoryTables survivors() {
     if (random.chance(plan.stateLossChance())) {

@@ -18,7 +18,8 @@ import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 
 /**
- * One connection that sends puts and gets to etcd over gRPC. Each request is a Protocol Buffers message on its own HTTP/2 stream. Confined to its event loop.
+ * One connection that sends puts and gets to etcd over gRPC. Each request is a Protocol Buffers
+ * message on its own HTTP/2 stream. Confined to its event loop.
  */
 final class EtcdClient extends ChannelInboundHandlerAdapter {
   private static final int KEY = 0x0a;

@@ -23,8 +23,8 @@ interface KeyChoice {
   }
 
   /**
-   * Chooses a few keys much more often than the others: the key of rank n with a probability in proportion
-   * to {@code 1 / n^0.99}, as in YCSB. The ranks are scattered over all keys.
+   * Chooses a few keys much more often than the others: the key of rank n with a probability in
+   * proportion to {@code 1 / n^0.99}, as in YCSB. The ranks are scattered over all keys.
    *
    * <p>Drawn by the method of Gray et al., "Quickly Generating Billion-Record Synthetic Databases",
    * SIGMOD 1994.

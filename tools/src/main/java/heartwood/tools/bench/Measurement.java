@@ -8,7 +8,8 @@ import org.HdrHistogram.Histogram;
  * @param perSecond replies per second, not counting errors
  * @param latencies in nanoseconds
  * @param errors replies that were errors, warm-up included
- * @param problem the first error message, or a note that connections were lost; empty if all went well
+ * @param problem the first error message, or a note that connections were lost; empty if all went
+ *     well
  * @param usage the server's resource usage per request
  */
 record Measurement(

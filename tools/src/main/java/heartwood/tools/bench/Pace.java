@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides when a client sends its requests. Confined to the client's event loop.
  *
- * <p>In a closed loop the next requests follow when all replies have arrived. In an open loop they are
- * due at fixed times, whether or not the server keeps up, and their latency counts from the time
- * when they were due: a server that stalls for a second is charged for all requests that clients would have sent in that second (coordinated omission).
+ * <p>In a closed loop the next requests follow when all replies have arrived. In an open loop they
+ * are due at fixed times, whether or not the server keeps up, and their latency counts from the
+ * time when they were due: a server that stalls for a second is charged for all requests that
+ * clients would have sent in that second (coordinated omission).
  */
 final class Pace {
   private final Tally tally;

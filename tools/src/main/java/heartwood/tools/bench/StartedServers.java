@@ -11,7 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers that a run has started, and their directory. They are cleaned up when the run ends. This includes Ctrl-C, which does not reach the nodes themselves. Thread-safe.
+ * The servers that a run has started, and their directory. They are cleaned up when the run ends.
+ * This includes Ctrl-C, which does not reach the nodes themselves. Thread-safe.
  */
 final class StartedServers implements AutoCloseable {
   private final Path directory;

@@ -33,7 +33,8 @@ public final class ClusterFiles {
   public static final int MAX_NODES = 9;
 
   /**
-   * With {@code --dev} the log is kept so short that a follower soon needs a snapshot, which lets users watch a snapshot transfer.
+   * With {@code --dev} the log is kept so short that a follower soon needs a snapshot, which lets
+   * users watch a snapshot transfer.
    */
   public static final long DEV_LOG_BYTES = 1024 * 1024;
 

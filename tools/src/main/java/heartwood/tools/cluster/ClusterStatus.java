@@ -86,7 +86,8 @@ record ClusterStatus(
   }
 
   /**
-   * The numbers of all members, by their addresses for clients. Members that did not reply are included.
+   * The numbers of all members, by their addresses for clients. Members that did not reply are
+   * included.
    */
   private static Map<String, Integer> numbers(ClusterSight sight) {
     Map<String, Integer> numbers = new HashMap<>();

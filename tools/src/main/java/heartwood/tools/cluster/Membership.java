@@ -35,8 +35,9 @@ final class Membership {
 
   /**
    * Asks the leader to change a member. Returns false if the caller should try again. A final
-   * refusal counts as success if the node is already in the requested state. In that case an earlier, interrupted attempt made the change, because a leader refuses in this way only when no other change is in
-   * progress.
+   * refusal counts as success if the node is already in the requested state. In that case an
+   * earlier, interrupted attempt made the change, because a leader refuses in this way only when no
+   * other change is in progress.
    *
    * @param isMember whether the node is a member after the change
    */

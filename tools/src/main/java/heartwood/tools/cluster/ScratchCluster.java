@@ -5,10 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * A temporary cluster. The caller deletes the directory. Confined to one
- * thread.
- */
+/** A temporary cluster. The caller deletes the directory. Confined to one thread. */
 public final class ScratchCluster implements AutoCloseable {
   private static final int FIRST_PORT = 10_000;
   private static final int LAST_PORT = 30_000;

@@ -1,5 +1,5 @@
 /**
- * Shared by all commands: exit codes, failures with a message, durations, JSON, tables.
+ * Shared by all commands: exit codes, failures with a message, durations, tables.
  *
  * <p>Knows only picocli and the JDK. No threads. Begin with {@link
  * heartwood.tools.console.ExitCode}.

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The newest entries of all logs, drawn to one scale: each character is a cell of one or more entries.
- * Immutable.
+ * The newest entries of all logs, drawn to one scale: each character is a cell of one or more
+ * entries. Immutable.
  */
 final class LogLanes {
   /** The characters used to draw terms. Consecutive terms get different characters. */

@@ -10,7 +10,8 @@ import heartwood.server.keyspace.ScoredMember;
 import heartwood.server.keyspace.SortedSetValue;
 
 /**
- * The blocking commands on sorted sets. As with {@link BlockingListCommands}, these methods never wait.
+ * The blocking commands on sorted sets. As with {@link BlockingListCommands}, these methods never
+ * wait.
  */
 final class BlockingSortedSetCommands {
   private BlockingSortedSetCommands() {}

@@ -8,8 +8,9 @@ import heartwood.server.keyspace.Keyspace;
 /**
  * Limits what a command gathers in memory before it replies or writes. Confined to one command.
  *
- * <p>The limit for a read depends on this node's memory. A command that writes, and a read inside a transaction
- * or a script that may write, must fail on all nodes or on none, however much memory each has.
+ * <p>The limit for a read depends on this node's memory. A command that writes, and a read inside a
+ * transaction or a script that may write, must fail on all nodes or on none, however much memory
+ * each has.
  */
 final class FoundBytes {
   private static final long MAX_IN_WRITE = 128 << 20;

@@ -3,8 +3,9 @@ package heartwood.server.command.data;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A cell of a grid of {@code 2^step} columns and rows over the map. Its number interleaves the bits of column and row, so the numbers of cells within a larger cell are consecutive. The
- * number of the finest cell around a place is the place's score in a sorted set. Immutable.
+ * A cell of a grid of {@code 2^step} columns and rows over the map. Its number interleaves the bits
+ * of column and row, so the numbers of cells within a larger cell are consecutive. The number of
+ * the finest cell around a place is the place's score in a sorted set. Immutable.
  *
  * <pre>
  *   number   column bit 25 │ row bit 25 │ column bit 24 │ …        step 26: 52 bits

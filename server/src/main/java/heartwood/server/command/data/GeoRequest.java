@@ -8,8 +8,8 @@ import heartwood.server.keyspace.SortedSetValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of GEOSEARCH, GEORADIUS and related commands. The arguments are checked in Redis' order,
- * and a missing member is an error only if the sorted set exists. Confined to one command.
+ * The arguments of GEOSEARCH, GEORADIUS and related commands. The arguments are checked in Redis'
+ * order, and a missing member is an error only if the sorted set exists. Confined to one command.
  */
 final class GeoRequest {
   /** How a command names the area. */

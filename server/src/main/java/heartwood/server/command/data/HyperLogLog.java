@@ -4,7 +4,8 @@ import heartwood.server.command.CommandException;
 import java.util.Arrays;
 
 /**
- * A HyperLogLog, which estimates how many different elements it was given. It uses the same byte format as Redis. Confined to one command.
+ * A HyperLogLog, which estimates how many different elements it was given. It uses the same byte
+ * format as Redis. Confined to one command.
  *
  * <pre>
  *   offset  bytes

@@ -5,8 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registers of a small {@link HyperLogLog}, run-length encoded after its header.
- * Stateless.
+ * The registers of a small {@link HyperLogLog}, run-length encoded after its header. Stateless.
  *
  * <pre>
  *   00xxxxxx            x + 1 registers are 0
@@ -95,8 +94,8 @@ final class SparseRegisters {
   }
 
   /**
-   * Raises a register to {@code value} if it is lower. Returns the changed bytes; the same array if nothing changes; or
-   * null if the HyperLogLog must become dense.
+   * Raises a register to {@code value} if it is lower. Returns the changed bytes; the same array if
+   * nothing changes; or null if the HyperLogLog must become dense.
    */
   static byte @Nullable [] raise(byte[] bytes, int register, int value) {
     if (value > MAX_VALUE) {

@@ -181,8 +181,9 @@ final class StreamClaimCommands {
 
   /**
    * XAUTOCLAIM key group consumer min-idle-time start [COUNT count] [JUSTID]: gives the consumer
-   * entries that have been pending for at least min-idle-time. Replies with the id where the next call should begin,
-   * the entries, and the ids of pending entries that are no longer in the stream.
+   * entries that have been pending for at least min-idle-time. Replies with the id where the next
+   * call should begin, the entries, and the ids of pending entries that are no longer in the
+   * stream.
    */
   private static void xautoclaim(Arguments args, Keyspace keyspace, ReplySink reply) {
     long minIdle = requireMinIdle(args, "XAUTOCLAIM");

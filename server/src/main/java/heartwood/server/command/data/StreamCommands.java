@@ -41,7 +41,8 @@ final class StreamCommands {
 
   /**
    * XADD key [NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field value
-   * [field value ...]: replies with the entry's id, or with null if there is no stream and NOMKSTREAM is given.
+   * [field value ...]: replies with the entry's id, or with null if there is no stream and
+   * NOMKSTREAM is given.
    */
   private static void xadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     TrimRequest trim = TrimRequest.parse(args, true);

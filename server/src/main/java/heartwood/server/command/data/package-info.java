@@ -6,8 +6,8 @@
  * node must compute the same bytes. Time and random numbers come from {@code CommandContext}, which
  * the leader stamped into the entry.
  *
- * <p>A new type gets a value class in {@code keyspace} (how it is laid out in ordered rows), a {@code
- * …Commands} class here, a command file among the resources, and a line in {@link
+ * <p>A new type gets a value class in {@code keyspace} (how it is laid out in ordered rows), a
+ * {@code …Commands} class here, a command file among the resources, and a line in {@link
  * heartwood.server.command.data.DataCommands}. Begin with {@code HashCommands}.
  */
 @NullMarked

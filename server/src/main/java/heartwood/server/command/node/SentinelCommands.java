@@ -189,7 +189,8 @@ final class SentinelCommands {
   }
 
   /**
-   * SENTINEL IS-MASTER-DOWN-BY-ADDR ip port current-epoch runid: replies with 1 if this node cannot reach that member. It never votes, because the nodes elect their leader among themselves.
+   * SENTINEL IS-MASTER-DOWN-BY-ADDR ip port current-epoch runid: replies with 1 if this node cannot
+   * reach that member. It never votes, because the nodes elect their leader among themselves.
    */
   private void isDown(Arguments args, Connection connection, ReplySink reply) {
     String address = args.text(2) + ":" + Numbers.requireInt(args, 3);

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the reply of a command that a script calls into a Lua value. Confined to the
- * thread of the script.
+ * Converts the reply of a command that a script calls into a Lua value. Confined to the thread of
+ * the script.
  *
  * <p>A command must not fail because of its reply, so this sink never throws. It stops keeping
  * values when the script's budget runs out, and {@link #take} then throws.

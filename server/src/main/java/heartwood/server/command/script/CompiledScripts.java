@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of recently used compiled scripts. It only saves time: a script that is missing here
- * is compiled again from the text in the state. Thread-safe.
+ * A cache of recently used compiled scripts. It only saves time: a script that is missing here is
+ * compiled again from the text in the state. Thread-safe.
  */
 final class CompiledScripts {
   /** Compiled, a script takes about sixteen times the bytes of its text. */
@@ -21,7 +21,8 @@ final class CompiledScripts {
   /**
    * The compiled form of a text.
    *
-   * @param text is compared with the script that is found, because two texts can have the same SHA-1
+   * @param text is compared with the script that is found, because two texts can have the same
+   *     SHA-1
    */
   synchronized @Nullable Script find(byte[] sha1, ByteBuffer text) {
     Script script = scripts.get(ByteBuffer.wrap(sha1));

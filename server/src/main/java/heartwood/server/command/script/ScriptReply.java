@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes what a script returns as the client's reply, by the rules of Redis: a number loses its
- * fraction, an array ends at its first nil, and some tables with one field have a special meaning. Confined
- * to the thread of the script.
+ * fraction, an array ends at its first nil, and some tables with one field have a special meaning.
+ * Confined to the thread of the script.
  *
- * <p>Each value is charged to the script's budget, because a small table can contain itself many times.
+ * <p>Each value is charged to the script's budget, because a small table can contain itself many
+ * times.
  */
 final class ScriptReply {
   private static final LuaString ERR = LuaString.of("err");

@@ -4,8 +4,8 @@ import heartwood.lua.Sandbox;
 
 /**
  * A thread whose stack has room for the deepest calls that a script may make. The threads that run
- * commands are such threads. Call depth is limited by a counter, so a smaller stack would not change
- * what a script does: it would stop the node.
+ * commands are such threads. Call depth is limited by a counter, so a smaller stack would not
+ * change what a script does: it would stop the node.
  */
 public final class ScriptThread extends Thread {
   public ScriptThread(Runnable task, String name) {

@@ -2,10 +2,10 @@
  * Scripts in Lua: EVAL and its relatives, SCRIPT, and what a script can call.
  *
  * <p>A script that may write is one command of the log. Every node runs it when it applies the
- * entry, as one revision with one time, and every node must compute the same result. The interpreter is
- * deterministic (module {@code lua}); all else that a script sees comes from the keyspace and its
- * context. Nothing here may depend on the node, and what is kept between runs must not be visible
- * to scripts.
+ * entry, as one revision with one time, and every node must compute the same result. The
+ * interpreter is deterministic (module {@code lua}); all else that a script sees comes from the
+ * keyspace and its context. Nothing here may depend on the node, and what is kept between runs must
+ * not be visible to scripts.
  *
  * <pre>
  *   ScriptCommands     arguments; which script; the errors before it runs

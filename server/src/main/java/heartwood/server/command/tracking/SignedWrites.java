@@ -15,7 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.EnumSet;
 
 /**
- * Internal commands that carry a write and identify its sender. A NOLOOP client is therefore not notified of its own changes, even if another node is the leader.
+ * Internal commands that carry a write and identify its sender. A NOLOOP client is therefore not
+ * notified of its own changes, even if another node is the leader.
  *
  * <pre>
  *   argument 0   "sign"
@@ -44,9 +45,7 @@ public record SignedWrites(CommandSpec adding, CommandSpec freeing) {
     return new SignedWrites(table.requireId(ADDING), table.requireId(FREEING));
   }
 
-  /**
-   * Whether a command can be signed. Audited commands and blocking commands cannot.
-   */
+  /** Whether a command can be signed. Audited commands and blocking commands cannot. */
   public boolean canSign(CommandSpec spec) {
     return spec.isWrite()
         && spec.blocking() == null

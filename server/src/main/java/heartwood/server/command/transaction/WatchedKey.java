@@ -3,7 +3,8 @@ package heartwood.server.command.transaction;
 /**
  * A key that a transaction depends on. Immutable; the array is not changed.
  *
- * @param revision the revision of the key's last write at the time of WATCH; 0 if the key did not exist
+ * @param revision the revision of the key's last write at the time of WATCH; 0 if the key did not
+ *     exist
  */
 public record WatchedKey(int database, byte[] key, long revision) {
   /** The encoded size of a watched key, not counting the key itself. */
