@@ -34,9 +34,6 @@ final class ReplyPace {
           "zpopmin",
           "zpopmax",
           "zmpop",
-          "sort",
-          "georadius",
-          "georadiusbymember",
           "xreadgroup",
           "xclaim",
           "xautoclaim");
