@@ -190,7 +190,9 @@ public final class DiskSpace implements AutoCloseable {
         + reusableBytes
         + " free in the file of the state (disk-min-free is "
         + mark
-        + ")";
+        + ", of which "
+        + reserve(mark)
+        + " must be free outside that file)";
   }
 
   public boolean isLow() {

@@ -56,7 +56,7 @@ class DiskSpaceTest {
 
     space.look(MARK / 8 - 1);
 
-    assertThat(space.isLow()).isTrue();
+    assertThat(space.refusal()).contains("400 must be free outside that file");
   }
 
   @Test

@@ -52,7 +52,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
 
   private volatile KeepRule keepRule = KeepRule.USUAL;
 
-  /** Moves the entries of a full journal file to LMDB. */
+  /** Moves the entries of a full journal file to LMDB, and deletes spare files. */
   private final ExecutorService mover;
 
   /** The log after the last write; replaced only under this monitor. */
@@ -64,8 +64,11 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /** Whether anything was written since the journal last switched files; guarded by this. */
   private boolean isDirty;
 
-  /** Whether the entries of a full file are being moved to LMDB; guarded by this. */
+  /** Whether the mover is working. Then the journal must not switch files. Guarded by this. */
   private boolean isMoving;
+
+  /** Whether journal files became free while the mover was working; guarded by this. */
+  private boolean hasFreedFiles;
 
   /** Held by the running compaction. A write never waits for it. */
   private final Object compaction = new Object();
@@ -156,6 +159,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
       journal = LogMeta.asLogFault(() -> Journal.open(directory, owner));
       LmdbLogStore log = new LmdbLogStore(table, journal);
       log.recover();
+      log.deleteSpareFiles();
       return log;
     } catch (RuntimeException e) {
       if (journal != null) {
@@ -387,8 +391,43 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     int next = journal.number();
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
+    startMover(() -> move(entries, hardState, sequence, full, next));
+  }
+
+  /** Frees disk space without waiting for the next write, which a nearly full disk may prevent. */
+  private synchronized void deleteSpareFiles() {
+    hasFreedFiles = isMoving;
+    if (!isMoving && !mover.isShutdown()) {
+      int current = journal.number();
+      startMover(() -> journal.deleteSpare(keptFilesAnd(current)));
+    }
+  }
+
+  private interface MoverTask {
+    void run() throws IOException;
+  }
+
+  private void startMover(MoverTask task) {
     isMoving = true;
-    mover.execute(() -> move(entries, hardState, sequence, full, next));
+    mover.execute(
+        () -> {
+          try {
+            table
+                .requireHealthy(); // After a failed move, a file may look free that recovery needs.
+            task.run();
+          } catch (IOException | RuntimeException | Error e) {
+            table.poisoned(e); // The next write throws.
+          }
+          onMoverDone();
+        });
+  }
+
+  private synchronized void onMoverDone() {
+    isMoving = false;
+    if (hasFreedFiles) {
+      deleteSpareFiles();
+    }
+    notifyAll();
   }
 
   private void turnJournal() {
@@ -404,24 +443,17 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
    * @param next the file that the journal has switched to
    */
   private void move(
-      List<JournaledEntry> entries, HardState hardState, long sequence, int full, int next) {
-    try {
-      boolean isKept =
-          keepRule.isWorthKeeping(entries, journal.fileBytes())
-              && mayKeep.getAsBoolean()
-              && isTurnPrepared(full, next);
-      List<JournaledEntry> moved =
-          isKept ? entries : entries.stream().map(JournaledEntry::toCopy).toList();
-      table.write(moved, hardState, sequence);
-      journal.deleteSpare(keptFilesAnd(next));
-      dropMoved();
-    } catch (IOException | RuntimeException | Error e) {
-      table.poisoned(e); // The next write throws.
-    }
-    synchronized (this) {
-      isMoving = false;
-      notifyAll();
-    }
+      List<JournaledEntry> entries, HardState hardState, long sequence, int full, int next)
+      throws IOException {
+    boolean isKept =
+        keepRule.isWorthKeeping(entries, journal.fileBytes())
+            && mayKeep.getAsBoolean()
+            && isTurnPrepared(full, next);
+    List<JournaledEntry> moved =
+        isKept ? entries : entries.stream().map(JournaledEntry::toCopy).toList();
+    table.write(moved, hardState, sequence);
+    journal.deleteSpare(keptFilesAnd(next));
+    dropMoved();
   }
 
   /**
@@ -505,6 +537,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
       if (index > baseIndex()) { // Otherwise the log was reset during the compaction.
         view = view.cutThrough(index, table.view().state().baseChain(), freed);
       }
+      deleteSpareFiles();
     }
   }
 
@@ -517,6 +550,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     tail.clear(index + 1);
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
+    deleteSpareFiles();
   }
 
   @Override

@@ -15,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log when all payloads stay in the journal, so that LMDB's rows only refer to them. */
 @Tag("slow")
@@ -89,5 +91,27 @@ class KeptJournalTest extends SmallJournalTest {
     }
 
     assertThat(Directories.list(directory()).size()).isLessThan(40);
+  }
+
+  /** A node with a nearly full disk refuses writes, so it must not need one to get space back. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void freeFilesAreDeletedWithoutAnotherWrite(boolean isReset) {
+    LmdbLogStore log = log();
+    for (int index = 1; index <= 1000; index++) {
+      log.write(batch(TERM_9, run(index, 1, 1)));
+    }
+    log.awaitMover();
+    int filesBefore = Directories.list(directory()).size();
+
+    if (isReset) {
+      log.reset(2000, 1);
+    } else {
+      log.compact(950);
+    }
+    log.awaitMover();
+
+    assertThat(Directories.list(directory()).size()).isLessThan(filesBefore / 2);
+    log.verify();
   }
 }
