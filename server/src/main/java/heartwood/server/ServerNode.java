@@ -131,11 +131,7 @@ public final class ServerNode implements AutoCloseable {
 
   /** Like {@link #start(ServerConfig, Path)}, but with a given clock, for tests. */
   public static ServerNode start(ServerConfig config, @Nullable Path configFile, Clock clock) {
-    List<String> reasons = NetworkRules.reasonsNotToStart(config);
-    if (!reasons.isEmpty()) {
-      throw new StartException(String.join(" ", reasons));
-    }
-    PortCheck.requireFree(config);
+    requireUsableNetwork(config);
     try {
       return start(config, configFile, clock, NodeData.open(config));
     } catch (UnusableDirectoryException e) {
@@ -165,6 +161,19 @@ public final class ServerNode implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /**
+   * Checks the addresses and ports of a configuration, without starting a node.
+   *
+   * @throws StartException if they are not allowed or not free
+   */
+  public static void requireUsableNetwork(ServerConfig config) {
+    List<String> reasons = NetworkRules.reasonsNotToStart(config);
+    if (!reasons.isEmpty()) {
+      throw new StartException(String.join(" ", reasons));
+    }
+    PortCheck.requireFree(config);
   }
 
   private ServerNode(LiveConfig config, Clock clock, NodeData data) {

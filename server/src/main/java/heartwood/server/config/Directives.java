@@ -389,6 +389,15 @@ public final class Directives {
           "Microseconds for which a busy event loop looks for the next message before it sleeps."
               + " This trades processor time for latency; 0: off. Only on Linux, and only with several processors.");
 
+  public static final Directive<Integer> WARM_UP_SECONDS =
+      add(
+          "warm-up-seconds",
+          integer(0, 120),
+          "0",
+          AT_START,
+          NODE,
+          "Seconds for which heartwood server runs commands on a temporary cluster before the node starts, so that the first clients find its code compiled; 0: off.");
+
   // Storage.
 
   public static final Directive<String> DIR =

@@ -50,6 +50,17 @@ class BenchCommandTest {
   }
 
   @Test
+  void redisIsMeasuredOnceItsReplicasAreConnected() throws Exception {
+    RedisTool.require("redis-server");
+    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
+      int port = rig.address(rig.awaitLeader()).proxyPort();
+      run("--port=" + port, "--against=replicas", "--loads=set", "--warm-up=1ms", "--for=100ms");
+    }
+
+    assertThat(table.toString()).as("%s", progress).contains("redis+2").doesNotContain("errors");
+  }
+
+  @Test
   void etcdIsMeasuredWithTheSameLoads() throws Exception {
     RedisTool.require("etcd");
     try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {

@@ -40,6 +40,7 @@ public final class BenchCommand implements Callable<Integer> {
   /** A server that can be started for comparison. The names are those that users type. */
   enum Peer {
     redis,
+    replicas,
     etcd
   }
 
@@ -76,10 +77,11 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--against",
-      paramLabel = "redis|etcd",
+      paramLabel = "redis|replicas|etcd",
       description =
-          "Compare with a redis-server that syncs each write (appendfsync always), or with etcd: it"
-              + " has only set and get.")
+          "Compare with one redis-server that syncs each write (appendfsync always), with the"
+              + " same and its replicas, or with etcd, which has only set and get. The last two"
+              + " have as many processes as --nodes.")
   private @Nullable Peer peer;
 
   @Option(names = "--loads", split = ",", description = "What to send. Default: set,get.")
@@ -205,7 +207,9 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (peer != null) {
       targets.add(
-          started.startPeer(peer == Peer.etcd ? PeerServer::etcd : PeerServer::redis, nodes));
+          started.startPeer(
+              peer == Peer.etcd ? PeerServer::etcd : PeerServer::redis,
+              peer == Peer.redis ? 1 : nodes));
     }
     return targets;
   }

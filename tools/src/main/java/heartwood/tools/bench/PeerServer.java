@@ -5,10 +5,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.cluster.FreePorts;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,7 +44,10 @@ final class PeerServer implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** A single redis-server with {@code appendfsync always}. */
+  /**
+   * Redis with {@code appendfsync always}. All nodes but the first are replicas, for which no reply
+   * waits.
+   */
   static PeerServer redis(Path directory) {
     return new PeerServer("redis-server", directory);
   }
@@ -59,7 +61,7 @@ final class PeerServer implements AutoCloseable {
   Target start(int nodes) {
     try {
       Files.createDirectories(directory);
-      Target target = program.equals("etcd") ? startEtcd(nodes) : startRedis();
+      Target target = program.equals("etcd") ? startEtcd(nodes) : startRedis(nodes);
       return target.withProcesses(processes.stream().map(Process::toHandle).toList());
     } catch (IOException e) {
       throw Failure.failed(
@@ -71,33 +73,35 @@ final class PeerServer implements AutoCloseable {
     }
   }
 
-  private Target startRedis() throws IOException {
-    int port = freePorts(1).get(0);
-    run(
-        List.of(
-            "--port",
-            Integer.toString(port),
-            "--bind",
-            HOST,
-            "--dir",
-            directory.toString(),
-            "--save",
-            "",
-            "--appendonly",
-            "yes",
-            "--appendfsync",
-            "always"));
-    return await(() -> answersPing(port) ? Target.redis("redis", HOST, port, "") : null);
+  private Target startRedis(int nodes) throws IOException {
+    List<Integer> ports = FreePorts.find(nodes);
+    int primary = ports.get(0);
+    for (int port : ports) {
+      Path data = Files.createDirectory(directory.resolve("redis-" + port));
+      List<String> flags = new ArrayList<>();
+      flags.addAll(List.of("--port", Integer.toString(port), "--bind", HOST));
+      flags.addAll(List.of("--dir", data.toString(), "--save", ""));
+      flags.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
+      flags.addAll(List.of("--repl-diskless-sync-delay", "0"));
+      if (port != primary) {
+        flags.addAll(List.of("--replicaof", HOST, Integer.toString(primary)));
+      }
+      run(flags);
+    }
+    Target target = Target.redis(nodes == 1 ? "redis" : "redis+" + (nodes - 1), HOST, primary, "");
+    return await(() -> hasReplicas(primary, nodes - 1) ? target : null);
   }
 
-  private static boolean answersPing(int port) throws IOException {
+  private static boolean hasReplicas(int port, int count) throws IOException {
     try (RedisClient client = new RedisClient(ClientOptions.of(HOST, port).withTimeout(PATIENCE))) {
-      return client.call("PING") instanceof Reply.SimpleString;
+      return client.call("INFO", "replication") instanceof Reply.BulkString info
+          && info.value().utf8().lines().filter(line -> line.contains("state=online")).count()
+              == count;
     }
   }
 
   private Target startEtcd(int nodes) throws IOException {
-    List<Integer> ports = freePorts(2 * nodes);
+    List<Integer> ports = FreePorts.find(2 * nodes);
     String members =
         IntStream.range(0, nodes)
             .mapToObj(i -> "e" + i + "=" + url(ports.get(nodes + i)))
@@ -144,20 +148,6 @@ final class PeerServer implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Failure.failed("interrupted");
-    }
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      return held.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket socket : held) {
-        socket.close();
-      }
     }
   }
 

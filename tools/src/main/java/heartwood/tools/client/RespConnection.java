@@ -55,8 +55,13 @@ public final class RespConnection implements AutoCloseable {
 
   /** Sends one request. */
   public void send(List<byte[]> words) throws IOException {
+    sendAll(List.of(words));
+  }
+
+  /** Sends several requests in one write. */
+  public void sendAll(List<List<byte[]>> pipeline) throws IOException {
     ByteBuf request = Unpooled.buffer();
-    RequestEncoder.encode(request, words);
+    pipeline.forEach(words -> RequestEncoder.encode(request, words));
     socket.getOutputStream().write(request.array(), request.arrayOffset(), request.readableBytes());
   }
 

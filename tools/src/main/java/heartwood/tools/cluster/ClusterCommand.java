@@ -90,7 +90,14 @@ public final class ClusterCommand implements Runnable {
               description =
                   "Let the dashboard cause failures: kill, pause and restart nodes, cut them off or"
                       + " slow them down. Holds until the next start.")
-          boolean isDev) {
+          boolean isDev,
+      @Option(
+              names = "--warm-up-seconds",
+              paramLabel = "N",
+              description =
+                  "Let the nodes compile their code first, so that the first clients get"
+                      + " nearly full speed. Three nodes on two cores need about 40.")
+          @Nullable Integer warmUpSeconds) {
     ClusterFiles files =
         ClusterFiles.exists(place.directory)
             ? known(place, nodes, basePort)
@@ -99,7 +106,7 @@ public final class ClusterCommand implements Runnable {
                 nodes == null ? DEFAULT_NODES : nodes,
                 basePort == null ? DEFAULT_BASE_PORT : basePort);
     files.setDev(isDev);
-    MemberStatus leader = new LocalCluster(files).start();
+    MemberStatus leader = new LocalCluster(files, warmUpSeconds).start();
     List<String> ports =
         files.members().stream().map(member -> String.valueOf(member.redirectPort())).toList();
     List<String> proxyPorts =

@@ -1,6 +1,7 @@
 package heartwood.tools.cluster;
 
 import heartwood.resp.Reply;
+import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Starts, stops, kills and pauses the nodes of one directory. Confined to one thread. */
 final class LocalCluster {
@@ -28,8 +30,16 @@ final class LocalCluster {
 
   private final ClusterFiles files;
 
+  /** The warm-up of the nodes that {@link #start} starts; null: as their files say. */
+  private final @Nullable Integer warmUpSeconds;
+
   LocalCluster(ClusterFiles files) {
+    this(files, null);
+  }
+
+  LocalCluster(ClusterFiles files, @Nullable Integer warmUpSeconds) {
     this.files = files;
+    this.warmUpSeconds = warmUpSeconds;
   }
 
   /** Starts all stopped nodes, and returns when there is a leader that serves clients. */
@@ -43,7 +53,7 @@ final class LocalCluster {
     MemberStatus leader;
     try {
       for (NodeFiles node : idle) {
-        NodeProcess.start(node, isBootstrap, files.isDev());
+        NodeProcess.start(node, isBootstrap, files.isDev(), warmUpFlags());
         started.add(node);
       }
       leader = awaitLeader(started);
@@ -60,6 +70,18 @@ final class LocalCluster {
     }
     started.forEach(this::awaitListening);
     return leader;
+  }
+
+  private String[] warmUpFlags() {
+    return warmUpSeconds == null
+        ? new String[0]
+        : new String[] {"--warm-up-seconds", warmUpSeconds.toString()};
+  }
+
+  private int warmUpSeconds(NodeFiles node) {
+    return warmUpSeconds != null
+        ? warmUpSeconds
+        : files.config(node).get(Directives.WARM_UP_SECONDS);
   }
 
   /**
@@ -183,14 +205,17 @@ final class LocalCluster {
    */
   private void await(List<NodeFiles> started, Supplier<String> complaint, BooleanSupplier attempt) {
     long start = System.nanoTime();
-    long deadline = start + READY_TIMEOUT.toNanos();
+    int warmUp = started.stream().mapToInt(this::warmUpSeconds).max().orElse(0);
+    Duration timeout = READY_TIMEOUT.plusSeconds(warmUp);
+    long deadline = start + timeout.toNanos();
     boolean hasReported = false;
     while (true) {
       if (attempt.getAsBoolean()) {
         return;
       }
       if (!hasReported && System.nanoTime() - start > QUIET_TIME.toNanos()) {
-        System.err.println("waiting: " + complaint.get());
+        String hint = warmUp == 0 ? "" : " (the warm-up takes " + warmUp + " s)";
+        System.err.println("waiting: " + complaint.get() + hint);
         hasReported = true;
       }
       for (NodeFiles node : started) {
@@ -208,7 +233,7 @@ final class LocalCluster {
         throw Failure.unhealthy(
             complaint.get()
                 + " after "
-                + READY_TIMEOUT.toSeconds()
+                + timeout.toSeconds()
                 + " s; see "
                 + files.directory()
                 + "/node-*/node.log.");

@@ -88,8 +88,9 @@ final class NodeProcess {
    * Starts the process without waiting for the node.
    *
    * @param isDev whether users may inject faults through its admin port
+   * @param flags further directives, as on the command line
    */
-  static ProcessHandle start(NodeFiles node, boolean isBootstrap, boolean isDev) {
+  static ProcessHandle start(NodeFiles node, boolean isBootstrap, boolean isDev, String... flags) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
@@ -100,6 +101,7 @@ final class NodeProcess {
     command.add("-D" + FLAGS_PROPERTY + "=" + FLAGS); // The node may have to restart another one.
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     command.addAll(List.of("server", node.config().toString()));
+    command.addAll(List.of(flags));
     if (isBootstrap) {
       command.addAll(List.of("--cluster-bootstrap", "yes"));
     }

@@ -36,6 +36,11 @@ final class LogSettings {
     root().setLevel(level(config.get(Directives.LOGLEVEL)));
   }
 
+  /** Logs nothing until the next {@link #applyLevel}. */
+  static void silence() {
+    root().setLevel(Level.OFF);
+  }
+
   /** Translates a level of Redis. Redis has one more: its verbose and notice are both INFO here. */
   static Level level(String word) {
     return switch (word) {

@@ -51,6 +51,7 @@ public final class ServerCommand implements Callable<Integer> {
     ServerConfig config = config(remarks);
     LogSettings.apply(config);
     remarks.forEach(logger::warn);
+    WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "shutdown"));

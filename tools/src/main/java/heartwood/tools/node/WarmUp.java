@@ -1,0 +1,71 @@
+package heartwood.tools.node;
+
+import heartwood.server.ServerNode;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.storage.FileFault;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the JVM compile a node's code before the node starts, by running commands on temporary
+ * clusters. The node's own data is not touched. Stateless.
+ */
+final class WarmUp {
+  private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
+
+  /**
+   * The JVM discards compiled code that meets a new case, such as an empty state or an election.
+   * With several clusters, that happens before the real node starts.
+   */
+  private static final int CLUSTERS = 2;
+
+  private WarmUp() {}
+
+  /**
+   * Warms up for {@code warm-up-seconds}. A failure is only logged, because a cold node works too.
+   *
+   * @param parent where the temporary clusters keep their files
+   */
+  static void before(ServerConfig config, Path parent) {
+    int seconds = config.get(Directives.WARM_UP_SECONDS);
+    if (seconds == 0) {
+      return;
+    }
+    ServerNode.requireUsableNetwork(config); // Report a mistake before the long wait.
+    logger.info("warming up before the node starts seconds={}", seconds);
+    try {
+      long commands = runSilently(config, Duration.ofSeconds(seconds), parent);
+      logger.info("warm-up has finished commands={}", commands);
+    } catch (IOException | RuntimeException e) {
+      logger.warn("warm-up has failed, so the node starts without it: {}", FileFault.told(e));
+    }
+    System.gc(); // Returns the memory of the temporary nodes.
+  }
+
+  /** The temporary nodes do not log, because an operator would take them for the real ones. */
+  private static long runSilently(ServerConfig config, Duration time, Path parent)
+      throws IOException {
+    LogSettings.silence();
+    try {
+      return run(config, time, parent);
+    } finally {
+      LogSettings.applyLevel(config);
+    }
+  }
+
+  /** Returns the number of commands that succeeded. */
+  static long run(ServerConfig config, Duration time, Path parent) throws IOException {
+    long commands = 0;
+    for (int i = 0; i < CLUSTERS; i++) {
+      try (WarmUpCluster cluster = new WarmUpCluster(parent)) {
+        cluster.start(config);
+        commands += new WarmUpLoad(cluster).run(time.dividedBy(CLUSTERS));
+      }
+    }
+    return commands;
+  }
+}
