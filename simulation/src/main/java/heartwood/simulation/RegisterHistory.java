@@ -86,7 +86,10 @@ final class RegisterHistory {
     require(
         !notExecuted.get((int) operationId),
         () ->
-            "op" + operationId + " was said to be not executed and is applied at " + entry.index());
+            "op"
+                + operationId
+                + " was reported as not executed and is applied at "
+                + entry.index());
     long earlier = indexOf(operationId);
     require(earlier == 0, () -> "op" + operationId + " is applied at " + earlier + " and " + entry);
     if (operationId >= indexByOperation.length) {
@@ -107,7 +110,7 @@ final class RegisterHistory {
   /** A node says that an operation has no effect and never will have one. */
   void onNotExecuted(RegisterOperation operation) {
     long index = indexOf(operation.id);
-    require(index == 0, () -> operation + " is at " + index + " and is said to be not executed");
+    require(index == 0, () -> operation + " is at " + index + " and is reported as not executed");
     notExecuted.set((int) operation.id);
   }
 

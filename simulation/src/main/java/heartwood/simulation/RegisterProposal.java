@@ -40,7 +40,7 @@ final class RegisterProposal implements Proposal {
 
   @Override
   public void notExecuted() {
-    require(!isCommitted, () -> operation + " was not said to be committed");
+    require(!isCommitted, () -> operation + " was not reported as committed");
     operation.answer();
     history.onNotExecuted(operation);
     client.replyFailed(operation);

@@ -24,14 +24,13 @@ final class Availability {
     int found = Arrays.binarySearch(writeEnds, fromNanos);
     long last = fromNanos;
     long longest = 0;
-    for (int i = found < 0 ? -1 - found : found; i < writeEnds.length; i++) {
-      if (writeEnds[i] > untilNanos) {
-        return Math.max(longest, untilNanos - last);
-      }
+    for (int i = found < 0 ? -1 - found : found;
+        i < writeEnds.length && writeEnds[i] <= untilNanos;
+        i++) {
       longest = Math.max(longest, writeEnds[i] - last);
       last = writeEnds[i];
     }
-    return longest;
+    return Math.max(longest, untilNanos - last);
   }
 
   /** A percentile as text; empty if there are no values. */

@@ -91,6 +91,12 @@ record Report(
         new TextTable(
             "fault", "times", "alone", "no write, ms p50", "max", "new leader, ms p50", "max");
     long[] writes = Availability.writeEnds(operations);
+    long lastAttempt =
+        operations.stream()
+            .filter(op -> !op.kind().isRead())
+            .mapToLong(Operation::invokeNanos)
+            .max()
+            .orElse(0);
     for (FaultForm form : FaultForm.values()) {
       int times = 0;
       List<Long> gaps = new ArrayList<>();
@@ -104,7 +110,7 @@ record Report(
         if (!event.isAlone()) {
           continue;
         }
-        long until = i + 1 < events.size() ? events.get(i + 1).beginNanos() : Long.MAX_VALUE;
+        long until = i + 1 < events.size() ? events.get(i + 1).beginNanos() : lastAttempt;
         gaps.add(Availability.longestGapNanos(writes, event.beginNanos(), until) / 1_000_000);
         if (event.electionNanos() != null) {
           elections.add(Objects.requireNonNull(event.electionNanos()) / 1_000_000);

@@ -13,9 +13,9 @@ final class Explanation {
   static String of(Operation stuck, List<Operation> all) {
     String told = stuck.result();
     if (stuck.kind() != Kind.GET || told == null) {
-      return "no order of the operations lets " + stuck.kind() + " tell " + shown(told);
+      return "no order of the operations lets " + stuck.kind() + " return " + shown(told);
     }
-    String read = "a read told " + shown(told) + ", ";
+    String read = "a read returned " + shown(told) + ", ";
     for (Operation write : all) {
       if (write.kind() == Kind.SET && told.equals(write.argument())) {
         return read + "which " + what(write, stuck);
@@ -26,7 +26,7 @@ final class Explanation {
 
   private static String what(Operation write, Operation read) {
     if (write.outcome() == Outcome.NOT_EXECUTED) {
-      return "was said to be not executed";
+      return "was reported as not executed";
     }
     if (write.invokeNanos() > read.completeNanos()) {
       return "was written later";

@@ -42,7 +42,8 @@ public record Judgement(
     if (isLinearizable()) {
       return text.append("linearizable: ").append(what).append('\n').toString();
     }
-    text.append("NOT linearizable: ").append(broken.size()).append(" objects are broken");
+    text.append(broken.isEmpty() ? "UNDECIDED: " : "NOT linearizable: ");
+    text.append(broken.size()).append(" objects are broken");
     text.append(", ").append(open.size()).append(" are undecided, of ").append(what).append('\n');
     broken.forEach(each -> describe(text, each));
     open.forEach(

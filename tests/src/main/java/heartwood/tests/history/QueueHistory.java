@@ -128,7 +128,7 @@ final class QueueHistory {
       return;
     }
     if (push.outcome() == Outcome.NOT_EXECUTED) {
-      complain(element + " was taken, and its push was said to be not executed", push, take);
+      complain(element + " was taken, and its push was reported as not executed", push, take);
     } else if (take.completeNanos() < push.invokeNanos()) {
       complain(element + " was taken before it was pushed", take, push);
     }
@@ -158,7 +158,7 @@ final class QueueHistory {
       Operation push = pushes.get(element);
       Operation take = takes.get(element);
       if (push != null && push.outcome() == Outcome.NOT_EXECUTED) {
-        complain(element + " is there, and its push was said to be not executed", push, list);
+        complain(element + " is there, and its push was reported as not executed", push, list);
       }
       if (take != null && take.completeNanos() < list.invokeNanos()) {
         complain(element + " was still there after it was taken", take, list);

@@ -114,7 +114,7 @@ final class KeyspaceHistory {
   private void onWritten(String value, LogEntry entry) {
     require(
         !notExecuted.contains(value),
-        () -> value + " was said to be not executed and is written by " + entry);
+        () -> value + " was reported as not executed and is written by " + entry);
     Long earlier = indexByValue.put(value, entry.index());
     require(earlier == null, () -> value + " is written at " + earlier + " and by " + entry);
   }
@@ -129,7 +129,7 @@ final class KeyspaceHistory {
   /** A client was told that a write was not executed. */
   void onNotExecuted(String value) {
     Long index = indexByValue.get(value);
-    require(index == null, () -> value + " is at " + index + " and is said to be not executed");
+    require(index == null, () -> value + " is at " + index + " and is reported as not executed");
     notExecuted.add(value);
   }
 

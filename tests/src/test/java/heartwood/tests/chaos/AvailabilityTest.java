@@ -16,6 +16,11 @@ class AvailabilityTest {
   }
 
   @Test
+  void anOutageThatNeverEndsCounts() {
+    assertThat(Availability.longestGapNanos(WRITE_ENDS, 30, 100)).isEqualTo(60);
+  }
+
+  @Test
   void percentilesOfFewValues() {
     assertThat(Availability.percentile(LongStream.of(), 50)).isEmpty();
     assertThat(Availability.percentile(LongStream.of(7), 50)).isEqualTo("7");

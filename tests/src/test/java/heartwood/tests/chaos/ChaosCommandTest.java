@@ -41,6 +41,6 @@ class ChaosCommandTest {
   void aBrokenHistoryEndsWithOneAndShowsTheWindow() throws Exception {
     assertThat(judge("1 k SET a ok - 0 5", "1 k SET b ok - 6 9", "2 k GET - ok a 10 11"))
         .startsWith("1 NOT linearizable: 1 objects are broken")
-        .contains("broken: k: a read told a", "before this it was b", "client 2   GET: a");
+        .contains("broken: k: a read returned a", "before this it was b", "client 2   GET: a");
   }
 }

@@ -10,6 +10,7 @@ import static heartwood.tests.history.Kind.READ;
 import static heartwood.tests.history.Kind.SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Histories that one knows the verdict of. */
@@ -38,7 +39,7 @@ class HistoryCheckerTest {
 
     assertThat(judgement.isLinearizable()).isFalse();
     assertThat(judgement.text())
-        .contains("broken: k: a read told a, which was not the value then")
+        .contains("broken: k: a read returned a, which was not the value then")
         .contains("before this it was b")
         .contains("client 2   GET: a")
         .doesNotContain("SET a"); // The window begins behind it.
@@ -107,14 +108,15 @@ class HistoryCheckerTest {
             .notExecuted(1, 2, 3, SET, "b")
             .ok(2, 4, 5, GET, null, "b");
 
-    assertThat(history.judge().text()).contains("a read told b, which was said to be not executed");
+    assertThat(history.judge().text())
+        .contains("a read returned b, which was reported as not executed");
   }
 
   @Test
   void aValueFromNowhereIsFound() {
     Histories history = new Histories().ok(1, 0, 1, SET, "a", null).ok(2, 2, 3, GET, null, "z");
 
-    assertThat(history.judge().text()).contains("a read told z, which nobody wrote");
+    assertThat(history.judge().text()).contains("a read returned z, which nobody wrote");
   }
 
   @Test
@@ -212,5 +214,14 @@ class HistoryCheckerTest {
 
     assertThat(judgement.isLinearizable()).isFalse();
     assertThat(judgement.text()).contains("undecided: k: more than 100 configurations");
+  }
+
+  @Test
+  void anUndecidedHistoryIsNotCalledWrong() {
+    Judgement judgement =
+        new Judgement(1, 1, 1, List.of(), List.of(new Judgement.Open("k", "too many orders")));
+
+    assertThat(judgement.isLinearizable()).isFalse();
+    assertThat(judgement.text()).startsWith("UNDECIDED");
   }
 }

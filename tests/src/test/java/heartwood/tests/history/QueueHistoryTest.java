@@ -98,7 +98,7 @@ class QueueHistoryTest {
   void aPushThatWasNotExecutedMustNotBeSeen() {
     history.notExecuted(1, 0, 1, PUSH, "a").ok(2, 2, 3, POP, null, "a");
 
-    assertThat(history.judge().text()).contains("its push was said to be not executed");
+    assertThat(history.judge().text()).contains("its push was reported as not executed");
   }
 
   @Test
