@@ -74,8 +74,8 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
 
   /**
    * The argument after a keyword is the key. The keyword may appear anywhere among other options,
-   * and its last occurrence counts. An argument of another option may be the same word. Clients are
-   * told that only the command itself can find the key.
+   * and its last occurrence counts. An argument of another option may be the same word. So COMMAND
+   * INFO reports the position as unknown, and clients must ask COMMAND GETKEYS.
    *
    * @param others how many arguments other options have
    */

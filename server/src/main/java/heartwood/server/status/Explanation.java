@@ -111,7 +111,7 @@ final class Explanation {
         silent.add(node + " for " + seconds + " s");
       } else if (configuration.learners().contains(node)) {
         boolean joins = configuration.joining().contains(node);
-        behind.add(node + (joins ? " joins and" : " learns and") + " lacks " + missing);
+        behind.add(node + (joins ? " is joining and" : " is a learner and") + " lacks " + missing);
       }
     }
     StringBuilder text = new StringBuilder(" in term ").append(status.term());
@@ -157,16 +157,17 @@ final class Explanation {
   }
 
   private String needed() {
-    String needed = majority(configuration.voters()) + " must";
-    return configuration.isJoint()
-        ? majority(configuration.outgoing())
-            + " of "
-            + names(configuration.outgoing())
-            + " must and "
-            + majority(configuration.voters())
-            + " of "
-            + names(configuration.voters())
-        : needed;
+    if (!configuration.isJoint()) {
+      return majority(configuration.voters()) + " must answer";
+    }
+    return majorityOf(configuration.outgoing())
+        + " and "
+        + majorityOf(configuration.voters())
+        + " must answer";
+  }
+
+  private static String majorityOf(Set<NodeId> voters) {
+    return majority(voters) + " of " + names(voters);
   }
 
   private static int majority(Set<NodeId> voters) {

@@ -67,6 +67,23 @@ class LocalClusterTest {
   }
 
   @Test
+  void aWarmUpLeavesNoKeysAndNoLogLinesOfItsOwnNodes(@TempDir Path directory) throws IOException {
+    ClusterFiles single = ClusterFiles.create(directory, 1, FreeBasePort.find(1));
+    LocalCluster warm = new LocalCluster(single, 1);
+    try (RedisClient client = new RedisClient(single.clients().get(0))) {
+      warm.start();
+
+      assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(0));
+      assertThat(single.node(1).log())
+          .content()
+          .containsSubsequence("warming up", "n1 listens")
+          .doesNotContain("n2 listens", "ERROR");
+    } finally {
+      warm.stop();
+    }
+  }
+
+  @Test
   void theLeaderIsReplacedByANodeOfANewNumber() throws IOException {
     MemberStatus leader = cluster.start();
     assertThat(call("SET", "key", "one")).isEqualTo(new Reply.SimpleString("OK"));

@@ -14,9 +14,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 @Tag("slow")
+@Isolated("changes the log level of the process")
 class WarmUpTest {
   @Test
   void commandsRunWithoutTouchingTheNodesDataOrLeavingFiles(

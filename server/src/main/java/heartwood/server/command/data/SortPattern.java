@@ -17,7 +17,7 @@ final class SortPattern {
   private final byte[] pattern;
   private final int star;
 
-  /** Where the key's name ends: the arrow, or the end of the pattern. */
+  /** Where the key's name ends: at {@code ->}, or at the end of the pattern. */
   private final int keyEnd;
 
   SortPattern(byte[] pattern) {
