@@ -526,6 +526,7 @@ public final class ServerNode implements AutoCloseable {
           node.setDiskLow(isLow);
           handOver.giveWay(isLow);
         });
+    data.log().setDiskLow(isLow);
   }
 
   private void sample() {

@@ -121,7 +121,7 @@ public final class DiskSpace implements AutoCloseable {
     try {
       long spareBytes = look(DiskFault.freeBytes(directory));
       millis = isLow() ? LOOK_MILLIS : spareBytes / MAX_BYTES_PER_MILLI;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) { // Without a next check, a refusal would never end.
       logger.warn("cannot read free disk space, will retry dir={}", directory, e);
     }
     thread.schedule(

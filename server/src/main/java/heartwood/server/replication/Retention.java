@@ -70,7 +70,10 @@ final class Retention {
       return false; // With history off, every entry moves the horizon.
     }
     long bytes = past.writtenBytes(then) - past.writtenBytes(now);
-    long millis = past.stampOf(then) - past.stampOf(now);
+    // The clock counts too. Otherwise the last writes before a silence would wait for a later
+    // entry.
+    long expiredUntil = Math.max(past.stampOf(then), clockMillis - settings.retentionMillis());
+    long millis = expiredUntil - past.stampOf(now);
     long step = Math.max(LEAST_STEP_MILLIS, settings.retentionMillis() / PARTS);
     return bytes > 0
         && (millis >= step || (settings.maxBytes() > 0 && bytes >= settings.maxBytes() / PARTS));

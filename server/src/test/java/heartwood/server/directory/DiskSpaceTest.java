@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DiskSpaceTest {
   private static final long MARK = 800;
@@ -94,5 +98,22 @@ class DiskSpaceTest {
     log = new FileRoom(0, 500);
     space.look(PLENTY);
     assertThat(space.isLow()).isTrue();
+  }
+
+  @Test
+  void checksGoOnAfterAnError(@TempDir Path directory) throws InterruptedException {
+    CountDownLatch checks = new CountDownLatch(2);
+    LongSupplier failing =
+        () -> {
+          checks.countDown();
+          throw new AssertionError("a check fails");
+        };
+    try (DiskSpace watched =
+        new DiskSpace(
+            "n2", directory, failing, () -> state, () -> log, () -> 0, () -> {}, () -> {})) {
+      watched.start();
+
+      assertThat(checks.await(2, TimeUnit.MINUTES)).isTrue();
+    }
   }
 }

@@ -122,6 +122,20 @@ class SweepTest {
   }
 
   @Test
+  void theLastWritesBeforeALongSilenceAreForgottenOnTime() {
+    replica.write(NOON, "a SET k 1");
+    replica.write(NOON + 5, "a DEL k");
+    replica.lead(sweep(NOON + DAY));
+
+    replica.clockMillis = NOON + DAY + 10;
+    assertThat(replica.state.wantsSweep()).as("right after a sweep").isFalse();
+    replica.clockMillis = NOON + DAY + HOUR;
+    assertThat(replica.state.wantsSweep()).isTrue();
+    replica.lead(sweep(replica.clockMillis));
+    assertThat(replica.state.wantsSweep()).isFalse();
+  }
+
+  @Test
   void anIdleStateIsNotWorthAnEntryForEver() {
     replica.write(NOON, "a SET k 1");
     replica.clockMillis = NOON + 3 * DAY;

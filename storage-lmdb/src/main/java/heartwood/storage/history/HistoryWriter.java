@@ -38,6 +38,9 @@ public final class HistoryWriter {
   private List<Run> mergeSources = List.of();
   private int mergeSlot = -1;
 
+  /** Whether unused tables may have rows of a merge or checkpoint that was never finished. */
+  private boolean mayHaveLeftovers = true;
+
   private final FloorSource allFloors;
 
   /** The floors whose versions must leave the disk soon. */
@@ -163,12 +166,25 @@ public final class HistoryWriter {
       runTables.keepFilters(list);
       countStats();
     }
+    if (mayHaveLeftovers) {
+      clearUnusedTables(writer);
+    }
+  }
+
+  private void clearUnusedTables(TablesWriter writer) {
+    for (int slot = 0; slot < RunTables.SLOTS; slot++) {
+      if (isFree(slot)) {
+        writer.clear(runTables.slot(slot));
+      }
+    }
+    mayHaveLeftovers = false;
   }
 
   private void drop(TablesWriter writer, Run dropped) {
     writer.clear(runTables.slot(dropped.slot()));
     if (mergeSources.contains(dropped)) {
       endMerge();
+      mayHaveLeftovers = true;
     }
   }
 
@@ -178,9 +194,13 @@ public final class HistoryWriter {
     mergeSlot = -1;
   }
 
+  private boolean isFree(int slot) {
+    return slot != mergeSlot && !list.uses(slot);
+  }
+
   private int freeSlot() {
     for (int slot = 0; slot < RunTables.SLOTS; slot++) {
-      if (slot != mergeSlot && !list.uses(slot)) {
+      if (isFree(slot)) {
         return slot;
       }
     }

@@ -142,7 +142,12 @@ public final class Journal implements AutoCloseable {
 
   /** Deletes most of the files that may be overwritten. Any thread, but not during a turn. */
   public void deleteSpare(Set<Integer> inUse) throws IOException {
-    files.deleteSpare(inUse);
+    deleteSpare(inUse, false);
+  }
+
+  /** Like {@link #deleteSpare(Set)}, but keeps only two free files if the disk is nearly full. */
+  public void deleteSpare(Set<Integer> inUse, boolean isDiskLow) throws IOException {
+    files.deleteSpare(inUse, isDiskLow);
   }
 
   private static Set<Integer> with(Set<Integer> some, int another) {

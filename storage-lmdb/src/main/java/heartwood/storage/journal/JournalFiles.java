@@ -147,16 +147,17 @@ final class JournalFiles {
   }
 
   /**
-   * Deletes free files, but keeps half as many as are in use. The log is compacted in steps, and a
-   * new file must be filled with zeros first, which doubles the bytes written.
+   * Deletes free files, but keeps half as many as are in use, unless the disk is nearly full. The
+   * log is compacted in steps, and a new file must be filled with zeros first, which doubles the
+   * bytes written.
    */
-  void deleteSpare(Set<Integer> inUse) throws IOException {
+  void deleteSpare(Set<Integer> inUse, boolean isDiskLow) throws IOException {
     Set<Integer> free = except(inUse);
-    int spare = free.size() - Math.max(MIN_FREE, inUse.size() / 2);
+    int spare = free.size() - Math.max(MIN_FREE, isDiskLow ? 0 : inUse.size() / 2);
     for (int number : free) {
       if (spare > 0 && number >= ALWAYS_THERE) {
         numbers.remove(number);
-        Files.delete(path(directory, number));
+        Files.deleteIfExists(path(directory, number));
         spare--;
       }
     }

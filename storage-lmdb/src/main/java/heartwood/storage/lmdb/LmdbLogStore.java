@@ -52,6 +52,8 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
 
   private volatile KeepRule keepRule = KeepRule.USUAL;
 
+  private volatile boolean isDiskLow;
+
   /** Moves the entries of a full journal file to LMDB, and deletes spare files. */
   private final ExecutorService mover;
 
@@ -215,6 +217,12 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     tail.clear(lastIndex() + 1);
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
+  }
+
+  /** Sets whether the disk is nearly full. While it is, the journal keeps only two spare files. */
+  public void setDiskLow(boolean isLow) {
+    isDiskLow = isLow;
+    deleteSpareFiles();
   }
 
   /** The space left in LMDB's file. Never blocks. */
@@ -399,7 +407,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     hasFreedFiles = isMoving;
     if (!isMoving && !mover.isShutdown()) {
       int current = journal.number();
-      startMover(() -> journal.deleteSpare(keptFilesAnd(current)));
+      startMover(() -> journal.deleteSpare(keptFilesAnd(current), isDiskLow));
     }
   }
 
@@ -452,7 +460,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     List<JournaledEntry> moved =
         isKept ? entries : entries.stream().map(JournaledEntry::toCopy).toList();
     table.write(moved, hardState, sequence);
-    journal.deleteSpare(keptFilesAnd(next));
+    journal.deleteSpare(keptFilesAnd(next), isDiskLow);
     dropMoved();
   }
 

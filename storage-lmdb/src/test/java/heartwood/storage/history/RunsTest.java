@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.storage.Hash64;
 import heartwood.storage.Row;
 import heartwood.storage.StorageException;
+import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
@@ -20,6 +21,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares runs with a plain list of all versions. */
 class RunsTest {
@@ -82,6 +85,29 @@ class RunsTest {
     horizon = revision;
     checkpoint(0);
     assertThat(writer.stats().byteCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAbandonedMergeLeavesNoRows(boolean isRestarted) {
+    for (int i = 0; i < RunPolicy.FAN_IN; i++) {
+      checkpoint(500);
+    }
+    assertThat(writer.mergeStep(horizon)).isTrue();
+    if (isRestarted) {
+      writer = new HistoryWriter(tables, runTables, this::walk, STEP_BYTES);
+    }
+
+    horizon = revision;
+    checkpoint(0);
+
+    try (TablesView view = tables.read()) {
+      for (int slot = 0; slot < RunTables.SLOTS; slot++) {
+        try (TableCursor rows = view.cursor(runTables.slot(slot))) {
+          assertThat(rows.first()).as("table %d has rows", slot).isFalse();
+        }
+      }
+    }
   }
 
   @Test

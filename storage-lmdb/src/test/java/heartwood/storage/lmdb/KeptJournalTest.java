@@ -90,19 +90,15 @@ class KeptJournalTest extends SmallJournalTest {
       }
     }
 
-    assertThat(Directories.list(directory()).size()).isLessThan(40);
+    assertThat(fileCount()).isLessThan(40);
   }
 
   /** A node with a nearly full disk refuses writes, so it must not need one to get space back. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void freeFilesAreDeletedWithoutAnotherWrite(boolean isReset) {
-    LmdbLogStore log = log();
-    for (int index = 1; index <= 1000; index++) {
-      log.write(batch(TERM_9, run(index, 1, 1)));
-    }
-    log.awaitMover();
-    int filesBefore = Directories.list(directory()).size();
+    LmdbLogStore log = logOfThousandEntries();
+    int filesBefore = fileCount();
 
     if (isReset) {
       log.reset(2000, 1);
@@ -111,7 +107,34 @@ class KeptJournalTest extends SmallJournalTest {
     }
     log.awaitMover();
 
-    assertThat(Directories.list(directory()).size()).isLessThan(filesBefore / 2);
+    assertThat(fileCount()).isLessThan(filesBefore / 2);
     log.verify();
+  }
+
+  @Test
+  void spareFilesAreGivenUpWhenTheDiskIsLow() {
+    LmdbLogStore log = logOfThousandEntries();
+    log.compact(300);
+    log.awaitMover();
+    int filesBefore = fileCount();
+
+    log.setDiskLow(true);
+    log.awaitMover();
+
+    assertThat(fileCount()).isLessThan(filesBefore * 4 / 5);
+    log.verify();
+  }
+
+  private LmdbLogStore logOfThousandEntries() {
+    LmdbLogStore log = log();
+    for (int index = 1; index <= 1000; index++) {
+      log.write(batch(TERM_9, run(index, 1, 1)));
+    }
+    log.awaitMover();
+    return log;
+  }
+
+  private int fileCount() {
+    return Directories.list(directory()).size();
   }
 }

@@ -68,22 +68,15 @@ class FullDiskTest {
                 () -> {
                   String told = told(client, "SET", "key:" + written[0], value);
                   written[0] += told.equals("OK") ? 1 : 0;
-                  return told.startsWith("MISCONF");
+                  return told.startsWith("MISCONF") && told.contains("history-retention");
                 });
-            assertThat(told(client, "SET", "probe", "1")).contains("history-retention");
 
             for (int i = 0; i < written[0]; i++) {
               client.call("DEL", "key:" + i);
             }
             client.call("CONFIG", "SET", "history-retention", "0");
-            Await.until("data is taken", BOUND.multipliedBy(2), () -> !isRefused(client));
-
-            for (int i = 0; i < written[0] / 4; i++) { // It really is room.
-              String key = "key:" + i;
-              Await.until(
-                  key + " is taken",
-                  BOUND.multipliedBy(2),
-                  () -> told(client, "SET", key, value).equals("OK"));
+            for (int i = 0; i < written[0] / 4; i++) {
+              awaitTaken(client, "key:" + i, value);
             }
             rig.requireHealthy();
           }
@@ -207,6 +200,17 @@ class FullDiskTest {
             throw new UncheckedIOException(e);
           }
           return false;
+        });
+  }
+
+  private static void awaitTaken(RawConnection client, String key, String value) {
+    String[] reply = {""};
+    Await.until(
+        () -> key + " is taken; the last reply: " + reply[0],
+        BOUND.multipliedBy(2),
+        () -> {
+          reply[0] = told(client, "SET", key, value);
+          return reply[0].equals("OK");
         });
   }
 
