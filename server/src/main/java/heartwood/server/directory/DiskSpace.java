@@ -122,7 +122,7 @@ public final class DiskSpace implements AutoCloseable {
       long spareBytes = look(DiskFault.freeBytes(directory));
       millis = isLow() ? LOOK_MILLIS : spareBytes / MAX_BYTES_PER_MILLI;
     } catch (RuntimeException | Error e) { // Without a next check, a refusal would never end.
-      logger.warn("cannot read free disk space, will retry dir={}", directory, e);
+      logger.warn("the check of disk space failed, will retry dir={}", directory, e);
     }
     thread.schedule(
         this::lookAgainAndAgain,

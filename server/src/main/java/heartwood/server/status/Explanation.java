@@ -141,7 +141,7 @@ final class Explanation {
         hasMajority(configuration.voters(), reached)
             && (!configuration.isJoint() || hasMajority(configuration.outgoing(), reached));
     if (!isEnough) {
-      text.append(", of ").append(voters().size()).append(" voters ").append(needed());
+      text.append(" out of ").append(voters().size()).append(" voters, but ").append(needed());
       text.append(": start or reach ").append(names(unreached));
     } else {
       text.append(" and an election is under way");

@@ -420,8 +420,8 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     mover.execute(
         () -> {
           try {
-            table
-                .requireHealthy(); // After a failed move, a file may look free that recovery needs.
+            // After a failed move, a file that recovery needs may look free.
+            table.requireHealthy();
             task.run();
           } catch (IOException | RuntimeException | Error e) {
             table.poisoned(e); // The next write throws.

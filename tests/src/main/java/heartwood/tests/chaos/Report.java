@@ -43,7 +43,8 @@ record Report(
 
   String text() {
     StringBuilder text = new StringBuilder();
-    text.append(isOk() ? "OK" : "BROKEN").append(": ").append(judgement.text());
+    boolean isBroken = !complaints.isEmpty() || !judgement.broken().isEmpty();
+    text.append(isOk() ? "OK: " : isBroken ? "BROKEN: " : "").append(judgement.text());
     complaints.forEach(complaint -> text.append("BROKEN: ").append(complaint).append('\n'));
     if (!judgement.isLinearizable()) {
       text.append("\nTo judge it again: heartwood chaos --judge ").append(options.historyFile());

@@ -66,7 +66,7 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Its password. If not set: the environment variable REDISCLI_AUTH.")
   private String password = ClientOptions.environmentPassword();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the new cluster: 3.")
+  @Option(names = "--nodes", paramLabel = "N", description = "Nodes of each new cluster: 3.")
   private int nodes = 3;
 
   @Option(

@@ -83,6 +83,8 @@ final class PeerServer implements AutoCloseable {
       flags.addAll(List.of("--dir", data.toString(), "--save", ""));
       flags.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
       flags.addAll(List.of("--repl-diskless-sync-delay", "0"));
+      // Otherwise the primary would drop a replica that falls behind.
+      flags.addAll(List.of("--client-output-buffer-limit", "replica", "0", "0", "0"));
       if (port != primary) {
         flags.addAll(List.of("--replicaof", HOST, Integer.toString(primary)));
       }

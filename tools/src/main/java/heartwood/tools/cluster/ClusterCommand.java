@@ -96,7 +96,8 @@ public final class ClusterCommand implements Runnable {
               paramLabel = "N",
               description =
                   "Let the nodes compile their code first, so that the first clients get"
-                      + " nearly full speed. Three nodes on two cores need about 40.")
+                      + " nearly full speed. Three nodes on two cores need about 40. Applies to this"
+                      + " start only, unless CONFIG REWRITE saves it.")
           @Nullable Integer warmUpSeconds) {
     ClusterFiles files =
         ClusterFiles.exists(place.directory)

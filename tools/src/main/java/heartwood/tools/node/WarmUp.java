@@ -61,8 +61,8 @@ final class WarmUp {
   static long run(ServerConfig config, Duration time, Path parent) throws IOException {
     long commands = 0;
     for (int i = 0; i < CLUSTERS; i++) {
-      try (WarmUpCluster cluster = new WarmUpCluster(parent)) {
-        cluster.start(config);
+      try (WarmUpCluster cluster = new WarmUpCluster(config, parent)) {
+        cluster.start();
         commands += new WarmUpLoad(cluster).run(time.dividedBy(CLUSTERS));
       }
     }

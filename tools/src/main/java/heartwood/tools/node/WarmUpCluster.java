@@ -1,6 +1,7 @@
 package heartwood.tools.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.Directives;
@@ -11,6 +12,7 @@ import heartwood.tools.client.RespConnection;
 import heartwood.tools.cluster.FreePorts;
 import heartwood.tools.console.ExitCode;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +23,8 @@ import java.util.stream.IntStream;
 
 /**
  * Three small nodes in this JVM, on loopback, with a random name and password. Their files are
- * deleted when the cluster is closed, or when a signal ends the process. Thread-safe.
+ * deleted when the cluster is closed or the process is asked to stop. After a crash, the next
+ * warm-up of the same node deletes them. Thread-safe.
  */
 final class WarmUpCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
@@ -35,22 +38,42 @@ final class WarmUpCluster implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  private final ServerConfig real;
   private final Path directory;
   private final String password = UUID.randomUUID().toString();
   private final List<ServerNode> nodes = new ArrayList<>();
   private final Thread atExit = new Thread(this::deleteAndExit, "warm-up-stop");
 
-  WarmUpCluster(Path parent) throws IOException {
-    directory = Files.createTempDirectory(parent, "heartwood-warm-up");
+  /**
+   * @param real the real node's configuration. Only settings that decide which code runs, or that
+   *     suit the machine, are copied
+   */
+  WarmUpCluster(ServerConfig real, Path parent) throws IOException {
+    this.real = real;
+    directory = Files.createTempDirectory(parent, prefixOf(real));
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
-  /**
-   * Starts the nodes.
-   *
-   * @param real the real node's configuration. Only settings that decide which code runs are copied
-   */
-  synchronized void start(ServerConfig real) throws IOException {
+  /** Several nodes may share a machine, so the name depends on the real node's directory. */
+  static String prefixOf(ServerConfig real) {
+    String data = Path.of(real.get(Directives.DIR)).toAbsolutePath().toString();
+    return "heartwood-warm-up-" + Integer.toHexString(data.hashCode()) + "-";
+  }
+
+  private void deleteLeftovers() throws IOException {
+    try (DirectoryStream<Path> found =
+        Files.newDirectoryStream(directory.getParent(), prefixOf(real) + "*")) {
+      for (Path other : found) {
+        boolean isOwn = Files.getOwner(other, NOFOLLOW_LINKS).equals(Files.getOwner(directory));
+        if (isOwn && Files.isDirectory(other, NOFOLLOW_LINKS) && !other.equals(directory)) {
+          Directories.delete(other);
+        }
+      }
+    }
+  }
+
+  synchronized void start() throws IOException {
+    deleteLeftovers();
     List<Integer> ports = FreePorts.find(2 * NODES);
     List<MemberAddress> members =
         IntStream.range(0, NODES)
@@ -67,6 +90,10 @@ final class WarmUpCluster implements AutoCloseable {
             .with(Directives.LOG_MAX_BYTES, LIMIT_BYTES)
             .with(Directives.OVERLAY_MAX_BYTES, LIMIT_BYTES)
             .with(Directives.LEADER_WAIT_MS, LEADER_WAIT_MILLIS)
+            .with(Directives.ELECTION_TIMEOUT_MS, real.get(Directives.ELECTION_TIMEOUT_MS))
+            .with(Directives.HEARTBEAT_MS, real.get(Directives.HEARTBEAT_MS))
+            .with(Directives.LOG_MAP_SIZE, real.get(Directives.LOG_MAP_SIZE))
+            .with(Directives.STATE_MAP_SIZE, real.get(Directives.STATE_MAP_SIZE))
             .with(Directives.IO_THREADS, real.get(Directives.IO_THREADS))
             .with(Directives.BUSY_POLL_US, real.get(Directives.BUSY_POLL_US))
             .with(Directives.READ_MODE, real.get(Directives.READ_MODE))
@@ -110,7 +137,7 @@ final class WarmUpCluster implements AutoCloseable {
 
   private synchronized void delete() {
     // An orderly stop would wait for a successor, and write a checkpoint.
-    nodes.stream().filter(node -> !node.hasFailed()).forEach(ServerNode::crash);
+    nodes.forEach(ServerNode::crash);
     Directories.delete(directory);
   }
 
@@ -119,7 +146,15 @@ final class WarmUpCluster implements AutoCloseable {
     try {
       delete();
     } finally {
+      removeHook();
+    }
+  }
+
+  private void removeHook() {
+    try {
       Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException stopping) {
+      deleteAndExit();
     }
   }
 }

@@ -36,6 +36,9 @@ final class WarmUpLoad {
           .map(command -> List.of(command.split(" ")))
           .toList();
 
+  private static final List<String> ELECTION_ERRORS =
+      List.of("CLUSTERDOWN", "UNCERTAIN", "TRYAGAIN", "LOADING");
+
   private static final int CLIENTS = 32;
   private static final int KEYS = 20_000;
   private static final int MAX_VALUE_BYTES = 200;
@@ -50,7 +53,7 @@ final class WarmUpLoad {
   private final WarmUpCluster cluster;
   private final SplittableRandom random = new SplittableRandom();
   private long successes;
-  private String lastError = "";
+  private long deadlineNanos;
 
   WarmUpLoad(WarmUpCluster cluster) {
     this.cluster = cluster;
@@ -59,17 +62,19 @@ final class WarmUpLoad {
   /**
    * Sends commands for about this long, and returns how many succeeded.
    *
-   * @throws IOException when a connection fails, or when every command was refused
+   * @throws IOException when a connection fails, or a command fails for another reason than an
+   *     election
    */
   long run(Duration time) throws IOException {
-    long deadline = System.nanoTime() + time.toNanos();
+    deadlineNanos = System.nanoTime() + time.toNanos();
     do {
       runWithNewClients();
-    } while (System.nanoTime() - deadline < 0);
-    if (successes == 0) {
-      throw new IOException(lastError);
-    }
+    } while (hasTime());
     return successes;
+  }
+
+  private boolean hasTime() {
+    return System.nanoTime() - deadlineNanos < 0;
   }
 
   private void runWithNewClients() throws IOException {
@@ -78,11 +83,11 @@ final class WarmUpLoad {
       for (int i = 1; i <= CLIENTS; i++) {
         clients.add(cluster.connect(i < CLIENTS)); // The last one makes a follower forward.
       }
-      for (int i = 0; i < TURNS; i++) {
-        turn(
-            clients.subList(0, isSeldom() ? CLIENTS : 1 + random.nextInt(2)),
-            isSeldom() ? PIPELINE : 1);
-      }
+      int turns = 0;
+      do {
+        int count = isSeldom() ? CLIENTS : 1 + random.nextInt(2);
+        turn(clients.subList(0, count), isSeldom() ? PIPELINE : 1);
+      } while (++turns < TURNS && hasTime());
     } finally {
       clients.forEach(RespConnection::close);
     }
@@ -104,12 +109,16 @@ final class WarmUpLoad {
     }
     for (RespConnection client : clients) {
       for (int i = 0; i < pipeline; i++) {
-        if (client.read() instanceof Reply.SimpleError error) {
-          lastError = error.message();
-        } else {
-          successes++;
-        }
+        count(client.read());
       }
+    }
+  }
+
+  private void count(Reply reply) throws IOException {
+    if (!(reply instanceof Reply.SimpleError error)) {
+      successes++;
+    } else if (ELECTION_ERRORS.stream().noneMatch(error.message()::startsWith)) {
+      throw new IOException(error.message());
     }
   }
 

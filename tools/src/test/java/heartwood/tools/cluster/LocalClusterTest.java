@@ -76,7 +76,7 @@ class LocalClusterTest {
       assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(0));
       assertThat(single.node(1).log())
           .content()
-          .containsSubsequence("warming up", "n1 listens")
+          .containsSubsequence("warm-up has finished", "n1 listens")
           .doesNotContain("n2 listens", "ERROR");
     } finally {
       warm.stop();

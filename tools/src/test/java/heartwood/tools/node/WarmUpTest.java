@@ -9,6 +9,7 @@ import heartwood.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -26,9 +27,11 @@ class WarmUpTest {
     ServerConfig config =
         ServerConfig.defaults()
             .with(Directives.DIR, data.toString())
-            .with(Directives.REQUIREPASS, "secret");
+            .with(Directives.REQUIREPASS, "secret")
+            .with(Directives.ELECTION_TIMEOUT_MS, 1500);
+    Files.createDirectory(temporary.resolve(WarmUpCluster.prefixOf(config) + "crashed"));
 
-    assertThat(WarmUp.run(config, Duration.ZERO, temporary)).isPositive();
+    assertThat(WarmUp.run(config, Duration.ofSeconds(8), temporary)).isPositive();
 
     assertThat(temporary).isEmptyDirectory();
     assertThat(data).isEmptyDirectory();
