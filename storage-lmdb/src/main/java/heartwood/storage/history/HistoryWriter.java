@@ -212,9 +212,18 @@ public final class HistoryWriter {
     return list.runs().size() >= RunPolicy.CROWDED - RunPolicy.FAN_IN;
   }
 
-  /** Whether there are so many runs that merging cannot wait for an idle moment. */
+  /**
+   * Whether there are so many runs that a merge step must precede the next checkpoint. Each further
+   * run calls for another part of the merge, so writes do not wait for all of it at once.
+   */
   public boolean mustMerge() {
-    return list.runs().size() >= RunPolicy.CROWDED;
+    int partsDue = list.runs().size() - RunPolicy.CROWDED + 1;
+    RunMerge present = merge;
+    if (present == null || partsDue >= RunPolicy.FAN_IN) {
+      return partsDue > 0;
+    }
+    long sourceBytes = mergeSources.stream().mapToLong(Run::byteCount).sum();
+    return present.target().byteCount() < sourceBytes * partsDue / RunPolicy.FAN_IN;
   }
 
   /** Sets the urgent floors. Runs with versions below them are rewritten without those versions. */

@@ -110,6 +110,24 @@ class RunsTest {
     }
   }
 
+  /** Writes wait for checkpoints, so they would wait for the whole merge too. */
+  @Test
+  void aForcedMergeIsSpreadOverSeveralCheckpoints() {
+    long mostBytes = 0;
+    for (int i = 0; i < RunTables.SLOTS + RunPolicy.FAN_IN; i++) {
+      long before = writer.stats().mergedBytes();
+      while (writer.mustMerge()) {
+        writer.mergeStep(horizon);
+      }
+      mostBytes = Math.max(mostBytes, writer.stats().mergedBytes() - before);
+      checkpoint(500);
+    }
+
+    long runBytes = writer.stats().byteCount() / (RunTables.SLOTS + RunPolicy.FAN_IN);
+    assertThat(mostBytes).isBetween(1L, runBytes * RunPolicy.FAN_IN / 2);
+    check();
+  }
+
   @Test
   void revisionsInWhichNothingDiedDoNotKeepARun() {
     checkpoint(500);
