@@ -16,6 +16,7 @@
       <groupId>heartwood</groupId>
       <artifactId>raft</artifactId>
     </dependency>
+    <!-- Brings jnr-ffi, through which ReadAhead calls the C library too. -->
     <dependency>
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>

@@ -23,6 +23,12 @@ public interface TableCursor extends AutoCloseable {
   /** Moves to the previous row. Only allowed while the cursor is on a row. */
   boolean previous();
 
+  /**
+   * Hints that about this many bytes of values will be read soon, from the present row on. The
+   * cursor must be on a row, and must be positioned again afterwards.
+   */
+  default void readAhead(long bytes) {}
+
   ByteBuffer key();
 
   ByteBuffer value();

@@ -69,6 +69,12 @@ final class CheckedCursor implements TableCursor {
   }
 
   @Override
+  public void readAhead(long bytes) {
+    moved();
+    cursor.readAhead(bytes);
+  }
+
+  @Override
   public ByteBuffer key() {
     ByteBuffer key = cursor.key();
     if (!isChecked) {

@@ -1,5 +1,6 @@
 package heartwood.storage.history;
 
+import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
@@ -22,6 +23,9 @@ public final class HistoryWriter {
   public interface VersionVisitor {
     void visit(byte[] key, long born, ByteBuffer value);
   }
+
+  /** More than this might leave the memory again before it is used. */
+  private static final long MAX_READ_AHEAD_BYTES = 1L << 30;
 
   private final Tables tables;
   private final RunTables runTables;
@@ -181,6 +185,12 @@ public final class HistoryWriter {
   }
 
   private void drop(TablesWriter writer, Run dropped) {
+    try (TableCursor blocks = writer.cursor(runTables.slot(dropped.slot()))) {
+      if (blocks.first()) {
+        // LMDB reads the header of each block that it frees.
+        blocks.readAhead(MAX_READ_AHEAD_BYTES);
+      }
+    }
     writer.clear(runTables.slot(dropped.slot()));
     if (mergeSources.contains(dropped)) {
       endMerge();

@@ -98,6 +98,11 @@ final class RunCursor implements AutoCloseable {
     return block.next();
   }
 
+  /** See {@link TableCursor#readAhead}. */
+  void readAhead(long bytes) {
+    cursor.readAhead(bytes);
+  }
+
   BlockReader version() {
     return block;
   }

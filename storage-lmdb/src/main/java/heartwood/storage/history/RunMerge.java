@@ -47,7 +47,7 @@ final class RunMerge {
     List<RunCursor> cursors = new ArrayList<>();
     try (FloorSource.Walk walk = floors.open(writer)) {
       for (Table source : sources) {
-        open(writer, source, cursors);
+        open(writer, source, byteBudget, cursors);
       }
       while (!cursors.isEmpty()) {
         int at = least(cursors);
@@ -78,14 +78,21 @@ final class RunMerge {
     }
   }
 
-  private void open(TablesView view, Table source, List<RunCursor> cursors) {
+  private void open(TablesView view, Table source, long byteBudget, List<RunCursor> cursors) {
     RunCursor cursor = new RunCursor(view.cursor(source));
-    byte[] last = key;
-    if (last == null ? cursor.first() : cursor.seek(last, died + 1)) {
+    if (resume(cursor)) {
+      cursor.readAhead(byteBudget); // An old run is seldom in memory.
+      resume(cursor);
       cursors.add(cursor);
     } else {
       cursor.close();
     }
+  }
+
+  /** Moves to the first version that is not merged yet. False if there is none. */
+  private boolean resume(RunCursor cursor) {
+    byte[] last = key;
+    return last == null ? cursor.first() : cursor.seek(last, died + 1);
   }
 
   private static int least(List<RunCursor> cursors) {

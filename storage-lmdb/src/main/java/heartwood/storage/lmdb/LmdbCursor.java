@@ -55,6 +55,18 @@ final class LmdbCursor implements TableCursor {
     return move(cursor::prev);
   }
 
+  /** A large value lies in pages of its own, and LMDB finds their address without reading them. */
+  @Override
+  public void readAhead(long bytes) {
+    ReadAhead pages = new ReadAhead();
+    long left = bytes;
+    do {
+      pages.add(cursor.val());
+      left -= cursor.key().remaining() + cursor.val().remaining();
+    } while (left > 0 && next());
+    pages.flush();
+  }
+
   @Override
   public ByteBuffer key() {
     return cursor.key().asReadOnlyBuffer();

@@ -1,0 +1,46 @@
+package heartwood.storage.lmdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+class ReadAheadTest implements ReadAhead.Posix {
+  private static final int PAGE = 4096;
+
+  private final List<String> requests = new ArrayList<>();
+
+  @Override
+  public int getpagesize() {
+    return PAGE;
+  }
+
+  @Override
+  public int posix_madvise(long address, long bytes, int advice) {
+    assertThat(address % PAGE).isZero();
+    requests.add(bytes / PAGE + " from " + address / PAGE);
+    return 0;
+  }
+
+  @Test
+  void adjacentPagesAreJoinedAndLongRangesAreSplit() {
+    ReadAhead pages = new ReadAhead(this);
+
+    pages.add(100 * PAGE + 16, 4000);
+    pages.add(101 * PAGE + 16, 4000);
+    pages.add(7 * PAGE + 16, 4000);
+    pages.add(200 * PAGE + 16, 40 * PAGE);
+    pages.flush();
+
+    assertThat(requests).containsExactly("2 from 100", "1 from 7", "32 from 200", "9 from 232");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theSystemsFunctionsAreFound() {
+    assertThat(ReadAhead.load()).isNotNull();
+  }
+}
