@@ -26,8 +26,10 @@ public interface TableCursor extends AutoCloseable {
   /**
    * Hints that about this many bytes of values will be read soon, from the present row on. The
    * cursor must be on a row, and must be positioned again afterwards.
+   *
+   * @param bytesOfEach how much will be read of each value, at most
    */
-  default void readAhead(long bytes) {}
+  default void readAhead(long bytes, int bytesOfEach) {}
 
   ByteBuffer key();
 

@@ -69,9 +69,9 @@ final class CheckedCursor implements TableCursor {
   }
 
   @Override
-  public void readAhead(long bytes) {
+  public void readAhead(long bytes, int bytesOfEach) {
     moved();
-    cursor.readAhead(bytes);
+    cursor.readAhead(bytes, bytesOfEach);
   }
 
   @Override

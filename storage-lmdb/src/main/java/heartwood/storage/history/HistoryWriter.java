@@ -61,8 +61,8 @@ public final class HistoryWriter {
 
   /**
    * @param allFloors says which versions merges must remove
-   * @param mergeStepBytes about how much one transaction of a merge writes; a checkpoint waits for
-   *     one such transaction at most
+   * @param mergeStepBytes about how much one transaction of a merge writes; unless {@link
+   *     #mustMerge} holds, a checkpoint waits for one such transaction at most
    */
   public HistoryWriter(
       Tables tables, RunTables runTables, FloorSource allFloors, long mergeStepBytes) {
@@ -188,7 +188,7 @@ public final class HistoryWriter {
     try (TableCursor blocks = writer.cursor(runTables.slot(dropped.slot()))) {
       if (blocks.first()) {
         // LMDB reads the header of each block that it frees.
-        blocks.readAhead(MAX_READ_AHEAD_BYTES);
+        blocks.readAhead(MAX_READ_AHEAD_BYTES, 1);
       }
     }
     writer.clear(runTables.slot(dropped.slot()));
@@ -233,7 +233,7 @@ public final class HistoryWriter {
       return partsDue > 0;
     }
     long sourceBytes = mergeSources.stream().mapToLong(Run::byteCount).sum();
-    return present.target().byteCount() < sourceBytes * partsDue / RunPolicy.FAN_IN;
+    return present.readBytes() < sourceBytes * partsDue / RunPolicy.FAN_IN;
   }
 
   /** Sets the urgent floors. Runs with versions below them are rewritten without those versions. */

@@ -100,7 +100,7 @@ final class RunCursor implements AutoCloseable {
 
   /** See {@link TableCursor#readAhead}. */
   void readAhead(long bytes) {
-    cursor.readAhead(bytes);
+    cursor.readAhead(bytes, Integer.MAX_VALUE);
   }
 
   BlockReader version() {

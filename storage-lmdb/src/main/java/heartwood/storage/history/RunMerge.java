@@ -22,6 +22,7 @@ final class RunMerge {
   private byte @Nullable [] key;
 
   private long died;
+  private long leftOutBytes;
 
   /**
    * @param horizon versions that died at or before it are left out
@@ -42,8 +43,7 @@ final class RunMerge {
    */
   boolean step(TablesWriter writer, long byteBudget) {
     target.continueIn(writer);
-    long until = target.byteCount() + byteBudget;
-    long leftOutBytes = 0;
+    long until = readBytes() + byteBudget;
     List<RunCursor> cursors = new ArrayList<>();
     try (FloorSource.Walk walk = floors.open(writer)) {
       for (Table source : sources) {
@@ -65,7 +65,7 @@ final class RunMerge {
         } else {
           leftOutBytes += bytes.length + value.remaining();
         }
-        if (target.byteCount() + leftOutBytes >= until) {
+        if (readBytes() >= until) {
           return false;
         }
         if (!cursor.next()) {
@@ -103,6 +103,11 @@ final class RunMerge {
       }
     }
     return least;
+  }
+
+  /** About how much of the sources is done, whether it was written or left out. */
+  long readBytes() {
+    return target.byteCount() + leftOutBytes;
   }
 
   RunWriter target() {

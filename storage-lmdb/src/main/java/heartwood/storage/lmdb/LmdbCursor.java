@@ -57,11 +57,11 @@ final class LmdbCursor implements TableCursor {
 
   /** A large value lies in pages of its own, and LMDB finds their address without reading them. */
   @Override
-  public void readAhead(long bytes) {
+  public void readAhead(long bytes, int bytesOfEach) {
     ReadAhead pages = new ReadAhead();
     long left = bytes;
     do {
-      pages.add(cursor.val());
+      pages.add(cursor.val(), Math.min(bytesOfEach, cursor.val().remaining()));
       left -= cursor.key().remaining() + cursor.val().remaining();
     } while (left > 0 && next());
     pages.flush();

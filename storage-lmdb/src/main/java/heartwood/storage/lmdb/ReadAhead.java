@@ -62,9 +62,9 @@ final class ReadAhead {
     }
   }
 
-  /** Adds the pages of a direct buffer. */
-  void add(ByteBuffer value) {
-    add(Pointer.wrap(jnr.ffi.Runtime.getSystemRuntime(), value).address(), value.remaining());
+  /** Adds the pages with the first bytes of a direct buffer. */
+  void add(ByteBuffer value, int bytes) {
+    add(Pointer.wrap(jnr.ffi.Runtime.getSystemRuntime(), value).address(), bytes);
   }
 
   void add(long address, int bytes) {

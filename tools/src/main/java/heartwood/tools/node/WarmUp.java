@@ -66,6 +66,9 @@ final class WarmUp {
         commands += new WarmUpLoad(cluster).run(time.dividedBy(CLUSTERS));
       }
     }
+    if (commands == 0) {
+      throw new IOException("the temporary clusters had no leader");
+    }
     return commands;
   }
 }
