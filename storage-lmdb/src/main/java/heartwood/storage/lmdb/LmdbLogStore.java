@@ -17,18 +17,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Raft's log in LMDB, with a journal in front. A write is durable once it is in the journal. When
- * the journal switches to another file, a background thread moves the writes to LMDB, many in one
+ * the journal switches to another file, {@link LogMover} moves the writes to LMDB, many in one
  * commit. Large payloads may stay in the journal's file: see {@link KeepRule}.
  *
  * <pre>
@@ -46,16 +42,12 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   private final LogTable table;
   private final Journal journal;
   private final LogTail tail;
+  private final LogMover mover;
 
   /** Whether the journal's files may be kept. */
   private volatile BooleanSupplier mayKeep = () -> false;
 
   private volatile KeepRule keepRule = KeepRule.USUAL;
-
-  private volatile boolean isDiskLow;
-
-  /** Moves the entries of a full journal file to LMDB, and deletes spare files. */
-  private final ExecutorService mover;
 
   /** The log after the last write; replaced only under this monitor. */
   private volatile LogView view;
@@ -66,12 +58,6 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /** Whether anything was written since the journal last switched files; guarded by this. */
   private boolean isDirty;
 
-  /** Whether the mover is working. Then the journal must not switch files. Guarded by this. */
-  private boolean isMoving;
-
-  /** Whether journal files became free while the mover was working; guarded by this. */
-  private boolean hasFreedFiles;
-
   /** Held by the running compaction. A write never waits for it. */
   private final Object compaction = new Object();
 
@@ -80,13 +66,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     this.journal = journal;
     this.view = table.view();
     this.tail = new LogTail(view.state().lastIndex() + 1);
-    this.mover =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread thread = new Thread(task, table.identity().nodeId() + "-log-mover");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.mover = new LogMover(table, journal, this);
   }
 
   /**
@@ -161,7 +141,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
       journal = LogMeta.asLogFault(() -> Journal.open(directory, owner));
       LmdbLogStore log = new LmdbLogStore(table, journal);
       log.recover();
-      log.deleteSpareFiles();
+      log.mover.deleteSpareFiles();
       return log;
     } catch (RuntimeException e) {
       if (journal != null) {
@@ -221,8 +201,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
 
   /** Sets whether the disk is nearly full. While it is, the journal keeps only two spare files. */
   public void setDiskLow(boolean isLow) {
-    isDiskLow = isLow;
-    deleteSpareFiles();
+    mover.setDiskLow(isLow);
   }
 
   /** The space left in LMDB's file. Never blocks. */
@@ -391,51 +370,17 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
    */
   private void turn() {
     awaitMoved();
-    List<JournaledEntry> entries = dirtyEntries();
-    HardState hardState = view.state().hardState();
-    long sequence = journal.lastSequence();
-    int full = journal.number();
+    LogMover.FullFile full =
+        new LogMover.FullFile(
+            journal.number(), dirtyEntries(), hardState(), journal.lastSequence());
     turnJournal();
-    int next = journal.number();
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
-    startMover(() -> move(entries, hardState, sequence, full, next));
+    mover.move(full, () -> wantsToKeep(full), this::dropMoved);
   }
 
-  /** Frees disk space without waiting for the next write, which a nearly full disk may prevent. */
-  private synchronized void deleteSpareFiles() {
-    hasFreedFiles = isMoving;
-    if (!isMoving && !mover.isShutdown()) {
-      int current = journal.number();
-      startMover(() -> journal.deleteSpare(keptFilesAnd(current), isDiskLow));
-    }
-  }
-
-  private interface MoverTask {
-    void run() throws IOException;
-  }
-
-  private void startMover(MoverTask task) {
-    isMoving = true;
-    mover.execute(
-        () -> {
-          try {
-            // After a failed move, a file that recovery needs may look free.
-            table.requireHealthy();
-            task.run();
-          } catch (IOException | RuntimeException | Error e) {
-            table.poisoned(e); // The next write throws.
-          }
-          onMoverDone();
-        });
-  }
-
-  private synchronized void onMoverDone() {
-    isMoving = false;
-    if (hasFreedFiles) {
-      deleteSpareFiles();
-    }
-    notifyAll();
+  private boolean wantsToKeep(LogMover.FullFile file) {
+    return keepRule.isWorthKeeping(file.entries(), journal.fileBytes()) && mayKeep.getAsBoolean();
   }
 
   private void turnJournal() {
@@ -444,43 +389,6 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     } catch (IOException | RuntimeException e) {
       throw table.poisoned(e);
     }
-  }
-
-  /**
-   * @param full the journal's file that has the entries
-   * @param next the file that the journal has switched to
-   */
-  private void move(
-      List<JournaledEntry> entries, HardState hardState, long sequence, int full, int next)
-      throws IOException {
-    boolean isKept =
-        keepRule.isWorthKeeping(entries, journal.fileBytes())
-            && mayKeep.getAsBoolean()
-            && isTurnPrepared(full, next);
-    List<JournaledEntry> moved =
-        isKept ? entries : entries.stream().map(JournaledEntry::toCopy).toList();
-    table.write(moved, hardState, sequence);
-    journal.deleteSpare(keptFilesAnd(next), isDiskLow);
-    dropMoved();
-  }
-
-  /**
-   * Prepares the next journal file. Returns false if the disk has no room for it; LMDB's file may
-   * still have free space.
-   */
-  private boolean isTurnPrepared(int full, int next) {
-    try {
-      journal.prepareTurn(keptFilesAnd(full, next));
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private Set<Integer> keptFilesAnd(Integer... others) {
-    Set<Integer> inUse = new HashSet<>(table.files().numbers());
-    inUse.addAll(List.of(others));
-    return inUse;
   }
 
   private synchronized void dropMoved() {
@@ -498,18 +406,8 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     table.requireHealthy();
   }
 
-  synchronized void awaitMover() {
-    boolean wasInterrupted = false;
-    while (isMoving) {
-      try {
-        wait();
-      } catch (InterruptedException e) {
-        wasInterrupted = true; // Keep waiting for the disk; the interrupt is restored below.
-      }
-    }
-    if (wasInterrupted) {
-      Thread.currentThread().interrupt();
-    }
+  void awaitMover() {
+    mover.await();
   }
 
   /** Moves all entries to LMDB and waits until they are there. */
@@ -545,7 +443,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
       if (index > baseIndex()) { // Otherwise the log was reset during the compaction.
         view = view.cutThrough(index, table.view().state().baseChain(), freed);
       }
-      deleteSpareFiles();
+      mover.deleteSpareFiles();
     }
   }
 
@@ -558,7 +456,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
     tail.clear(index + 1);
     dirtyFrom = Long.MAX_VALUE;
     isDirty = false;
-    deleteSpareFiles();
+    mover.deleteSpareFiles();
   }
 
   @Override
@@ -586,9 +484,8 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /** Waits for running reads and for a running write. Later writes fail. */
   @Override
   public synchronized void close() {
-    awaitMover();
+    mover.close();
     table.close();
     journal.close();
-    mover.shutdown();
   }
 }
