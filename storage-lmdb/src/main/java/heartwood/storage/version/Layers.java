@@ -29,6 +29,12 @@ final class Layers {
   private @Nullable Overlay sealed;
   private int openCursors;
 
+  /**
+   * The overlay of the last checkpoint; null while another is sealed. Its memory waits to be
+   * reused. Until then its newest versions equal the rows in the tables, and are faster to find.
+   */
+  private @Nullable Overlay written;
+
   /** The log of the active overlay at the time of a snapshot; null if this is not a snapshot. */
   private final @Nullable OverlayLog frozenLog;
 
@@ -91,7 +97,7 @@ final class Layers {
     if (version != Overlay.NONE) {
       return rowOf(active, version);
     }
-    Overlay below = sealed;
+    Overlay below = sealed != null ? sealed : written;
     if (below != null) {
       version = below.find(key, hash, revision);
       if (version != Overlay.NONE) {
@@ -213,15 +219,22 @@ final class Layers {
     return tablesRevision;
   }
 
-  /** Seals the active overlay and replaces it with a new one. */
-  void seal(Overlay next) {
+  /** Seals the active overlay and replaces it with an empty one. */
+  void seal() {
+    Overlay spare = written;
+    written = null;
     sealed = active;
-    active = next;
+    active = spare != null && spare.clear() ? spare : new Overlay(active.rowCount());
   }
 
-  /** Drops the sealed overlay, which is in the tables now, and renews the view of the tables. */
-  void adoptCheckpoint() {
+  /**
+   * Renews the view of the tables, which contain the sealed overlay now.
+   *
+   * @param isKept whether the overlay stays in memory for reuse
+   */
+  void adoptCheckpoint(boolean isKept) {
     renew();
+    written = isKept ? sealed : null;
     sealed = null;
   }
 

@@ -69,9 +69,6 @@ public final class VersionedStore implements Store {
   /** The present layers; apply thread. */
   private final Layers layers;
 
-  /** An empty overlay to be reused, or null; apply thread. */
-  private @Nullable Overlay spare;
-
   /** Rolling hash over all committed write sets; apply thread. */
   private long digest;
 
@@ -490,18 +487,18 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * Drops the sealed overlay once it is in the tables, and adopts the results of merges. Not during
-   * a checkpoint, because its slices must become visible together.
+   * Retires the sealed overlay once it is in the tables, and adopts the results of merges. Not
+   * during a checkpoint, because its slices must become visible together.
    */
   private void maybeAdopt() {
     View old = view;
     long version = driver.tablesVersion();
     if (old.checkpoint != null && old.checkpoint.isWritten()) {
-      layers.adoptCheckpoint();
+      // One huge entry can take an overlay beyond the limit. That memory is given back.
+      layers.adoptCheckpoint(old.checkpoint.overlay().filledBytes() <= overlayLimitBytes);
       view = new View(old.active, null);
       seenTablesVersion = version;
-      Overlay written = old.checkpoint.overlay();
-      spare = written.clear() ? written : null;
+
     } else if (old.checkpoint == null && version != seenTablesVersion) {
       layers.renew();
       seenTablesVersion = version;
@@ -526,13 +523,10 @@ public final class VersionedStore implements Store {
     layers.requireNoCursor();
     isCheckpointWanted = false;
     Overlay sealed = layers.active();
-    Overlay empty = spare;
-    Overlay active = empty != null ? empty : new Overlay(sealed.rowCount());
-    spare = null;
-    layers.seal(active);
+    layers.seal();
     HistoryMark mark = new HistoryMark(horizon, writtenBytes);
     Checkpoint checkpoint = new Checkpoint(sealed, at, mark, rules);
-    view = new View(active, checkpoint);
+    view = new View(layers.active(), checkpoint);
     driver.begin(checkpoint);
     if (checkpointThread != null) {
       checkpointThread.wake();

@@ -42,6 +42,23 @@ abstract class CheckpointContract extends StoreContract {
   }
 
   @Test
+  void anOverlayThatWasWrittenNeverHidesNewerRows() {
+    VersionedStore store = store();
+    for (int revision = 1; revision <= 6; revision++) {
+      // The memory of an overlay that exceeds the limit is not kept.
+      String value = revision == 4 ? "x".repeat(2 * (int) LIMIT) : "v" + revision;
+      String expected = value + "@" + revision;
+      put(store, revision, "a", value);
+      assertThat(get(store.read(), "a")).as("active").isEqualTo(expected);
+      store.requestCheckpoint();
+      applied(store, revision);
+      assertThat(get(store.read(), "a")).as("sealed").isEqualTo(expected);
+      store.checkpoint();
+      assertThat(get(store.read(), "a")).as("written").isEqualTo(expected);
+    }
+  }
+
+  @Test
   void aCheckpointWaitsForTheLog() {
     VersionedStore store = store();
     durableLogIndex.set(4);

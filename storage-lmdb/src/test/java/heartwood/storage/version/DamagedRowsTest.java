@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.raft.message.NodeId;
 import heartwood.storage.Past;
+import heartwood.storage.StorageException;
 import heartwood.storage.StorageException.Corrupt;
 import heartwood.storage.StorageException.DamagedRow;
 import heartwood.storage.Table;
@@ -119,6 +120,25 @@ class DamagedRowsTest {
       writer.put(to, key, row);
       writer.commit();
     }
+  }
+
+  @Test
+  void rowsOfTheLastCheckpointAreReadFromMemoryUntilTheNextOne() {
+    try (VersionedStore store = open()) {
+      RowText.put(store, REVISIONS + 1, "new", "1");
+      store.requestCheckpoint();
+      applied(store, REVISIONS + 1);
+      while (store.maybeCheckpoint()) {}
+      places().stream().filter(place -> place.table().equals("current")).forEach(this::flip);
+      store.refresh();
+      assertThat(RowText.get(store.read(), "new")).isEqualTo("1@" + (REVISIONS + 1));
+
+      store.requestCheckpoint();
+      applied(store, REVISIONS + 2);
+      assertThatThrownBy(() -> RowText.get(store.read(), "new"))
+          .isInstanceOf(StorageException.Corrupt.class);
+    }
+    tables = directory.openTables();
   }
 
   @Test
