@@ -84,7 +84,7 @@ public final class HistoryWriter {
     RunWriter open = run;
     if (open == null) {
       runSlot = freeSlot();
-      writer.clear(runTables.slot(runSlot)); // A crash may have left rows there.
+      clear(writer, runSlot); // A crash may have left rows there.
       open = new RunWriter(runTables.slot(runSlot), writer);
       run = open;
     }
@@ -178,20 +178,24 @@ public final class HistoryWriter {
   private void clearUnusedTables(TablesWriter writer) {
     for (int slot = 0; slot < RunTables.SLOTS; slot++) {
       if (isFree(slot)) {
-        writer.clear(runTables.slot(slot));
+        clear(writer, slot);
       }
     }
     mayHaveLeftovers = false;
   }
 
-  private void drop(TablesWriter writer, Run dropped) {
-    try (TableCursor blocks = writer.cursor(runTables.slot(dropped.slot()))) {
+  private void clear(TablesWriter writer, int slot) {
+    try (TableCursor blocks = writer.cursor(runTables.slot(slot))) {
       if (blocks.first()) {
         // LMDB reads the header of each block that it frees.
         blocks.readAhead(MAX_READ_AHEAD_BYTES, 1);
       }
     }
-    writer.clear(runTables.slot(dropped.slot()));
+    writer.clear(runTables.slot(slot));
+  }
+
+  private void drop(TablesWriter writer, Run dropped) {
+    clear(writer, dropped.slot());
     if (mergeSources.contains(dropped)) {
       endMerge();
       mayHaveLeftovers = true;
@@ -279,7 +283,7 @@ public final class HistoryWriter {
       RunMerge present = merge;
       if (present == null) {
         mergeSlot = freeSlot();
-        writer.clear(runTables.slot(mergeSlot));
+        clear(writer, mergeSlot);
         present =
             new RunMerge(
                 mergeSources.stream().map(source -> runTables.slot(source.slot())).toList(),
