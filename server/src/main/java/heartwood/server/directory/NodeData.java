@@ -74,26 +74,61 @@ public final class NodeData {
   }
 
   public static NodeData open(ServerConfig config) {
-    Path directory = Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
+    Path directory = directoryOf(config);
     try {
       DirectoryModes.tighten(directory);
       return Files.exists(directory.resolve("log"))
           ? reopenMarked(config, directory)
           : create(config, directory);
     } catch (LogException | StorageException | UncheckedIOException e) {
-      String disk = DiskFault.told(directory, e);
-      throw new UnusableDirectoryException(
-          "dir " + directory + ": " + (disk == null ? FileFault.told(e) : disk), e);
+      throw unusable(directory, e);
     }
   }
 
-  private static NodeData create(ServerConfig config, Path directory) {
+  /**
+   * Checks that the directory is free or may be created, without opening its data.
+   *
+   * @throws UnusableDirectoryException if it is not
+   */
+  public static void requireAvailable(ServerConfig config) {
+    Path directory = directoryOf(config);
+    try {
+      if (Files.exists(directory.resolve("log"))) {
+        DirectoryLock.acquire(directory.resolve("log")).close();
+      } else {
+        requireMayCreate(config, directory);
+        requireWritable(directory);
+      }
+    } catch (StorageException | UncheckedIOException e) {
+      throw unusable(directory, e);
+    }
+  }
+
+  private static void requireWritable(Path directory) {
+    Path parent = directory.getParent();
+    if (!Files.exists(directory) && parent != null) {
+      requireWritable(parent);
+    } else if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw new StorageException.WrongDirectory(directory + ": not a writable directory");
+    }
+  }
+
+  private static Path directoryOf(ServerConfig config) {
+    return Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
+  }
+
+  private static UnusableDirectoryException unusable(Path directory, RuntimeException cause) {
+    String disk = DiskFault.told(directory, cause);
+    return new UnusableDirectoryException(
+        "dir " + directory + ": " + (disk == null ? FileFault.told(cause) : disk), cause);
+  }
+
+  private static void requireMayCreate(ServerConfig config, Path directory) {
     RecoveryMark.requireNoneCutShort(directory);
-    List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
-    boolean joins = config.get(Directives.CLUSTER_JOIN);
-    if (joins) {
+    if (config.get(Directives.CLUSTER_JOIN)) {
       requireJoinable(config);
-    } else if (!members.isEmpty() && !config.get(Directives.CLUSTER_BOOTSTRAP)) {
+    } else if (!config.get(Directives.CLUSTER_MEMBERS).isEmpty()
+        && !config.get(Directives.CLUSTER_BOOTSTRAP)) {
       throw new UnusableDirectoryException(
           "dir "
               + directory
@@ -101,6 +136,12 @@ public final class NodeData {
               + " existing one, set cluster-join yes. If this node has lost its disk, give it a new"
               + " node-id: its votes are lost with the disk, so the old id is not safe.");
     }
+  }
+
+  private static NodeData create(ServerConfig config, Path directory) {
+    requireMayCreate(config, directory);
+    List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
+    boolean joins = config.get(Directives.CLUSTER_JOIN);
     SecureRandom random = new SecureRandom();
     String name = config.get(Directives.CLUSTER_ID);
     long clusterId = name.isEmpty() ? random.nextLong() : clusterId(name);

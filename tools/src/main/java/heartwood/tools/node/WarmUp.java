@@ -1,8 +1,11 @@
 package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
+import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +38,7 @@ final class WarmUp {
     if (seconds == 0) {
       return;
     }
-    ServerNode.requireUsableNetwork(config); // Report a mistake before the long wait.
+    requireStartable(config);
     logger.info("warming up before the node starts seconds={}", seconds);
     try {
       long commands = runSilently(config, Duration.ofSeconds(seconds), parent);
@@ -43,7 +46,17 @@ final class WarmUp {
     } catch (IOException | RuntimeException e) {
       logger.warn("warm-up has failed, so the node starts without it: {}", FileFault.told(e));
     }
-    System.gc(); // Returns the memory of the temporary nodes.
+    System.gc(); // Collects the temporary nodes now, while no client waits.
+  }
+
+  /** Reports the usual mistakes before the long wait. */
+  private static void requireStartable(ServerConfig config) {
+    ServerNode.requireUsableNetwork(config);
+    try {
+      NodeData.requireAvailable(config);
+    } catch (UnusableDirectoryException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** The temporary nodes do not log, because an operator would take them for the real ones. */

@@ -6,12 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.storage.DirectoryLock;
+import heartwood.tools.Main;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,9 +27,16 @@ import org.slf4j.LoggerFactory;
 @Tag("slow")
 @Isolated("changes the log level of the process")
 class WarmUpTest {
+
+  private final Path data;
+
+  WarmUpTest(@TempDir Path data) {
+    this.data = data;
+  }
+
   @Test
-  void commandsRunWithoutTouchingTheNodesDataOrLeavingFiles(
-      @TempDir Path temporary, @TempDir Path data) throws IOException {
+  void commandsRunWithoutTouchingTheNodesDataOrLeavingFiles(@TempDir Path temporary)
+      throws IOException {
     ServerConfig config =
         ServerConfig.defaults()
             .with(Directives.DIR, data.toString())
@@ -31,10 +44,54 @@ class WarmUpTest {
             .with(Directives.ELECTION_TIMEOUT_MS, 1500);
     Files.createDirectory(temporary.resolve(WarmUpCluster.prefixOf(config) + "crashed"));
 
-    assertThat(WarmUp.run(config, Duration.ofSeconds(8), temporary)).isPositive();
+    WarmUp.run(config, Duration.ofSeconds(8), temporary); // Throws if no command succeeds.
 
     assertThat(temporary).isEmptyDirectory();
     assertThat(data).isEmptyDirectory();
+  }
+
+  @Test
+  void aSignalEndsTheWarmUpWithoutLeavingFiles(@TempDir Path temporary)
+      throws IOException, InterruptedException {
+    Process node =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + temporary,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "server",
+                "--port",
+                "0",
+                "--dir",
+                data.toString(),
+                "--warm-up-seconds",
+                "100")
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.DISCARD)
+            .start();
+    try {
+      while (clustersIn(temporary).stream()
+          .noneMatch(each -> Files.exists(each.resolve("node-3")))) {
+        assertThat(node.waitFor(20, TimeUnit.MILLISECONDS)).as("has ended by itself").isFalse();
+      }
+      node.destroy();
+      assertThat(node.waitFor()).isZero();
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+    assertThat(clustersIn(temporary)).isEmpty();
+    assertThat(data).isEmptyDirectory();
+  }
+
+  private List<Path> clustersIn(Path temporary) throws IOException {
+    String prefix = WarmUpCluster.prefixOf(onPort(0));
+    try (Stream<Path> files = Files.list(temporary)) {
+      return files.filter(each -> each.getFileName().toString().startsWith(prefix)).toList();
+    }
   }
 
   @Test
@@ -53,7 +110,32 @@ class WarmUpTest {
     }
   }
 
-  private static ServerConfig onPort(int port) {
-    return ServerConfig.defaults().with(Directives.PORT, port).with(Directives.WARM_UP_SECONDS, 1);
+  @Test
+  void aDirectoryThatCannotBeCreatedIsReportedBeforeTheWarmUp(@TempDir Path temporary)
+      throws IOException {
+    Path belowFile = Files.createFile(data.resolve("file")).resolve("data");
+    assertThatThrownBy(
+            () -> WarmUp.before(onPort(0).with(Directives.DIR, belowFile.toString()), temporary))
+        .isInstanceOf(StartException.class)
+        .hasMessageEndingWith("file: not a writable directory");
+  }
+
+  @Test
+  void aDirectoryInUseIsReportedBeforeTheWarmUp(@TempDir Path temporary) throws IOException {
+    DirectoryLock lock = DirectoryLock.acquire(Files.createDirectory(data.resolve("log")));
+    try {
+      assertThatThrownBy(() -> WarmUp.before(onPort(0), temporary))
+          .isInstanceOf(StartException.class)
+          .hasMessageContaining("in use by another node");
+    } finally {
+      lock.close();
+    }
+  }
+
+  private ServerConfig onPort(int port) {
+    return ServerConfig.defaults()
+        .with(Directives.DIR, data.toString())
+        .with(Directives.PORT, port)
+        .with(Directives.WARM_UP_SECONDS, 1);
   }
 }
