@@ -216,7 +216,7 @@ public final class DiskSpace implements AutoCloseable {
             + why
             + ". Commands that may add data are disabled and were not executed; deletes and reads"
             + " still work. Deleted data frees room after history-retention; TIMELINE PURGE, or a"
-            + " shorter history-retention, frees it sooner.";
+            + " shorter history-retention, frees it sooner. Deletes do not shrink the file of the state.";
   }
 
   @Override
