@@ -327,7 +327,7 @@ public final class HistoryWriter {
             target.byteCount());
     runTables.keepFilter(merged, filter);
     runs.add(at, merged);
-    mergeSources.forEach(source -> writer.clear(runTables.slot(source.slot())));
+    mergeSources.forEach(source -> clear(writer, source.slot()));
     RunList next = new RunList(list.nextId() + 1, List.copyOf(runs));
     next.write(writer, runTables.list());
     return next;

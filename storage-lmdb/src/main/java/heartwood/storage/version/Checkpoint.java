@@ -41,7 +41,7 @@ final class Checkpoint {
     return isWritten;
   }
 
-  /** From now on the apply thread reads these rows from the tables. */
+  /** Tells the apply thread that the tables contain these rows. */
   void markWritten() {
     isWritten = true;
   }

@@ -30,10 +30,13 @@ final class Layers {
   private int openCursors;
 
   /**
-   * The overlay of the last checkpoint; null while another is sealed. Its memory waits to be
-   * reused. Until then its newest versions equal the rows in the tables, and are faster to find.
+   * The overlay of the last checkpoint, until it is cleared; otherwise null. Its newest versions
+   * equal the rows in the tables, and are faster to find.
    */
   private @Nullable Overlay written;
+
+  /** An empty overlay to be reused, or null. */
+  private @Nullable Overlay spare;
 
   /** The log of the active overlay at the time of a snapshot; null if this is not a snapshot. */
   private final @Nullable OverlayLog frozenLog;
@@ -221,21 +224,27 @@ final class Layers {
 
   /** Seals the active overlay and replaces it with an empty one. */
   void seal() {
-    Overlay spare = written;
-    written = null;
+    clearWritten();
     sealed = active;
-    active = spare != null && spare.clear() ? spare : new Overlay(active.rowCount());
+    active = spare != null ? spare : new Overlay(active.rowCount());
+    spare = null;
   }
 
-  /**
-   * Renews the view of the tables, which contain the sealed overlay now.
-   *
-   * @param isKept whether the overlay stays in memory for reuse
-   */
-  void adoptCheckpoint(boolean isKept) {
+  /** Renews the view of the tables, which contain the sealed overlay now. */
+  void adoptCheckpoint() {
     renew();
-    written = isKept ? sealed : null;
+    written = sealed;
     sealed = null;
+    if (written != null && !written.isWhollyReusable()) {
+      clearWritten(); // Keeping its rows would cost extra memory.
+    }
+  }
+
+  private void clearWritten() {
+    if (written != null && written.clear()) {
+      spare = written;
+    }
+    written = null;
   }
 
   /** Moves to the last commit of the tables. */

@@ -123,6 +123,11 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return true;
   }
 
+  /** Whether {@link #clear} keeps the memory of all values. It frees that of very large ones. */
+  boolean isWhollyReusable() {
+    return !slabs.hasOversizedPiece();
+  }
+
   /**
    * Adds a version of a key; null deletes. Visible to readers of revision {@code born}.
    *

@@ -117,6 +117,10 @@ final class Slabs {
     return views[address >>> OFFSET_BITS].slice(offset(address) + from, length);
   }
 
+  boolean hasOversizedPiece() {
+    return bytes > (long) slabCount * SLAB_BYTES;
+  }
+
   /** Bytes of memory in use. */
   long bytes() {
     return bytes;

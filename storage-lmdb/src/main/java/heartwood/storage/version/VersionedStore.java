@@ -494,11 +494,9 @@ public final class VersionedStore implements Store {
     View old = view;
     long version = driver.tablesVersion();
     if (old.checkpoint != null && old.checkpoint.isWritten()) {
-      // One huge entry can take an overlay beyond the limit. That memory is given back.
-      layers.adoptCheckpoint(old.checkpoint.overlay().filledBytes() <= overlayLimitBytes);
+      layers.adoptCheckpoint();
       view = new View(old.active, null);
       seenTablesVersion = version;
-
     } else if (old.checkpoint == null && version != seenTablesVersion) {
       layers.renew();
       seenTablesVersion = version;

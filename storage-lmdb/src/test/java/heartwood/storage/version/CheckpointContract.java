@@ -45,7 +45,7 @@ abstract class CheckpointContract extends StoreContract {
   void anOverlayThatWasWrittenNeverHidesNewerRows() {
     VersionedStore store = store();
     for (int revision = 1; revision <= 6; revision++) {
-      // The memory of an overlay that exceeds the limit is not kept.
+      // An overlay with an oversized value is cleared as soon as it is written.
       String value = revision == 4 ? "x".repeat(2 * (int) LIMIT) : "v" + revision;
       String expected = value + "@" + revision;
       put(store, revision, "a", value);

@@ -125,12 +125,7 @@ class DamagedRowsTest {
   @Test
   void rowsOfTheLastCheckpointAreReadFromMemoryUntilTheNextOne() {
     try (VersionedStore store = open()) {
-      RowText.put(store, REVISIONS + 1, "new", "1");
-      store.requestCheckpoint();
-      applied(store, REVISIONS + 1);
-      while (store.maybeCheckpoint()) {}
-      places().stream().filter(place -> place.table().equals("current")).forEach(this::flip);
-      store.refresh();
+      checkpointAndDamage(store, "1");
       assertThat(RowText.get(store.read(), "new")).isEqualTo("1@" + (REVISIONS + 1));
 
       store.requestCheckpoint();
@@ -139,6 +134,26 @@ class DamagedRowsTest {
           .isInstanceOf(StorageException.Corrupt.class);
     }
     tables = directory.openTables();
+  }
+
+  @Test
+  void oversizedValuesLeaveTheMemoryWithTheirCheckpoint() {
+    try (VersionedStore store = open()) {
+      checkpointAndDamage(store, "x".repeat(Slabs.SLAB_BYTES));
+      assertThatThrownBy(() -> RowText.get(store.read(), "new"))
+          .isInstanceOf(StorageException.Corrupt.class);
+    }
+    tables = directory.openTables();
+  }
+
+  /** Writes the key "new". Afterwards only a read from memory can succeed. */
+  private void checkpointAndDamage(VersionedStore store, String value) {
+    RowText.put(store, REVISIONS + 1, "new", value);
+    store.requestCheckpoint();
+    applied(store, REVISIONS + 1);
+    while (store.maybeCheckpoint()) {}
+    places().stream().filter(place -> place.table().equals("current")).forEach(this::flip);
+    store.refresh();
   }
 
   @Test

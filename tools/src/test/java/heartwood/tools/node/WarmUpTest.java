@@ -9,7 +9,6 @@ import heartwood.server.config.ServerConfig;
 import heartwood.storage.DirectoryLock;
 import heartwood.tools.Main;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -53,6 +52,7 @@ class WarmUpTest {
   @Test
   void aSignalEndsTheWarmUpWithoutLeavingFiles(@TempDir Path temporary)
       throws IOException, InterruptedException {
+    Path log = temporary.resolve("node.log");
     Process node =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -71,15 +71,17 @@ class WarmUpTest {
                 "--warm-up-seconds",
                 "100")
             .redirectErrorStream(true)
-            .redirectOutput(Redirect.DISCARD)
+            .redirectOutput(log.toFile())
             .start();
     try {
       while (clustersIn(temporary).stream()
           .noneMatch(each -> Files.exists(each.resolve("node-3")))) {
-        assertThat(node.waitFor(20, TimeUnit.MILLISECONDS)).as("has ended by itself").isFalse();
+        assertThat(node.waitFor(20, TimeUnit.MILLISECONDS))
+            .as("ended by itself: %s", Files.readString(log))
+            .isFalse();
       }
       node.destroy();
-      assertThat(node.waitFor()).isZero();
+      assertThat(node.waitFor()).as(Files.readString(log)).isZero();
     } finally {
       node.destroyForcibly().waitFor();
     }
