@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoublePredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,12 @@ final class CheckpointThread implements Runnable {
   private static final int REST_FACTOR = 9;
 
   private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /**
+   * How often a resting thread checks for urgent work. Fast writers fill an overlay within one
+   * rest.
+   */
+  private static final long REST_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final CheckpointDriver driver;
   private final DoublePredicate isBehind;
@@ -87,7 +94,7 @@ final class CheckpointThread implements Runnable {
         if (driver.isPending()) {
           writeCheckpoint();
         } else if (driver.maybeMerge() && !driver.isMergeUrgent()) {
-          rest();
+          rest(driver::isPending);
         }
       } catch (RuntimeException | Error e) {
         // The driver remembers the failure and stops the apply thread.
@@ -110,21 +117,22 @@ final class CheckpointThread implements Runnable {
   }
 
   private void restUnlessBehind(double done) {
-    if (isBehind.test(done)) {
-      workingSince = System.nanoTime();
-    } else {
-      rest();
-    }
+    rest(() -> isBehind.test(done));
   }
 
-  /** Leaves the processor and the disk to other threads for a while. */
-  private void rest() {
+  private void rest(BooleanSupplier isUrgent) {
     long worked = System.nanoTime() - workingSince;
-    long left = Math.min(REST_FACTOR * worked, MAX_REST_NANOS);
+    rest(Math.min(REST_FACTOR * worked, MAX_REST_NANOS), isUrgent);
+  }
+
+  /** Leaves the processor and the disk to other threads, for this long or until work is urgent. */
+  void rest(long nanos, BooleanSupplier isUrgent) {
+    long left = nanos;
     lock.lock();
     try {
-      while (left > 0 && !isAwaited && !isClosing) {
-        left = changed.awaitNanos(left);
+      while (left > 0 && !isAwaited && !isClosing && !isUrgent.getAsBoolean()) {
+        long step = Math.min(left, REST_POLL_NANOS);
+        left -= step - changed.awaitNanos(step);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // Not expected. The thread skips the pause.

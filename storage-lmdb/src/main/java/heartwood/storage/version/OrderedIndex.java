@@ -153,7 +153,7 @@ final class OrderedIndex {
 
   private void growIfFull() {
     if (leafCount == order.length) {
-      int size = leafCount * 2;
+      int size = Growth.lengthFor(leafCount);
       order = Arrays.copyOf(order, size);
       firsts = Arrays.copyOf(firsts, 2 * size);
       counts = Arrays.copyOf(counts, size);

@@ -85,7 +85,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   /** Creates an overlay that will probably hold this many rows. */
   Overlay(int expectedRows) {
     hashIndex = new HashIndex(expectedRows);
-    heads = new long[Math.max(1024, expectedRows + expectedRows / 4)];
+    heads = new long[Math.max(1024, Growth.lengthFor(expectedRows))];
     countBytes();
     bytesWhenEmpty = bytes;
   }
@@ -146,7 +146,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       HEAD.setRelease(heads, row, (head & 0xffffffff00000000L) | (version & 0xffffffffL));
     } else {
       if (rowCount == heads.length) {
-        heads = Arrays.copyOf(heads, rowCount * 2);
+        heads = Arrays.copyOf(heads, Growth.lengthFor(rowCount));
       }
       row = rowCount++;
       long keyAddress = writeKey(key);

@@ -564,10 +564,14 @@ public final class VersionedStore implements Store {
 
   /**
    * Whether a checkpoint that has completed this fraction must continue without pauses. It should
-   * be complete when the next overlay has used four fifths of its share. Any thread.
+   * be complete when the next overlay has used four fifths of its room. That room is less than half
+   * of the limit if the sealed overlay has taken more. Any thread.
    */
-  private boolean isBehind(double done) {
-    return isFull() || done <= 1.25 * view.active.filledShare(overlayLimitBytes / 2);
+  boolean isBehind(double done) {
+    View now = view;
+    Overlay sealed = now.sealed();
+    long taken = Math.max(overlayLimitBytes / 2, sealed == null ? 0 : sealed.bytes());
+    return isFull() || done <= 1.25 * now.active.filledShare(overlayLimitBytes - taken);
   }
 
   /** The size of this node's history. Any thread. */

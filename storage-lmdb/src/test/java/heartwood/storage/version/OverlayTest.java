@@ -94,6 +94,34 @@ class OverlayTest {
     }
   }
 
+  @Test
+  void noSingleWriteFillsMuchOfALargeOverlay() {
+    Overlay overlay = new Overlay(0);
+    long largestStep = 0;
+    for (int revision = 1; revision <= 300_000; revision++) {
+      long before = overlay.bytes();
+      overlay.log().addChange(revision, 0, 1);
+      overlay.log().addStamp(revision, revision, 0);
+      put(overlay, 7, revision);
+      largestStep = Math.max(largestStep, overlay.bytes() - before);
+    }
+    assertThat(largestStep).isLessThan(overlay.bytes() / 8);
+  }
+
+  @Test
+  void aLongListOfChangesDoesNotTakeRoomForEver() {
+    Overlay overlay = new Overlay(0);
+    long whenNew = overlay.bytes();
+    for (int revision = 1; revision <= 10_000; revision++) {
+      overlay.log().addChange(revision, 0, 1);
+      overlay.log().addStamp(revision, revision, 0);
+    }
+    overlay.clear();
+    assertThat(overlay.bytes()).as("kept for a similar load").isGreaterThan(whenNew);
+    overlay.clear();
+    assertThat(overlay.bytes()).isEqualTo(whenNew);
+  }
+
   /** Even with a single hot key, whose versions fill the memory. */
   @Test
   void anOverlayWithFewRowsIsReused() {
