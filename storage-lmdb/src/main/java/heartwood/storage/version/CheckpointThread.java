@@ -43,7 +43,7 @@ final class CheckpointThread implements Runnable {
   /** Whether the apply thread is waiting for a checkpoint. */
   private boolean isAwaited;
 
-  /** When the last rest ended. Checkpoint thread. */
+  /** When the thread last began to work. Checkpoint thread. */
   private long workingSince;
 
   /**

@@ -1,8 +1,9 @@
 package heartwood.storage.version;
 
 /**
- * Sizes the arrays of an overlay. They count towards its limit, so doubling a large one would fill
- * the overlay at once, before the running checkpoint can hurry. Stateless.
+ * Sizes the arrays of an overlay, except its hash index, whose size must be a power of two. They
+ * count towards its limit, so doubling a large one would fill the overlay at once, before the
+ * running checkpoint can hurry. Stateless.
  */
 final class Growth {
   static final int FIRST_LENGTH = 16;

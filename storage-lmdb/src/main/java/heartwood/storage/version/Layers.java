@@ -235,7 +235,7 @@ final class Layers {
     renew();
     written = sealed;
     sealed = null;
-    if (written != null && !written.isWhollyReusable()) {
+    if (written != null && written.hasOversizedValue()) {
       clearWritten(); // Keeping its rows would cost extra memory.
     }
   }

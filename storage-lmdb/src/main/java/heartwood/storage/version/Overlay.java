@@ -69,7 +69,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   private final OverlayLog log = new OverlayLog();
 
   /** By row: the addresses of the key (upper half) and of the newest version (lower half). */
-  private long[] heads;
+  private volatile long[] heads;
 
   /** Row number 0 is never used. */
   private int rowCount = 1;
@@ -100,9 +100,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   }
 
   /**
-   * Removes everything but keeps the memory, so that the garbage collector need not move new
-   * memory. Does nothing if a view is open, or if the memory is far more than was needed last. No
-   * new view may be opened before the call.
+   * Removes everything but keeps most of the memory, so that the garbage collector need not move
+   * new memory. Does nothing if a view is open, or if the memory is far more than was needed last.
+   * No new view may be opened before the call.
    *
    * @return whether the overlay can be reused
    */
@@ -123,9 +123,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return true;
   }
 
-  /** Whether {@link #clear} keeps the memory of all values. It frees that of very large ones. */
-  boolean isWhollyReusable() {
-    return !slabs.hasOversizedPiece();
+  /** Whether a value is so large that {@link #clear} does not keep its memory. */
+  boolean hasOversizedValue() {
+    return slabs.hasOversizedPiece();
   }
 
   /**

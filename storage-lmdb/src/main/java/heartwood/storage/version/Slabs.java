@@ -26,10 +26,10 @@ final class Slabs {
   private static final int OFFSET_BITS = 15;
   private static final int OFFSET_MASK = (1 << OFFSET_BITS) - 1;
 
-  private byte[][] slabs = new byte[16][];
+  private volatile byte[][] slabs = new byte[16][];
 
   /** A read-only buffer over each slab, from which values are sliced. */
-  private ByteBuffer[] views = new ByteBuffer[16];
+  private volatile ByteBuffer[] views = new ByteBuffer[16];
 
   private int slabCount;
 

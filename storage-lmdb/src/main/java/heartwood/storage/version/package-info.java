@@ -17,6 +17,8 @@
  *    └───────────────────────────┘
  * </pre>
  *
+ * <p>Once the sealed overlay is written, it serves as a cache for {@code get} until the next seal.
+ *
  * <p>Knows revisions, not Redis, not Raft, not LMDB. Threads: the apply thread writes and reads;
  * one checkpoint thread writes the tables. Any number of readers work at a fixed revision, each
  * with a {@link heartwood.storage.version.StoreSnapshot} that the apply thread has taken. A

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
+import heartwood.storage.WriteTxn;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,13 @@ abstract class CheckpointContract extends StoreContract {
       store.checkpoint();
       assertThat(get(store.read(), "a")).as("written").isEqualTo(expected);
     }
+    try (WriteTxn txn = store.write(7)) {
+      txn.delete(RowText.key("a"));
+      txn.commit();
+    }
+    applied(store, 7);
+    store.checkpoint();
+    assertThat(store.read().get(RowText.key("a"))).as("deleted").isNull();
   }
 
   @Test
