@@ -451,7 +451,7 @@ public final class Directives {
           "128mb",
           AT_START,
           NODE,
-          "Maximum bytes of writes in memory. Above this, writes wait for a checkpoint.");
+          "Maximum bytes of writes in memory. Above this, writes wait for a checkpoint. A third of the heap at most.");
 
   public static final Directive<Long> DISK_MIN_FREE =
       add(

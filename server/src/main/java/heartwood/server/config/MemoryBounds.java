@@ -1,15 +1,16 @@
 package heartwood.server.config;
 
 /**
- * The memory limits for commands and replies, as shares of the heap. A command is in memory several
- * times: as received, in its log entry, and in messages to or from peers. Without limits, a very
- * large command could crash every node, one after the other. Constants.
+ * The memory limits for commands, replies and overlays, as shares of the heap. A command is in
+ * memory several times: as received, in its log entry, and in messages to or from peers. Without
+ * limits, a very large command could crash every node, one after the other. Constants.
  */
 public final class MemoryBounds {
   private static final int SHARE = 16;
   private static final int BACKLOG_SHARE = 8;
   private static final int REPLIES_SHARE = 8;
   private static final int REPLY_SHARE = 4;
+  private static final int OVERLAY_SHARE = 3;
   private static final int CLIENT_REPLY_SHARE = 128;
   private static final long MIN_CLIENT_REPLY_BYTES = 256 << 10;
 
@@ -42,6 +43,12 @@ public final class MemoryBounds {
    * takes some bytes of memory before the server can see that its command is too large.
    */
   public static final int MAX_ARGUMENTS = Math.max(1 << 20, MAX_COMMAND_BYTES / 16);
+
+  /**
+   * The limit for rows that are not in the state's file yet: a third of the heap. {@code
+   * overlay-max-bytes} cannot raise it.
+   */
+  public static final long MAX_OVERLAY_BYTES = Runtime.getRuntime().maxMemory() / OVERLAY_SHARE;
 
   private MemoryBounds() {}
 }

@@ -11,6 +11,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.MembershipDesk;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -327,8 +328,16 @@ public final class NodeData {
   }
 
   private static StateFiles openFiles(ServerConfig config, Path path, LmdbLogStore log) {
-    return StateFiles.open(
-        path, stateOptions(config), config.get(Directives.OVERLAY_MAX_BYTES), log::lastIndex);
+    return StateFiles.open(path, stateOptions(config), overlayLimitBytes(config), log::lastIndex);
+  }
+
+  private static long overlayLimitBytes(ServerConfig config) {
+    long wanted = config.get(Directives.OVERLAY_MAX_BYTES);
+    long limit = Math.min(wanted, MemoryBounds.MAX_OVERLAY_BYTES);
+    if (limit < wanted) {
+      logger.info("overlay-max-bytes is limited to a third of the heap bytes={}", limit);
+    }
+    return limit;
   }
 
   /**
