@@ -15,6 +15,7 @@ import heartwood.storage.version.VersionedStore;
  *   0  the commands of the first releases
  *   1  transactions, pub/sub, scripts, lists, sets and sorted sets
  *   2  streams, places, HyperLogLog, SORT, and commands that wait for elements
+ *   3  the command budget comes from the log; large work goes in slices
  * </pre>
  *
  * Stateless.

@@ -41,7 +41,7 @@ public final class VersionedStore implements Store {
   public static final long DEFAULT_OVERLAY_BYTES = 128L << 20;
 
   /** The newest version of the {@link #rules} that this program knows. */
-  public static final int LAST_RULES = 2;
+  public static final int LAST_RULES = 3;
 
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
