@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *   varint   an id that no pending entry is below: ms │ varint   sequence
  * </pre>
  *
- * <p>An acknowledged entry leaves a dead key, and scans step over it until the next checkpoint. So
- * scans begin at the first pending entry. That does not help while an old entry stays pending, so
- * the rows also move to a new number from time to time, where there are no dead keys.
+ * <p>An acknowledged entry leaves a tombstone, which the store's cursor skips. Below cluster
+ * version 3 the group avoids tombstones itself, and replayed entries must do the same: it raises
+ * the lowest id to the first pending entry, and moves the rows to a new number from time to time.
  */
 final class PendingRows {
   static final int MAX_BYTES = 4 * ListVarint.MAX_BYTES;
@@ -112,6 +112,9 @@ final class PendingRows {
 
   /** Lets later scans begin at the first entry that is still pending. */
   void skipAcknowledged() {
+    if (keyspace.rules() >= 3) {
+      return;
+    }
     StreamId[] first = {StreamId.MAX};
     forEach(
         lowest,
@@ -134,6 +137,9 @@ final class PendingRows {
    * due.
    */
   void willDeliver(int count) {
+    if (keyspace.rules() >= 3) {
+      return;
+    }
     if (deliveriesUntilMove == 0) {
       maybeMove();
     }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +45,8 @@ class DeadKeysTest {
   }
 
   @Test
-  void anEntryThatStaysPendingDoesNotSlowItsGroupDown() {
+  void belowVersion3PendingEntriesMoveAwayFromTombstones() {
+    server.store.rules = 2;
     call("XGROUP CREATE s g 0 MKSTREAM");
     call("XADD s 0-1 f v");
     call("XREADGROUP GROUP g stuck STREAMS s >");
@@ -52,7 +57,28 @@ class DeadKeysTest {
   }
 
   @Test
-  void claimsSkipWhatWasAcknowledged() {
+  void fromVersion3OnADeliveryDoesNotRewriteOtherPendingEntries() {
+    call("XGROUP CREATE s g 0 MKSTREAM");
+    call("XADD s 0-1 f v");
+    call("XREADGROUP GROUP g stuck STREAMS s >");
+    List<String> writes = new ArrayList<>();
+    server.store.recordWrites(writes);
+
+    Set<Integer> writesPerDelivery = new HashSet<>();
+    for (int i = 1; i <= 300; i++) {
+      call("XADD s " + i + " f v");
+      writes.clear();
+      call("XREADGROUP GROUP g ann STREAMS s >");
+      writesPerDelivery.add(writes.size());
+      call("XACK s g " + i);
+    }
+
+    assertThat(writesPerDelivery).hasSize(1);
+  }
+
+  @Test
+  void belowVersion3ClaimsSkipWhatWasAcknowledged() {
+    server.store.rules = 2;
     deliverAll();
     forEachJob("XAUTOCLAIM s g bob 0 0 COUNT 1", "XACK s g #");
 
