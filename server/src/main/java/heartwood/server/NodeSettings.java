@@ -6,6 +6,7 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.NodeOptions;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.DispatchSettings;
 import java.time.Duration;
@@ -63,7 +64,14 @@ final class NodeSettings {
         () -> config.get(Directives.READ_STALENESS_MAX),
         () -> config.get(Directives.LONG_READ_MAX_MS),
         () -> config.get(Directives.TRACKING_TABLE_MAX_KEYS),
-        () -> config.get(Directives.CLUSTER_VERSION_MAX));
+        () -> config.get(Directives.CLUSTER_VERSION_MAX),
+        () -> maxBudgetBytes(config.current()));
+  }
+
+  /** The largest command budget that this node's heap and its operator allow. */
+  static long maxBudgetBytes(ServerConfig config) {
+    long wanted = config.get(Directives.COMMAND_BUDGET);
+    return Math.min(wanted, MemoryBounds.AFFORDABLE_BUDGET_BYTES);
   }
 
   /** With one processor, polling would take time from the threads that the loop waits for. */

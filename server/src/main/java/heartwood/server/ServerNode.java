@@ -267,7 +267,7 @@ public final class ServerNode implements AutoCloseable {
             new OwnAddress(config.current(), this::port, this::proxyPort),
             node,
             data.log(),
-            state::store,
+            state,
             engine.leadership(),
             contacts,
             clock,
@@ -453,11 +453,12 @@ public final class ServerNode implements AutoCloseable {
         config.get(Directives.CLUSTER_VERSION_MAX),
         picture.failedMembers(),
         network.sentinelPort(),
-        masterChoice.told());
+        masterChoice.told(),
+        NodeSettings.maxBudgetBytes(config.current()));
   }
 
   private void onNews(NodeId from, News news) {
-    engine.onNews(from, news.clockMillis(), news.clusterVersion());
+    engine.onNews(from, news.clockMillis(), news.clusterVersion(), news.budgetBytes());
     sentinel.heard(from, news);
     if (news.failed() != null) {
       picture.heard(news.failed());

@@ -2,6 +2,7 @@ package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.BelowFloorException;
+import heartwood.server.keyspace.HeapTooSmallException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LargeChangeException;
 import heartwood.server.keyspace.LongReadException;
@@ -54,6 +55,7 @@ public final class CommandCall {
       KeyspaceCommand command, Arguments args, int database, Keyspace keyspace, ReplySink reply) {
     long mark = reply.mark();
     long writesBefore = keyspace.writer().writeCount();
+    long collectedBefore = keyspace.meter().collectedBytes();
     String refusal;
     try {
       keyspace.databases().select(database);
@@ -72,13 +74,15 @@ public final class CommandCall {
     } catch (LargeChangeException e) {
       reply.rollback(mark);
       throw new DiscardException(e.reply());
-    } catch (StorageException | UnknownCommandException e) {
+    } catch (StorageException | UnknownCommandException | HeapTooSmallException e) {
       throw e;
     } catch (InnerFailure e) {
       refusal = Errors.INTERNAL; // The failure has already been logged.
     } catch (RuntimeException e) {
       logger.error("a command failed because of a bug, and changed nothing: {}", nameOf(args), e);
       refusal = Errors.INTERNAL;
+    } finally {
+      keyspace.meter().dropCollectedSince(collectedBefore);
     }
     boolean isUnchanged = keyspace.writer().writeCount() == writesBefore;
     boolean isSound = isUnchanged && !refusal.equals(Errors.INTERNAL);

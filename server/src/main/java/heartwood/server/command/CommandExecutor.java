@@ -3,7 +3,9 @@ package heartwood.server.command;
 import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.LargeChangeException;
 import heartwood.server.keyspace.LongReadException;
+import heartwood.server.keyspace.RevisionMeter;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
@@ -79,9 +81,15 @@ public final class CommandExecutor {
 
   /** Runs a command and replies. Returns false if its revision must be discarded. */
   public boolean run(KeyspaceCommand command, Arguments args, int database, ReplySink reply) {
+    keyspace.beginMetering();
+    RevisionMeter meter = keyspace.meter();
+    ReplySink sink = keyspace.isWriting() && meter.isOn() ? new MeteredSink(reply, meter) : reply;
     boolean isSound;
     try {
-      isSound = CommandCall.run(command, args, database, keyspace, reply);
+      isSound = CommandCall.run(command, args, database, keyspace, sink);
+    } catch (LargeChangeException e) { // The entry is too full even for an error reply.
+      reply.error(e.reply());
+      return false;
     } catch (DiscardException e) {
       reply.error(e.reply());
       return false;

@@ -444,6 +444,16 @@ public final class Directives {
           AT_START,
           NODE,
           "Address space for the state's file. If the disk is larger, its size is used.");
+  public static final Directive<Long> COMMAND_BUDGET =
+      add(
+          "command-budget",
+          ValueType.memory(1024 * 1024, NO_LIMIT),
+          "2gb",
+          LIVE,
+          NODE,
+          "Maximum memory that one command, transaction or script may hold. A quarter of the heap at"
+              + " most. The smallest value of all members applies to the cluster.");
+
   public static final Directive<Long> OVERLAY_MAX_BYTES =
       add(
           "overlay-max-bytes",

@@ -6,6 +6,12 @@ package heartwood.server.config;
  * limits, a very large command could crash every node, one after the other. Constants.
  */
 public final class MemoryBounds {
+  /** A node needs a heap of this many times the command budget. */
+  public static final int HEAP_PER_BUDGET = 4;
+
+  /** A reply of this size still fits into one array. */
+  private static final long MAX_BUDGET_BYTES = 2000L << 20;
+
   private static final int SHARE = 16;
   private static final int BACKLOG_SHARE = 8;
   private static final int REPLIES_SHARE = 8;
@@ -20,6 +26,13 @@ public final class MemoryBounds {
    */
   public static final int MAX_COMMAND_BYTES =
       (int) Math.min(Integer.MAX_VALUE - (1 << 20), Runtime.getRuntime().maxMemory() / SHARE);
+
+  /** The largest command budget that this node can afford: a quarter of the heap, in whole MB. */
+  public static final long AFFORDABLE_BUDGET_BYTES =
+      Math.min(MAX_BUDGET_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_BUDGET) & -(1L << 20);
+
+  /** The command budget is this many times the size of the largest command. */
+  public static final int BUDGET_PER_COMMAND = SHARE / HEAP_PER_BUDGET;
 
   /** The limit for the unanswered commands of all clients together: an eighth of the heap. */
   public static final long MAX_BACKLOG_BYTES = Runtime.getRuntime().maxMemory() / BACKLOG_SHARE;

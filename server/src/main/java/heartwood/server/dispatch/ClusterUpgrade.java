@@ -4,56 +4,62 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.ClusterVersion;
+import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.ReplicatedKeyspace;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Raises the cluster's version when all members, learners included, have reported that they accept
- * the new version. A silent member prevents the upgrade. Confined to the raft loop, except {@link
- * #version}.
+ * Logs what all members, learners included, have reported that they accept: the cluster's version
+ * and the command budget. The version only rises. The budget falls as soon as one member reports a
+ * smaller one. A silent member prevents either from rising. Confined to the raft loop, except
+ * {@link #version}.
  */
 final class ClusterUpgrade {
-  /** How long a reported version stays valid. Members report theirs once a second. */
+  /** How long a report stays valid. Members report once a second. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeId self;
   private final RaftNode node;
   private final WritePath writes;
+  private final ReplicatedKeyspace state;
   private final AppliedView applied;
-  private final IntSupplier ownLimit;
+  private final DispatchSettings settings;
   private final LongSupplier monotonicNanos;
   private final Map<NodeId, Told> told = new HashMap<>();
 
   /** The last version that this node, as the leader, proposed to upgrade to. */
   private volatile int proposed;
 
-  private record Told(int version, long atNanos) {}
+  /** The last budget that this node proposed, and the term in which it did. */
+  private long proposedBudgetBytes;
 
-  /**
-   * @param ownLimit the highest version that this node's operator allows
-   */
+  private long proposedBudgetTerm;
+
+  private record Told(int version, long budgetBytes, long atNanos) {}
+
   ClusterUpgrade(
       NodeId self,
       RaftNode node,
       WritePath writes,
-      AppliedView applied,
-      IntSupplier ownLimit,
+      ReplicatedKeyspace state,
+      DispatchSettings settings,
       LongSupplier monotonicNanos) {
     this.self = self;
     this.node = node;
     this.writes = writes;
-    this.applied = applied;
-    this.ownLimit = ownLimit;
+    this.state = state;
+    this.applied = state.applied();
+    this.settings = settings;
     this.monotonicNanos = monotonicNanos;
   }
 
-  /** Records the highest version that a peer accepts. */
-  void heard(NodeId peer, int version) {
-    told.put(peer, new Told(version, monotonicNanos.getAsLong()));
+  /** Records the highest version and budget that a peer accepts. A budget of 0 means none. */
+  void heard(NodeId peer, int version, long budgetBytes) {
+    told.put(peer, new Told(version, budgetBytes, monotonicNanos.getAsLong()));
   }
 
   /**
@@ -64,34 +70,62 @@ final class ClusterUpgrade {
     return Math.max(applied.clusterVersion(), proposed);
   }
 
-  /** Raises the version if that is due. To be called once a tick. */
+  /** Raises the version or changes the budget if that is due. To be called once a tick. */
   void tick() {
     if (writes.hasFailedToRaise()) {
       proposed = 0; // Peers of the earlier release may come back.
+      proposedBudgetTerm = 0;
     }
-    int present = applied.clusterVersion();
-    if (present == ClusterVersion.LATEST || !node.isLeader() || writes.isRaising()) {
+    if (!node.isLeader() || writes.isRaising()) {
       return;
     }
-    int next = lowestLimit();
-    if (next > present) {
-      proposed = next;
-      writes.proposeVersion(next);
+    int present = applied.clusterVersion();
+    int next = Math.min(settings.maxClusterVersion().getAsInt(), ClusterVersion.LATEST);
+    long budgetBytes = settings.maxBudgetBytes().getAsLong();
+    boolean isAnySilent = false;
+    long now = monotonicNanos.getAsLong();
+    for (Member member : node.core().configuration().members()) {
+      if (member.id().equals(self)) {
+        continue;
+      }
+      Told last = told.get(member.id());
+      if (last == null || now - last.atNanos() >= FRESH_NANOS) {
+        isAnySilent = true;
+      } else {
+        next = Math.min(next, last.version());
+        if (last.budgetBytes() > 0) {
+          budgetBytes = Math.min(budgetBytes, last.budgetBytes());
+        }
+      }
+    }
+    if (next > present && !isAnySilent) {
+      raise(next, budgetBytes);
+    } else if (present >= RevisionMeter.SINCE_VERSION && isBudgetDue(budgetBytes, isAnySilent)) {
+      proposeBudget(present, budgetBytes);
     }
   }
 
-  private int lowestLimit() {
-    int lowest = Math.min(ownLimit.getAsInt(), ClusterVersion.LATEST);
-    long now = monotonicNanos.getAsLong();
-    for (Member member : node.core().configuration().members()) {
-      if (!member.id().equals(self)) {
-        Told last = told.get(member.id());
-        lowest =
-            last != null && now - last.atNanos() < FRESH_NANOS
-                ? Math.min(lowest, last.version())
-                : 0;
-      }
+  private void raise(int version, long budgetBytes) {
+    proposed = version;
+    if (version < RevisionMeter.SINCE_VERSION) {
+      writes.proposeVersion(version);
+    } else {
+      proposeBudget(version, budgetBytes); // No command of this version runs without a budget.
     }
-    return lowest;
+  }
+
+  private boolean isBudgetDue(long budgetBytes, boolean isAnySilent) {
+    long term = node.core().currentTerm();
+    if (state.appliedTerm() != term) {
+      return false; // An entry of an earlier leader may still change the budget.
+    }
+    long logged = proposedBudgetTerm == term ? proposedBudgetBytes : applied.budgetBytes();
+    return budgetBytes < logged || (budgetBytes > logged && !isAnySilent);
+  }
+
+  private void proposeBudget(int version, long budgetBytes) {
+    proposedBudgetBytes = budgetBytes;
+    proposedBudgetTerm = node.core().currentTerm();
+    writes.proposeBudget(version, budgetBytes);
   }
 }

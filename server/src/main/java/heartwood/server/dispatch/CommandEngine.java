@@ -165,14 +165,7 @@ public final class CommandEngine {
         new BlockedClients(newNode, clock, raftLoop, apply, ends, writes, state, table);
     writes.attachTo(newNode, blocked);
     timeWish = new TimeWish(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
-    upgrade =
-        new ClusterUpgrade(
-            self,
-            newNode,
-            writes,
-            state.applied(),
-            settings.maxClusterVersion(),
-            clock::monotonicNanos);
+    upgrade = new ClusterUpgrade(self, newNode, writes, state, settings, clock::monotonicNanos);
     ways =
         new CommandWays(
             writes,
@@ -237,12 +230,12 @@ public final class CommandEngine {
   // ---- What Raft reports ----
 
   /**
-   * Records a peer's wall-clock time and the highest cluster version that it accepts. Called on the
-   * raft loop.
+   * Records a peer's wall-clock time, and the highest cluster version and command budget that it
+   * accepts. Called on the raft loop.
    */
-  public void onNews(NodeId from, long wallMillis, int clusterVersion) {
+  public void onNews(NodeId from, long wallMillis, int clusterVersion, long budgetBytes) {
     logClock.heard(from, wallMillis);
-    upgrade.heard(from, clusterVersion);
+    upgrade.heard(from, clusterVersion, budgetBytes);
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
  * @param maxTrackedKeys the most keys that are remembered for CLIENT TRACKING; 0: no limit
  * @param maxClusterVersion the highest cluster version that this node accepts, see {@code
  *     ClusterVersion}
+ * @param maxBudgetBytes the largest command budget that this node accepts
  */
 public record DispatchSettings(
     BooleanSupplier allowsCrossSlot,
@@ -27,4 +28,5 @@ public record DispatchSettings(
     LongSupplier maxStalenessMillis,
     LongSupplier longReadMaxMillis,
     LongSupplier maxTrackedKeys,
-    IntSupplier maxClusterVersion) {}
+    IntSupplier maxClusterVersion,
+    LongSupplier maxBudgetBytes) {}

@@ -29,7 +29,8 @@ public final class ErrorReplies {
   static final String NO_AUTH = "NOAUTH Authentication required.";
   static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
   static final String INTERNAL = "ERR internal error";
-  static final String TOO_LARGE = "ERR the command is too large for the memory of this node";
+  static final String TOO_LARGE =
+      "ERR the command is too large for the memory of this node or of another member";
 
   static final String OVERLOADED =
       "OOM command not allowed when waiting commands use an eighth of this node's memory";

@@ -23,7 +23,6 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.MomentFinder;
 import heartwood.server.command.PastRead;
 import heartwood.server.command.WaitCommand;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandMeter;
@@ -165,7 +164,7 @@ public final class LoopDispatcher {
     if (spec.action() instanceof OnConnection action) {
       return runHere(client, spec, action, request);
     }
-    if (CommandBatch.commandBytes(request) > MemoryBounds.MAX_COMMAND_BYTES) {
+    if (CommandBatch.commandBytes(request) > ways.applied().maxCommandBytes()) {
       return reject(client, spec, ErrorReplies.TOO_LARGE);
     }
     if (spec.action() instanceof ReadPast) {

@@ -13,9 +13,9 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.WatchedKey;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +55,7 @@ final class TransactionPath {
   private final SlotRules slots;
   private final LeadershipView leadership;
   private final Backlog backlog;
+  private final AppliedView applied;
   private final Route route;
   private final ExecPath exec;
 
@@ -70,6 +71,7 @@ final class TransactionPath {
       Route route) {
     this.versions = TransactionCommands.of(table).versions();
     this.writes = ways.writes();
+    this.applied = ways.applied();
     this.leadership = leadership;
     this.slots = slots;
     this.answers = answers;
@@ -231,7 +233,7 @@ final class TransactionPath {
   /** The error if there is no room to keep a command or a watched key until EXEC. */
   private @Nullable String refusalOfBytes(DispatchedClient client, Request request) {
     long bytes = client.transaction().bytes() + CommandBatch.commandBytes(request);
-    if (bytes > MemoryBounds.MAX_COMMAND_BYTES) {
+    if (bytes > applied.maxCommandBytes()) {
       return ErrorReplies.TOO_LARGE;
     }
     return backlog.isQueueFull() ? ErrorReplies.OVERLOADED : null;

@@ -128,12 +128,22 @@ final class WritePath {
     lastRaise = propose(List.of(), 0, version, clockMillis.getAsLong());
   }
 
-  /** Whether an entry that raises the version is proposed and not finished. */
+  /** Sets the command budget, and raises the version of the cluster if that is lower. */
+  void proposeBudget(int version, long budgetBytes) {
+    lastRaise =
+        propose(
+            new EntryProposal(
+                budgetBytes, version, clockMillis.getAsLong(), seeds.nextLong(), this::onFate));
+  }
+
+  /** Whether an entry that raises the version or sets the budget is proposed and not finished. */
   boolean isRaising() {
     return lastRaise != null && lastRaise.fate() == Fate.OPEN;
   }
 
-  /** Whether the last entry that was to raise the version will never be applied. */
+  /**
+   * Whether the last entry that was to raise the version or set the budget will never be applied.
+   */
   boolean hasFailedToRaise() {
     return lastRaise != null && lastRaise.fate() == Fate.NOT_EXECUTED;
   }
@@ -246,9 +256,12 @@ final class WritePath {
 
   private EntryProposal propose(
       List<CommandBatch> batches, List<Tries> tries, int flags, int version, long stampMillis) {
-    EntryProposal proposal =
+    return propose(
         new EntryProposal(
-            batches, tries, flags, version, stampMillis, seeds.nextLong(), this::onFate);
+            batches, tries, flags, version, stampMillis, seeds.nextLong(), this::onFate));
+  }
+
+  private EntryProposal propose(EntryProposal proposal) {
     proposed.addLast(proposal);
     node.propose(proposal);
     return proposal;

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *                                                              kind 3: format 1 │ FLOOR without 43
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
+ *              42 │ 03                                         → the budget, see RevisionMeter
  *   FLOOR      43 │ directory key …, or 03 │ object id 8       → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → SHA-1 20
@@ -96,6 +97,7 @@ final class KeyLayout {
 
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;
+  static final byte COUNTER_BUDGET = 3;
 
   static final byte STRING_CHUNK = 1;
   static final byte HASH_FIELD = 2;

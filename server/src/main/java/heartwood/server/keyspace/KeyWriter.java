@@ -24,9 +24,8 @@ public final class KeyWriter {
   private static final int BYTES_A_WRITE = 256;
 
   /**
-   * The most bytes that one revision may change. A revision is held entirely in memory, and for a
-   * short time there are two copies. The limit is the same on all nodes, however much memory they
-   * have.
+   * The most bytes that one revision may change in cluster versions 1 and 2. Later versions have
+   * the {@link RevisionMeter}.
    */
   private static final long MAX_REVISION_BYTES = 256 << 20;
 
@@ -345,10 +344,15 @@ public final class KeyWriter {
     requireRoom();
   }
 
-  /** Throws if the revision has changed too much. Deleted elements count too. */
+  /**
+   * Throws if a revision of cluster version 1 or 2 has changed too much. Deleted elements count
+   * too.
+   */
   void requireRoom() {
-    if (keyspace.writes().bytes() > MAX_REVISION_BYTES && keyspace.rules() >= 1) {
-      throw new LargeChangeException(MAX_REVISION_BYTES);
+    if (keyspace.writes().bytes() > MAX_REVISION_BYTES
+        && keyspace.rules() >= 1
+        && keyspace.rules() < RevisionMeter.SINCE_VERSION) {
+      throw LargeChangeException.overFixedLimit(MAX_REVISION_BYTES);
     }
   }
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Its other jobs are in separate classes: {@link Databases} selects, swaps and empties
  * databases, {@link KeyWriter} changes keys, {@link HistoryRules} decides how much history is kept,
  * {@link CommandClock} has the command's time, {@link KeyspaceEvents} collects events for
- * subscribers, {@link KeyspaceChanges} collects cache invalidations, and {@link ReadBudget} limits
- * long reads.
+ * subscribers, {@link KeyspaceChanges} collects cache invalidations, {@link ReadBudget} limits long
+ * reads, and {@link RevisionMeter} limits the memory of a command.
  *
  * <p>The apply thread has one keyspace for the life of its store: {@link #load} after it opened or
  * installed a state, then for each revision {@link #begin}, commands, {@link #commit} or {@link
@@ -44,6 +44,7 @@ public final class Keyspace {
   private final Databases databases = new Databases(this);
   private final KeyWriter writer = new KeyWriter(this);
   private final ReadBudget budget = new ReadBudget();
+  private final RevisionMeter meter = new RevisionMeter();
   private final CommandClock clock = new CommandClock();
   private final CommandRandom random = new CommandRandom();
   private final KeyspaceEvents events = new KeyspaceEvents(this);
@@ -100,6 +101,7 @@ public final class Keyspace {
     replace(KeyspaceState.read(txn), this);
     loaded = txn;
     events.load(txn);
+    meter.load(txn);
     return state != null;
   }
 
@@ -114,6 +116,7 @@ public final class Keyspace {
   private void takeRules(Keyspace other) {
     int present = other.rules();
     rules = () -> present;
+    meter.copyBudgetOf(other.meter);
   }
 
   /**
@@ -153,7 +156,8 @@ public final class Keyspace {
       throw new IllegalStateException("the last revision was neither committed nor discarded");
     }
     reads = txn;
-    writes = writeTxn;
+    writes = writeTxn == null ? null : new MeteredTxn(writeTxn, meter);
+    meter.stop();
     context = commandContext;
     clock.begin(commandContext);
     random.begin(commandContext);
@@ -162,6 +166,16 @@ public final class Keyspace {
     foundCount = 0;
     missedCount = 0;
     databases.select(0);
+  }
+
+  /**
+   * Subjects what follows to the budget, until the next begin, commit or discard. The node's own
+   * work, such as a sweep, is not metered: it limits itself and must not fail.
+   */
+  public void beginMetering() {
+    if (rules() >= RevisionMeter.SINCE_VERSION) {
+      meter.start(writes);
+    }
   }
 
   /**
@@ -177,6 +191,7 @@ public final class Keyspace {
   }
 
   public void commit() {
+    meter.stop();
     writer.finish();
     WriteTxn txn = writes();
     txn.commit();
@@ -192,6 +207,7 @@ public final class Keyspace {
   /** Undoes all writes since {@link #begin}, in the store and in memory. */
   public void discard() {
     WriteTxn txn = writes();
+    meter.stop();
     writer.discard();
     events.discard();
     changes.discard();
@@ -207,6 +223,7 @@ public final class Keyspace {
    * after its last revision. The caller commits the transaction before it uses this keyspace again.
    */
   public void endEntry(WriteTxn txn, int sweepRows, long horizon) {
+    meter.endEntry();
     KeyspaceState ended = state();
     ended.nextObjectId().write(txn, KeyLayout.COUNTER_NEXT_OBJECT);
     ended.namespaces().writeCounts(txn);
@@ -257,6 +274,10 @@ public final class Keyspace {
 
   public ReadBudget budget() {
     return budget;
+  }
+
+  public RevisionMeter meter() {
+    return meter;
   }
 
   /** The collector for keyspace notifications and published messages. */

@@ -1,18 +1,32 @@
 package heartwood.server.keyspace;
 
 /**
- * A command has changed so much that its revision does not fit into memory. All nodes throw it at
- * the same write. The whole revision must be discarded.
+ * A command needs more memory than it may have. All nodes throw it at the same point. The whole
+ * revision must be discarded.
  */
 public final class LargeChangeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  LargeChangeException(long maxBytes) {
-    super(
-        "ERR the command would change more than " + (maxBytes >> 20) + " MB at once",
-        null,
-        false,
-        false);
+  private LargeChangeException(String reply) {
+    super(reply, null, false, false);
+  }
+
+  /** The fixed limit of cluster versions 1 and 2. */
+  static LargeChangeException overFixedLimit(long maxBytes) {
+    return new LargeChangeException(
+        "ERR the command would change more than " + (maxBytes >> 20) + " MB at once");
+  }
+
+  static LargeChangeException overBudget(long budgetBytes) {
+    return new LargeChangeException(
+        "ERR the command needs more than "
+            + (budgetBytes >> 20)
+            + " MB of memory (command-budget), nothing was written");
+  }
+
+  static LargeChangeException entryIsFull() {
+    return new LargeChangeException(
+        "OOM too many large writes at the same time, the command was not executed: send it again");
   }
 
   /** The reply to the client. */

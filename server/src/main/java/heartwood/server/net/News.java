@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   type 5  SENTINEL  port(2)  where the sender answers like Redis Sentinel; missing: nowhere
  *   type 6  MASTER    term(8) node(4)  the member that the sender, which leads this term, names to
  *                     Sentinel clients as the master; missing if it does not lead
+ *   type 7  BUDGET    bytes(8)  the largest command budget that the sender accepts; missing if its
+ *                     release has none
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed null if the sender does not lead
  * @param sentinelPort 0 if there is none
  * @param master null if the sender does not lead
+ * @param budgetBytes 0 if the sender's release has no command budget
  */
 public record News(
     long clockMillis,
@@ -50,34 +53,27 @@ public record News(
     int clusterVersion,
     @Nullable FailedMembers failed,
     int sentinelPort,
-    @Nullable NamedMaster master) {
+    @Nullable NamedMaster master,
+    long budgetBytes) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
   private static final short FAILED = 4;
   private static final short SENTINEL = 5;
   private static final short MASTER = 6;
+  private static final short BUDGET = 7;
 
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
   private static final int MASTER_BYTES = Long.BYTES + Integer.BYTES;
 
-  /** The news of a node that does not answer like Redis Sentinel. */
-  public News(
-      long clockMillis,
-      @Nullable PasswordChange password,
-      int clusterVersion,
-      @Nullable FailedMembers failed) {
-    this(clockMillis, password, clusterVersion, failed, 0, null);
-  }
-
   ByteBuffer encode() {
     int failedBytes = failed == null ? 0 : Long.BYTES + Integer.BYTES * failed.nodes().size();
     ByteBuffer body =
         ByteBuffer.allocate(
-            3 * HEAD_BYTES
-                + Long.BYTES
+            4 * HEAD_BYTES
+                + 2 * Long.BYTES
                 + Short.BYTES
                 + CHANGE_BYTES
                 + HASH_BYTES
@@ -86,6 +82,9 @@ public record News(
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
+    if (budgetBytes != 0) {
+      body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
+    }
     if (failed != null) {
       body.putShort(FAILED).putShort((short) failedBytes).putLong(failed.term());
       failed.nodes().forEach(node -> body.putInt(node.number()));
@@ -117,6 +116,7 @@ public record News(
     FailedMembers failed = null;
     int sentinelPort = 0;
     NamedMaster master = null;
+    long budgetBytes = 0;
     try {
       while (body.hasRemaining()) {
         short type = body.getShort();
@@ -135,6 +135,8 @@ public record News(
           sentinelPort = Short.toUnsignedInt(value.getShort());
         } else if (type == MASTER) {
           master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
+        } else if (type == BUDGET) {
+          budgetBytes = value.getLong();
         }
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
@@ -143,7 +145,8 @@ public record News(
     if (clockMillis == null) {
       throw new MalformedException("news without the sender's clock");
     }
-    return new News(clockMillis, password, clusterVersion, failed, sentinelPort, master);
+    return new News(
+        clockMillis, password, clusterVersion, failed, sentinelPort, master, budgetBytes);
   }
 
   private static FailedMembers decodeFailed(ByteBuffer value) {

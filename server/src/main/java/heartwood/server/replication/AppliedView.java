@@ -1,7 +1,9 @@
 package heartwood.server.replication;
 
 import heartwood.server.config.ClusterVersion;
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionMeter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -18,6 +20,7 @@ public final class AppliedView {
   private volatile Point present = new Point(0, 0);
   private volatile long incarnation = UNBORN;
   private volatile int clusterVersion;
+  private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
 
   public Point present() {
     return present;
@@ -36,6 +39,22 @@ public final class AppliedView {
   /** The version by which entries are applied: see {@link ClusterVersion}. */
   public int clusterVersion() {
     return clusterVersion;
+  }
+
+  /** The memory that one command may hold: see {@link RevisionMeter}. */
+  public long budgetBytes() {
+    return budgetBytes;
+  }
+
+  /** The size of the largest command that this node and all other members can take. */
+  public long maxCommandBytes() {
+    return clusterVersion < RevisionMeter.SINCE_VERSION
+        ? MemoryBounds.MAX_COMMAND_BYTES
+        : Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND);
+  }
+
+  void setBudgetBytes(long ofState) {
+    budgetBytes = ofState;
   }
 
   void setClusterVersion(int ofState) {

@@ -9,13 +9,13 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *    0  format     1   1, or 2 if the version is above 0
- *    1  flags      1   1: delete expired keys after the commands
+ *    1  flags      1   1: delete expired keys after the commands; 2: set the budget
  *    2  version    2   the cluster version by which the entry is applied
  *    4  stamp      8   milliseconds since 1970 by the leader's clock
  *   12  seed       8   seed for the random numbers of the commands
  *   20  count      4   commands that follow
  *   24  checksum   4   CRC-32C of bytes 0..23 and of the commands
- *   28  command…
+ *   28  command…, or with flag 2 only: budget(8), in bytes
  *
  *   command = id(2) flags(1) database(2) arguments        see {@code Arguments}
  * </pre>
@@ -29,6 +29,9 @@ public final class EntryFormat {
 
   /** The entry deletes expired keys. */
   public static final int SWEEP = 1;
+
+  /** The entry sets the memory that one command may hold. Since cluster version 3. */
+  public static final int BUDGET = 2;
 
   /** The format of entries that the first releases can apply. */
   private static final byte FIRST_FORMAT = 1;
@@ -79,6 +82,21 @@ public final class EntryFormat {
 
   public static boolean isSweep(byte[] payload) {
     return (payload[1] & SWEEP) != 0;
+  }
+
+  public static boolean setsBudget(byte[] payload) {
+    return (payload[1] & BUDGET) != 0;
+  }
+
+  /** The unsealed payload of an entry that sets the budget. */
+  static byte[] withBudget(long budgetBytes) {
+    byte[] payload = new byte[HEADER_BYTES + Long.BYTES];
+    Bytes.putLong(payload, HEADER_BYTES, budgetBytes);
+    return payload;
+  }
+
+  static long budgetBytes(byte[] payload) {
+    return Bytes.getLong(payload, HEADER_BYTES);
   }
 
   public static long stampMillis(byte[] payload) {

@@ -97,6 +97,16 @@ public final class EntryProposal implements Proposal {
     EntryFormat.seal(payload, flags, version, stampMillis, seed, count);
   }
 
+  /** Creates a proposal without commands that sets the memory that one command may hold. */
+  public EntryProposal(
+      long budgetBytes, int version, long stampMillis, long seed, Consumer<EntryProposal> onFate) {
+    this.batches = new ArrayList<>();
+    this.tries = List.of();
+    this.onFate = onFate;
+    payload = EntryFormat.withBudget(budgetBytes);
+    EntryFormat.seal(payload, EntryFormat.BUDGET, version, stampMillis, seed, 0);
+  }
+
   /**
    * Joins the writes of all batches, with room for the header before them. A single batch may need
    * no copy.

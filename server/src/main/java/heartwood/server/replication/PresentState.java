@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.server.command.CommandExecutor;
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Applied;
@@ -26,6 +27,7 @@ final class PresentState {
     store = newStore;
     keyspace = new Keyspace();
     keyspace.budget().limitRows(LongReads.MAX_SHORT_ROWS);
+    keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(keyspace);
     loadKeyspace();
     Applied stored = newStore.applied();

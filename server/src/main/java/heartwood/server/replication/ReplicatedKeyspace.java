@@ -159,6 +159,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     configuration = stored.configuration();
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
+    applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
     if (state.isInitialized()) {
       applied.setIncarnation(state.keyspace().incarnation());
     }
@@ -447,6 +448,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     long expiredBefore = keyspace.writer().expiredKeyCount();
     long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
     int offset = EntryFormat.HEADER_BYTES;
+    if (EntryFormat.setsBudget(payload)) {
+      setBudget(EntryFormat.budgetBytes(payload));
+      offset += Long.BYTES;
+    }
     retry.beginEntry();
     if (proposal == null) {
       int count = EntryFormat.commandCount(payload);
@@ -486,6 +491,15 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (isSweep) {
       isSweepUnfinished = usedAllItems || hasDead();
     }
+  }
+
+  private void setBudget(long bytes) {
+    WriteTxn txn = state.store().write(state.nextRevision());
+    state.keyspace().meter().writeBudget(txn, bytes);
+    txn.commit();
+    txn.close();
+    applied.setBudgetBytes(bytes);
+    logger.info("command budget set budgetMb={}", bytes >> 20);
   }
 
   private void raiseVersion(int version) {

@@ -15,6 +15,7 @@ package heartwood.server.report;
  *     from other nodes
  * @param isStateLost whether the node has a log but no state, and is waiting for a snapshot
  * @param clusterVersion the version by which entries are applied, see {@code ClusterVersion}
+ * @param budgetBytes the memory that one command may hold, as the log has set it
  * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it
  *     is behind
  */
@@ -36,6 +37,7 @@ public record RaftStatus(
     int damagedEntries,
     boolean isStateLost,
     int clusterVersion,
+    long budgetBytes,
     long clockOffsetMillis,
     Reads reads) {
   /**

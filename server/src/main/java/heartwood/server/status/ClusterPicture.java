@@ -9,6 +9,7 @@ import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.replication.LogClock;
+import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterMember.Health;
 import heartwood.server.report.ClusterMember.Vote;
@@ -50,7 +51,7 @@ public final class ClusterPicture implements ClusterView {
   private final OwnAddress ownAddress;
   private final RaftNode node;
   private final LogStore log;
-  private final Supplier<Store> store;
+  private final ReplicatedKeyspace keyspace;
   private final LeadershipView leadership;
   private final PeerContacts contacts;
   private final Clock clock;
@@ -71,7 +72,7 @@ public final class ClusterPicture implements ClusterView {
       OwnAddress ownAddress,
       RaftNode node,
       LogStore log,
-      Supplier<Store> store,
+      ReplicatedKeyspace keyspace,
       LeadershipView leadership,
       PeerContacts contacts,
       Clock clock,
@@ -85,7 +86,7 @@ public final class ClusterPicture implements ClusterView {
     this.ownAddress = ownAddress;
     this.node = node;
     this.log = log;
-    this.store = store;
+    this.keyspace = keyspace;
     this.leadership = leadership;
     this.contacts = contacts;
     this.clock = clock;
@@ -258,7 +259,7 @@ public final class ClusterPicture implements ClusterView {
 
   private long appliedIndex(NodeId member, NodeStatus status) {
     return member.equals(self.id())
-        ? Math.max(0, store.get().applied().index())
+        ? Math.max(0, keyspace.store().applied().index())
         : status.matchIndexes().getOrDefault(member, 0L);
   }
 
@@ -282,7 +283,7 @@ public final class ClusterPicture implements ClusterView {
   @Override
   public RaftStatus raft() {
     NodeStatus status = node.status();
-    Store state = store.get();
+    Store state = keyspace.store();
     Applied applied = state.applied(); // Read once, so index and digest belong to the same moment.
     return new RaftStatus(
         status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
@@ -302,6 +303,7 @@ public final class ClusterPicture implements ClusterView {
         status.damagedEntries(),
         status.isStateLost(),
         state.rules(),
+        keyspace.applied().budgetBytes(),
         logClock.offsetMillis(),
         reads.get());
   }

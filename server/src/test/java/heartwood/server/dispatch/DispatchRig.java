@@ -28,6 +28,7 @@ import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.node.ConnectionFamilies;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.EntryProposal;
@@ -105,6 +106,10 @@ final class DispatchRig implements NodeListener {
   long momentWaitMillis;
   long longReadMaxMillis = Long.MAX_VALUE;
   long maxTrackedKeys;
+
+  /** The command budget that this node accepts, and that {@link #upgrade} reports for its peers. */
+  long budgetBytes = MemoryBounds.AFFORDABLE_BUDGET_BYTES;
+
   private int clientCount;
 
   /** The monotonic clock is the test's; the time of day is as far as {@link #clockMillis}. */
@@ -170,7 +175,8 @@ final class DispatchRig implements NodeListener {
                 () -> maxStalenessMillis,
                 () -> longReadMaxMillis,
                 () -> maxTrackedKeys,
-                () -> ClusterVersion.LATEST),
+                () -> ClusterVersion.LATEST,
+                () -> budgetBytes),
             new DataRoom(() -> refusalOfData, () -> false),
             1,
             failure -> {
@@ -332,8 +338,8 @@ final class DispatchRig implements NodeListener {
 
   /** All members say that they know the latest version of the cluster, and it is raised. */
   DispatchRig upgrade() {
-    engine.onNews(PEER, clockMillis, ClusterVersion.LATEST);
-    engine.onNews(RIVAL, clockMillis, ClusterVersion.LATEST);
+    engine.onNews(PEER, clockMillis, ClusterVersion.LATEST, budgetBytes);
+    engine.onNews(RIVAL, clockMillis, ClusterVersion.LATEST, budgetBytes);
     tick();
     return this;
   }

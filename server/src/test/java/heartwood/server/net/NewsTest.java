@@ -22,12 +22,13 @@ class NewsTest {
           1,
           null,
           26_379,
-          null);
+          null,
+          64 << 20);
 
   @Test
   void newsComeBackAsTheyWere() {
-    News withoutPassword = new News(7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null);
-    News neverChanged = new News(8, null, 0, null, 0, null);
+    News withoutPassword = new News(7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0);
+    News neverChanged = new News(8, null, 0, null, 0, null, 0);
 
     assertThat(News.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(News.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -36,7 +37,7 @@ class NewsTest {
 
   @Test
   void aLeaderNamesTheFailedMembers() {
-    News allWell = new News(7, null, 1, new FailedMembers(3, Set.of()), 0, null);
+    News allWell = new News(7, null, 1, new FailedMembers(3, Set.of()), 0, null, 0);
     News twoFailed =
         new News(
             7,
@@ -44,7 +45,8 @@ class NewsTest {
             1,
             new FailedMembers(1L << 40, Set.of(new NodeId(2), new NodeId(70_000))),
             65_535,
-            new NamedMaster(1L << 40, new NodeId(70_000)));
+            new NamedMaster(1L << 40, new NodeId(70_000)),
+            1L << 33);
 
     assertThat(News.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(News.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -64,11 +66,13 @@ class NewsTest {
   @Test
   void newsThatAreCutShortAreRefused() {
     byte[] whole = NEWS.encode().array();
-    int withoutPassword = new News(7, null, 0, null, 26_379, null).encode().remaining();
+    int withoutPassword = new News(7, null, 0, null, 26_379, null, 1).encode().remaining();
     int withoutSentinel = withoutPassword - 6;
-    int withoutVersion = withoutSentinel - 6;
+    int withoutBudget = withoutSentinel - 12;
+    int withoutVersion = withoutBudget - 6;
     for (int length = 0; length < whole.length; length++) {
-      if (length == withoutPassword || length == withoutSentinel || length == withoutVersion) {
+      if (Set.of(withoutPassword, withoutSentinel, withoutBudget, withoutVersion)
+          .contains(length)) {
         continue; // Nothing is missing from that.
       }
       ByteBuffer part = ByteBuffer.wrap(Arrays.copyOf(whole, length));

@@ -73,7 +73,8 @@ final class KeyspaceProcess {
       VersionedStore store,
       long seed,
       long leaderWaitMillis,
-      int maxClusterVersion) {
+      int maxClusterVersion,
+      long maxBudgetBytes) {
     this.node = node;
     this.clientLoop = threads.clients();
     engine =
@@ -97,7 +98,8 @@ final class KeyspaceProcess {
                 () -> 0,
                 () -> Long.MAX_VALUE,
                 () -> 0,
-                () -> maxClusterVersion),
+                () -> maxClusterVersion,
+                () -> maxBudgetBytes),
             DataRoom.ENDLESS,
             seed,
             failure -> {

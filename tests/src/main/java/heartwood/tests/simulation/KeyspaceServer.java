@@ -46,6 +46,7 @@ final class KeyspaceServer implements SimServer {
   private static final long LEADER_WAIT_MILLIS = 1000;
 
   private static final double OLD_PROGRAM_CHANCE = 0.1;
+  private static final int MAX_BUDGET_MB = 4;
 
   private final SimNode node;
   private final KeyspaceHistory history;
@@ -67,6 +68,9 @@ final class KeyspaceServer implements SimServer {
    * are upgraded when they restart.
    */
   private int maxClusterVersion;
+
+  /** The largest command budget that the process accepts. Each start has another heap. */
+  private long maxBudgetBytes;
 
   /** The fault of the next commit; null if it will succeed. */
   private @Nullable Fault nextFault;
@@ -137,9 +141,16 @@ final class KeyspaceServer implements SimServer {
       simulation.coverage().hit("log discarded at the start");
     }
     long leaderWaitMillis = random.chance(0.5) ? 0 : LEADER_WAIT_MILLIS;
+    maxBudgetBytes = (1L + random.below(MAX_BUDGET_MB)) << 20;
     process =
         new KeyspaceProcess(
-            node, newThreads, store, random.nextLong(), leaderWaitMillis, maxClusterVersion);
+            node,
+            newThreads,
+            store,
+            random.nextLong(),
+            leaderWaitMillis,
+            maxClusterVersion,
+            maxBudgetBytes);
     return ConfigurationCodec.decode(store.applied().configuration());
   }
 
@@ -227,7 +238,8 @@ final class KeyspaceServer implements SimServer {
 
   @Override
   public void heardClock(NodeId peer, long wallMillis) {
-    running().engine().onNews(peer, wallMillis, workload.server(peer).maxClusterVersion);
+    KeyspaceServer sender = workload.server(peer);
+    running().engine().onNews(peer, wallMillis, sender.maxClusterVersion, sender.maxBudgetBytes);
   }
 
   @Override

@@ -10,7 +10,8 @@ import heartwood.server.keyspace.Keyspace;
  *
  * <p>The limit for a read depends on this node's memory. A command that writes, and a read inside a
  * transaction or a script that may write, must fail on all nodes or on none, however much memory
- * each has.
+ * each has. So it counts against the cluster's budget, or before cluster version 3 against a fixed
+ * limit.
  */
 final class FoundBytes {
   private static final long MAX_IN_WRITE = 128 << 20;
@@ -29,6 +30,10 @@ final class FoundBytes {
   }
 
   void add(long more) {
+    if (isWrite && keyspace.meter().isOn()) {
+      keyspace.meter().collect(more);
+      return;
+    }
     bytes += more;
     if (bytes <= max) {
       return;

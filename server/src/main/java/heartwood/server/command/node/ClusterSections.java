@@ -99,6 +99,7 @@ final class ClusterSections {
     lines.put("raft_leader_id", topology.isLed() ? topology.owner().id() : "");
     lines.put("raft_has_leader", topology.isLed());
     lines.put("raft_cluster_version", raft.clusterVersion());
+    lines.put("raft_command_budget", raft.budgetBytes());
     lines.put("raft_members", topology.members().size());
     lines.put("raft_first_log_index", raft.firstLogIndex());
     lines.put("raft_last_log_index", raft.lastLogIndex());

@@ -89,7 +89,7 @@ class StreamLayoutTest {
 
     Object reply = call("XREADGROUP GROUP g ann STREAMS" + " s".repeat(130) + " 0".repeat(130));
 
-    assertThat(reply instanceof String error ? error : "entries").contains("more than 128 MB");
+    assertThat(reply instanceof String error ? error : "entries").contains("more than 256 MB");
     assertThat(call("XPENDING s g - + 1").toString()).endsWith(", 1]]");
     assertThat(server.executor.internalErrors()).isZero();
   }

@@ -209,6 +209,7 @@ public final class FakeNode
         0,
         false,
         1,
+        256 << 20,
         -3,
         new RaftStatus.Reads("lease", 5, 90, 7, 1));
   }

@@ -1,0 +1,181 @@
+package heartwood.server.keyspace;
+
+import heartwood.storage.ReadTxn;
+import heartwood.storage.WriteTxn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the memory that one command holds, and ends the command when that passes the cluster's
+ * budget. A logged command runs on every node, and again at each replay. Without a budget, one
+ * command could end the cluster for good. Confined to the thread of its keyspace.
+ *
+ * <p>A transaction or a script is one command. The meter adds three amounts:
+ *
+ * <ul>
+ *   <li>the rows that the command has written or deleted, each once, see {@link MeteredTxn};
+ *   <li>what the running inner command has {@linkplain #collect collected};
+ *   <li>what is {@linkplain #hold held} for longer: the reply, messages, the memory of a script.
+ * </ul>
+ *
+ * <p>Invariant: these amounts and the budget are the same on every node, so all nodes discard the
+ * same revisions. The meter is off below cluster version 3, whose commands have fixed limits of
+ * their own.
+ */
+public final class RevisionMeter {
+  /** The cluster version from which the budget comes from the log. */
+  public static final int SINCE_VERSION = 3;
+
+  /** The budget until the log has set one. */
+  public static final long DEFAULT_BUDGET_BYTES = 256 << 20;
+
+  /**
+   * A checkpoint cannot begin inside an entry, so the rows of all its commands are in memory
+   * together. They may exceed the budget by a quarter, and at least by this much. Half of that
+   * margin is reserved for small commands, which must not fail because of large neighbours.
+   */
+  private static final long MIN_ENTRY_MARGIN_BYTES = 16 << 20;
+
+  private static final long SMALL_COMMAND_BYTES = 64 << 10;
+
+  private long budgetBytes = DEFAULT_BUDGET_BYTES;
+
+  /** The largest budget that this node's heap allows. It differs between nodes. */
+  private long affordableBytes = Long.MAX_VALUE / 2;
+
+  /** The rows of the earlier commands of the current entry. */
+  private long entryBytes;
+
+  private @Nullable WriteTxn rows;
+  private long collectedBytes;
+  private long heldBytes;
+
+  /** Up to this amount, no limit is reached. {@code Long.MAX_VALUE} while the meter is off. */
+  private long safeBytes = Long.MAX_VALUE;
+
+  RevisionMeter() {}
+
+  void load(ReadTxn txn) {
+    KeptCount stored = new KeptCount(0);
+    stored.read(txn, KeyLayout.COUNTER_BUDGET, DEFAULT_BUDGET_BYTES);
+    budgetBytes = stored.now();
+  }
+
+  void copyBudgetOf(RevisionMeter other) {
+    budgetBytes = other.budgetBytes;
+    affordableBytes = other.affordableBytes;
+  }
+
+  /** Stores a new budget. The caller commits the transaction. */
+  public void writeBudget(WriteTxn txn, long bytes) {
+    KeptCount stored = new KeptCount(0);
+    stored.add(bytes);
+    stored.write(txn, KeyLayout.COUNTER_BUDGET);
+    budgetBytes = bytes;
+  }
+
+  /** Sets the largest budget that this node's heap allows. */
+  public void afford(long bytes) {
+    affordableBytes = bytes;
+  }
+
+  /** The most memory that one command may hold. */
+  public long budgetBytes() {
+    return budgetBytes;
+  }
+
+  /**
+   * Begins to meter a command.
+   *
+   * @param txn null if the command only reads
+   */
+  void start(@Nullable WriteTxn txn) {
+    rows = txn;
+    collectedBytes = 0;
+    heldBytes = 0;
+    // The eighth allows for collectors that report a little less than the same -Xmx.
+    long allowed = Math.min(budgetBytes, affordableBytes + affordableBytes / 8);
+    safeBytes = txn == null ? allowed : Math.min(allowed, freeInEntry(allowed));
+  }
+
+  /** Ends a command. What follows is the node's own work, which must not fail. */
+  void stop() {
+    rows = null;
+    safeBytes = Long.MAX_VALUE;
+  }
+
+  /** Counts the rows of a revision that is about to be committed. */
+  void onCommit(WriteTxn txn) {
+    entryBytes += txn.bytes();
+  }
+
+  void endEntry() {
+    entryBytes = 0;
+  }
+
+  /** Whether the current command is metered. */
+  public boolean isOn() {
+    return safeBytes != Long.MAX_VALUE;
+  }
+
+  /** All memory that the current command holds. */
+  public long heldBytes() {
+    return (rows == null ? 0 : rows.bytes()) + collectedBytes + heldBytes;
+  }
+
+  /** What is left of the budget. */
+  public long remainingBytes() {
+    return budgetBytes - heldBytes();
+  }
+
+  /** Counts memory that is held until {@link #release}, or until the revision ends. */
+  public void hold(long bytes) {
+    heldBytes += bytes;
+    check();
+  }
+
+  public void release(long bytes) {
+    heldBytes -= bytes;
+  }
+
+  /** Counts memory that is held until the innermost running command ends. */
+  public void collect(long bytes) {
+    collectedBytes += bytes;
+    check();
+  }
+
+  /** What the running commands have collected, for {@link #dropCollectedSince}. */
+  public long collectedBytes() {
+    return collectedBytes;
+  }
+
+  /** Releases what was collected since {@link #collectedBytes} returned this mark. */
+  public void dropCollectedSince(long mark) {
+    collectedBytes = mark;
+  }
+
+  /**
+   * @throws LargeChangeException if the revision must be discarded, as on every other node
+   * @throws HeapTooSmallException if other nodes go on with the command, but this node cannot
+   */
+  void check() {
+    long bytes = heldBytes();
+    if (bytes <= safeBytes) {
+      return;
+    }
+    if (rows == null || bytes > budgetBytes) {
+      throw LargeChangeException.overBudget(rows == null ? safeBytes : budgetBytes);
+    }
+    if (bytes > freeInEntry(budgetBytes)) {
+      throw LargeChangeException.entryIsFull();
+    }
+    throw new HeapTooSmallException(budgetBytes, affordableBytes);
+  }
+
+  /** What a command may hold beside the rows of the earlier commands of its entry. */
+  private long freeInEntry(long budget) {
+    long margin = Math.max(MIN_ENTRY_MARGIN_BYTES, budget / 4);
+    long forLarge = budget + margin / 2 - entryBytes;
+    long forSmall = Math.min(SMALL_COMMAND_BYTES, budget + margin - entryBytes);
+    return Math.max(forLarge, forSmall);
+  }
+}
