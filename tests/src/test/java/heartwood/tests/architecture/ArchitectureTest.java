@@ -133,28 +133,6 @@ class ArchitectureTest {
   // ---- Commands ----
 
   @ArchTest
-  static final ArchRule dataCommandsHaveNoClockOrChance =
-      noClasses()
-          .that()
-          .resideInAnyPackage("heartwood.server.keyspace", "heartwood.server.command.data")
-          .should()
-          .dependOnClassesThat()
-          .areAssignableTo(java.util.random.RandomGenerator.class)
-          .orShould()
-          .dependOnClassesThat()
-          .belongToAnyOf(
-              java.time.Clock.class,
-              java.time.Instant.class,
-              java.util.Date.class,
-              java.util.UUID.class)
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis")
-          .orShould()
-          .callMethod(System.class, "nanoTime")
-          .orShould()
-          .callMethod(Math.class, "random");
-
-  @ArchTest
   static final ArchRule commandsKnowNeitherRaftNorNettyNorLmdb =
       noClasses()
           .that()

@@ -1,0 +1,142 @@
+package heartwood.tests.architecture;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Code that runs while an entry is applied takes time and randomness from that entry only.
+ * Otherwise nodes would compute different states from the same log.
+ */
+@AnalyzeClasses(packages = "heartwood", importOptions = ImportOption.DoNotIncludeTests.class)
+class DeterminismTest {
+  /** Includes subpackages, so that new code is covered. Commands about one node are not logged. */
+  private static final Predicate<JavaClass> RUNS_IN_APPLY =
+      resideInAnyPackage(
+              "heartwood.lua..",
+              "heartwood.resp",
+              "heartwood.server.command..",
+              "heartwood.server.keyspace..",
+              "heartwood.server.replication..",
+              "heartwood.storage",
+              "heartwood.storage.history..",
+              "heartwood.storage.version..")
+          .and(resideInAPackage("heartwood.server.command.node..").negate());
+
+  /**
+   * These classes may call {@link System#nanoTime}, and nothing else that is forbidden. They time
+   * statistics, reads or checkpoints. A duration must never decide what a write stores.
+   */
+  private static final Set<String> MEASURE_DURATIONS =
+      Set.of(
+          "heartwood.server.replication.BatchReads",
+          "heartwood.server.replication.BatchReplies",
+          "heartwood.server.replication.CommandBatch",
+          "heartwood.server.replication.EntryProposal",
+          "heartwood.server.replication.LongRead",
+          "heartwood.server.replication.LongReads",
+          "heartwood.server.replication.Questions",
+          "heartwood.server.replication.ReadLimit",
+          "heartwood.server.replication.ReplicatedKeyspace",
+          "heartwood.storage.version.CheckpointThread");
+
+  private static final String NANO_TIME = "java.lang.System.nanoTime";
+
+  private static final Set<String> FORBIDDEN_METHODS =
+      Set.of(
+          NANO_TIME,
+          "java.lang.System.currentTimeMillis",
+          "java.lang.Math.random",
+          "java.lang.StrictMath.random",
+          "java.util.Collections.shuffle");
+
+  private static final List<Class<?>> FORBIDDEN_TYPES =
+      List.of(InstantSource.class, Date.class, Calendar.class, UUID.class, RandomGenerator.class);
+
+  @ArchTest
+  static void applyUsesNoClockOrRandomness(JavaClasses classes) {
+    Stream<String> calls =
+        classes.stream()
+            .filter(RUNS_IN_APPLY)
+            .flatMap(DeterminismTest::forbiddenCalls)
+            .map(JavaAccess::getDescription);
+
+    assertThat(calls).as("clocks and randomness in code that every node runs").isEmpty();
+  }
+
+  @ArchTest
+  static void everyExemptClassStillMeasuresDurations(JavaClasses classes) {
+    Stream<String> measuring =
+        classes.stream()
+            .flatMap(each -> each.getAccessesFromSelf().stream())
+            .filter(access -> nameOf(access.getTarget()).equals(NANO_TIME))
+            .map(DeterminismTest::topLevelCaller);
+
+    assertThat(measuring).containsAll(MEASURE_DURATIONS);
+  }
+
+  @ArchTest
+  static void findsCallsMethodReferencesAndLambdas(JavaClasses unused) {
+    JavaClass example = new ClassFileImporter().importClass(Nondeterministic.class);
+
+    assertThat(forbiddenCalls(example).map(JavaAccess::getName))
+        .containsExactlyInAnyOrder(
+            "currentTimeMillis", "nanoTime", "now", "millis", "current", "nextLong");
+  }
+
+  private static Stream<JavaAccess<?>> forbiddenCalls(JavaClass caller) {
+    return caller.getAccessesFromSelf().stream().filter(DeterminismTest::isForbidden);
+  }
+
+  private static boolean isForbidden(JavaAccess<?> access) {
+    String name = nameOf(access.getTarget());
+    if (name.equals(NANO_TIME) && MEASURE_DURATIONS.contains(topLevelCaller(access))) {
+      return false;
+    }
+    return FORBIDDEN_METHODS.contains(name)
+        || (name.startsWith("java.time.") && name.endsWith(".now"))
+        || FORBIDDEN_TYPES.stream().anyMatch(access.getTargetOwner()::isAssignableTo);
+  }
+
+  private static String nameOf(AccessTarget target) {
+    return target.getOwner().getName() + "." + target.getName();
+  }
+
+  private static String topLevelCaller(JavaAccess<?> access) {
+    return access.getOriginOwner().getName().replaceFirst("\\$.*", "");
+  }
+
+  static final class Nondeterministic {
+    List<LongSupplier> sources(Clock clock) {
+      long millis = System.currentTimeMillis();
+      return List.of(
+          () -> Instant.ofEpochMilli(millis).toEpochMilli(), // Conversions are allowed.
+          System::nanoTime,
+          () -> Instant.now().toEpochMilli(),
+          clock::millis,
+          () -> ThreadLocalRandom.current().nextLong());
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package heartwood.tests.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import heartwood.tests.docs.DocPages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Programs that were written against a release still compile and link. {@code released-api.txt} has
+ * the signatures of all releases: each class, and indented below it the lines of {@link
+ * Signatures}.
+ *
+ * <p>At a release, {@code -Dapi.record=true} adds the current signatures. It never removes a line.
+ */
+public class ReleasedApiTest {
+  private static final Path BASELINE =
+      DocPages.root()
+          .resolve("tests/src/test/resources/heartwood/tests/architecture/released-api.txt");
+
+  /** The classes that API.md names, with their nested classes. */
+  private static final Pattern API =
+      Pattern.compile(
+          "heartwood\\.(raft|storage|resp)\\..*"
+              + "|heartwood\\.server\\.(ServerNode|StartException"
+              + "|config\\.(ServerConfig|ConfigReader|Directives))(\\$.*)?");
+
+  /**
+   * 0.1.0 changed the return type of these methods, and a Java class cannot have both forms.
+   * CHANGELOG.md names the replacement.
+   */
+  private static final List<String> KNOWN_BREAKS =
+      List.of(
+          "heartwood.storage.snapshot.IncomingSnapshot:"
+              + " removed: heartwood.storage.snapshot.SnapshotId id()",
+          "heartwood.storage.snapshot.StagedSnapshot:"
+              + " removed: heartwood.storage.snapshot.SnapshotId id()");
+
+  @Test
+  void everyReleasedSignatureStillExists() throws IOException {
+    if (Boolean.getBoolean("api.record")) {
+      recordCurrentSignatures();
+    }
+
+    List<String> breaks = new ArrayList<>();
+    readBaseline()
+        .forEach(
+            (type, released) ->
+                Signatures.breaks(released, signaturesOf(type))
+                    .forEach(each -> breaks.add(type + ": " + each)));
+
+    assertThat(breaks).containsExactlyInAnyOrderElementsOf(KNOWN_BREAKS);
+  }
+
+  @Test
+  void removedMethodsAndNewAbstractMethodsAreBreaks() {
+    assertThat(Signatures.breaks(Signatures.of(Released.class), Signatures.of(Broken.class)))
+        .containsExactly(
+            "removed: abstract long size()",
+            "removed: void flush()",
+            "added without a default: abstract int size()",
+            "added without a default: abstract void flush()");
+  }
+
+  @Test
+  void newDefaultsAndOverloadsAreNoBreaks() {
+    assertThat(Signatures.breaks(Signatures.of(Released.class), Signatures.of(Extended.class)))
+        .isEmpty();
+  }
+
+  public interface Released {
+    long size();
+
+    default void flush() {}
+  }
+
+  public interface Broken {
+    int size();
+
+    void flush();
+  }
+
+  public interface Extended {
+    default long size() {
+      return 0;
+    }
+
+    default void flush() {}
+
+    default void flush(boolean all) {}
+  }
+
+  private static Set<String> signaturesOf(String type) {
+    try {
+      return Signatures.of(Class.forName(type, false, ReleasedApiTest.class.getClassLoader()));
+    } catch (ClassNotFoundException e) {
+      return Set.of();
+    }
+  }
+
+  private static Map<String, Set<String>> readBaseline() throws IOException {
+    Map<String, Set<String>> types = new TreeMap<>();
+    Set<String> lines = new TreeSet<>();
+    for (String line : Files.readAllLines(BASELINE)) {
+      if (line.startsWith(" ")) {
+        lines.add(line.strip());
+      } else {
+        lines = types.computeIfAbsent(line, type -> new TreeSet<>());
+      }
+    }
+    return types;
+  }
+
+  static void recordCurrentSignatures() throws IOException {
+    Map<String, Set<String>> types = readBaseline();
+    for (JavaClass each :
+        new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("heartwood")) {
+      if (API.matcher(each.getName()).matches()) {
+        for (String line : signaturesOf(each.getName())) {
+          types.computeIfAbsent(each.getName(), type -> new TreeSet<>()).add(line);
+        }
+      }
+    }
+    List<String> text = new ArrayList<>();
+    types.forEach(
+        (type, lines) -> {
+          text.add(type);
+          lines.forEach(line -> text.add("  " + line));
+        });
+    Files.write(BASELINE, text);
+  }
+}
