@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   file     owner(8) 0...              in the first 512 bytes
- *            record, record, ...        each begins at a multiple of 512
+ *            record, record, ...        each begins at a multiple of 512, with zeros between
  *
  *   record   magic(4) length(4) sequence(8) CRC-32C(4) 0(4)  body      big endian
  *            the checksum covers owner, sequence, length and body. Only this node knows the
@@ -39,8 +39,11 @@ import org.jspecify.annotations.Nullable;
  * overwritten, and have no records for {@link #recover}.
  *
  * <p>Like every write-ahead log, the journal cannot tell a last record that was damaged on disk
- * from one that was never finished. It also assumes that a torn write of a page leaves those
- * 512-byte blocks intact whose contents did not change.
+ * from one that was never finished.
+ *
+ * <p>A power failure may garble the whole sector that is being written. So each record is written
+ * to 4 KB pages of its own, and a write never touches the owner or an earlier record. Recovery
+ * still looks at every multiple of 512, because release 0.1.0 packed records that tightly.
  */
 public final class Journal implements AutoCloseable {
   /** The default size of each file. */
@@ -72,7 +75,8 @@ public final class Journal implements AutoCloseable {
    * Creates the files, durably, in an existing directory. Replaces files of an unfinished creation.
    *
    * @param owner random number of the directory, so that files of another one are recognised
-   * @param fileBytes a multiple of 512
+   * @param fileBytes a multiple of 512. Records get pages of their own only if it is a multiple of
+   *     4096, and at least 64 KB
    */
   public static void create(Path directory, long owner, int fileBytes) {
     JournalFiles.create(directory, owner, fileBytes);
@@ -95,12 +99,12 @@ public final class Journal implements AutoCloseable {
 
   /** Whether a record with a body of this size fits into a file at all. */
   public boolean fits(int bodyBytes) {
-    return BLOCK_BYTES + sizeOf(bodyBytes) <= fileBytes();
+    return files.unitBytes() + writtenBytes(bodyBytes) <= fileBytes();
   }
 
   /** Whether such a record fits into the present file. If not, call {@link #turn} first. */
   public boolean hasRoom(int bodyBytes) {
-    return position + sizeOf(bodyBytes) <= fileBytes();
+    return position + writtenBytes(bodyBytes) <= fileBytes();
   }
 
   /** The file that is being written; -1 before the first {@link #turn}. */
@@ -119,7 +123,7 @@ public final class Journal implements AutoCloseable {
     close();
     file = files.openForWriting(next);
     number = next;
-    position = BLOCK_BYTES;
+    position = files.unitBytes();
   }
 
   /** Like {@link #turn(Set)}, for a caller that keeps no files. */
@@ -184,9 +188,10 @@ public final class Journal implements AutoCloseable {
         .putLong(8, sequence)
         .putInt(16, crc(sequence, bodyBytes, record.duplicate().position(HEADER_BYTES)))
         .putInt(20, 0);
-    writer.append(record.limit());
+    int writtenBytes = Math.toIntExact(writtenBytes(bodyBytes));
+    writer.write(position, record.limit(), writtenBytes);
     bodyPosition = position + HEADER_BYTES;
-    position += sizeOf(bodyBytes);
+    position += writtenBytes;
     lastSequence = sequence;
     return sequence;
   }
@@ -279,7 +284,7 @@ public final class Journal implements AutoCloseable {
                 bytes.getLong(at + 8),
                 bytes.slice(at + HEADER_BYTES, bodyBytes).asReadOnlyBuffer()));
       }
-      at += isWhole ? sizeOf(bodyBytes) : BLOCK_BYTES;
+      at += isWhole ? (int) sizeOf(bodyBytes, BLOCK_BYTES) : BLOCK_BYTES;
     }
   }
 
@@ -296,10 +301,15 @@ public final class Journal implements AutoCloseable {
     return (int) crc.getValue();
   }
 
-  /** The bytes that a record occupies in its file. */
-  private static int sizeOf(int bodyBytes) {
-    long bytes = (long) HEADER_BYTES + bodyBytes + BLOCK_BYTES - 1;
-    return (int) Math.min(Integer.MAX_VALUE - BLOCK_BYTES, bytes - bytes % BLOCK_BYTES);
+  /** The bytes that a new record occupies in its file. */
+  private long writtenBytes(int bodyBytes) {
+    return sizeOf(bodyBytes, files.unitBytes());
+  }
+
+  /** The size of a record, rounded up to a multiple of the unit. */
+  private static long sizeOf(int bodyBytes, int unitBytes) {
+    long bytes = (long) HEADER_BYTES + bodyBytes + unitBytes - 1;
+    return bytes - bytes % unitBytes;
   }
 
   @Override

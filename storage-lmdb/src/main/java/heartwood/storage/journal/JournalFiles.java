@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalFiles {
   static final int BLOCK_BYTES = 512;
+  static final int PAGE_BYTES = 4096;
+
+  /** A smaller file would hold too few records if each took a page. */
+  private static final int MIN_PAGED_FILE_BYTES = 16 * PAGE_BYTES;
 
   private static final String PREFIX = "journal-";
   private static final Pattern NAME = Pattern.compile(PREFIX + "\\d{1,9}");
@@ -35,6 +39,7 @@ final class JournalFiles {
   private final Path directory;
   private final long owner;
   private final int fileBytes;
+  private final int unitBytes;
   private final ByteBuffer writeBuffer;
   private final @Nullable OpenOption direct;
   private final Set<Integer> numbers = new ConcurrentSkipListSet<>();
@@ -61,7 +66,9 @@ final class JournalFiles {
     }
     this.fileBytes = Math.toIntExact(path(directory, 0).toFile().length());
     this.writeBuffer = JournalWriter.newBuffer(fileBytes);
-    this.direct = JournalWriter.directOption(path(directory, 0));
+    boolean isPaged = fileBytes >= MIN_PAGED_FILE_BYTES && fileBytes % PAGE_BYTES == 0;
+    this.unitBytes = isPaged ? PAGE_BYTES : BLOCK_BYTES;
+    this.direct = isPaged ? JournalWriter.directOption(path(directory, 0)) : null;
   }
 
   private void requireOwned(Path path) {
@@ -121,6 +128,11 @@ final class JournalFiles {
     return fileBytes;
   }
 
+  /** Each write begins and ends at a multiple of this. */
+  int unitBytes() {
+    return unitBytes;
+  }
+
   /** The numbers of all files except the given ones, in ascending order. */
   Set<Integer> except(Set<Integer> some) {
     Set<Integer> others = new TreeSet<>(numbers);
@@ -165,8 +177,7 @@ final class JournalFiles {
 
   /** Opens a file to be overwritten. The previous writer must be closed. */
   JournalWriter openForWriting(int number) throws IOException {
-    return new JournalWriter(
-        path(directory, number), writeBuffer.clear().put(firstBlock(owner)), direct);
+    return new JournalWriter(path(directory, number), writeBuffer, direct);
   }
 
   private static ByteBuffer firstBlock(long owner) {

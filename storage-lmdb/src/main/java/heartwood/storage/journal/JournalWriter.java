@@ -15,28 +15,23 @@ import org.jspecify.annotations.Nullable;
  * Writes records to one file of a journal, each durably. Confined to one thread.
  *
  * <p>Where the file system allows it, the bytes go to the disk directly. The page cache would only
- * cost a copy and its bookkeeping, since a record is seldom read again. Direct writes cover whole
- * pages, so the writer keeps the last, unfinished page and writes it again with the next record.
- * The page cache does the same.
+ * cost a copy and its bookkeeping, since a record is seldom read again.
  */
 final class JournalWriter implements AutoCloseable {
-  private static final int PAGE_BYTES = 4096;
+  private static final int PAGE_BYTES = JournalFiles.PAGE_BYTES;
   private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
-  private final FileChannel file;
-
-  /** Writes begin and end at multiples of this. */
-  private final int unitBytes;
-
   /**
-   * Holds the file's bytes starting at {@link #bufferOffset}. They end at the buffer's position.
+   * On macOS, O_DSYNC leaves the data in the drive's cache. Only F_FULLFSYNC flushes that cache,
+   * and {@link FileChannel#force} calls it.
    */
+  private static final boolean NEEDS_FORCE = System.getProperty("os.name", "").startsWith("Mac");
+
+  private final FileChannel file;
   private final ByteBuffer buffer;
 
-  private long bufferOffset;
-
   /**
-   * @param buffer from {@link #newBuffer}; holds the file's first block, up to its position
+   * @param buffer from {@link #newBuffer}
    * @param direct from {@link #directOption}
    */
   JournalWriter(Path path, ByteBuffer buffer, @Nullable OpenOption direct) throws IOException {
@@ -44,7 +39,6 @@ final class JournalWriter implements AutoCloseable {
         direct != null
             ? FileChannel.open(path, WRITE, DSYNC, direct)
             : FileChannel.open(path, WRITE, DSYNC);
-    this.unitBytes = direct != null ? PAGE_BYTES : JournalFiles.BLOCK_BYTES;
     this.buffer = buffer;
   }
 
@@ -63,31 +57,29 @@ final class JournalWriter implements AutoCloseable {
       try (FileChannel file = FileChannel.open(path, READ, direct)) {
         // Some file systems accept the option and refuse the transfer, or want larger blocks.
         file.read(newBuffer(0).limit(PAGE_BYTES), 0);
-        return file.size() % PAGE_BYTES == 0 ? direct : null;
+        return direct;
       }
     } catch (ReflectiveOperationException | UnsupportedOperationException | IOException e) {
       return null;
     }
   }
 
-  /** The buffer space for the next record, which starts on a block boundary. */
+  /** The buffer space for the next record. */
   ByteBuffer room() {
-    return buffer.slice();
+    return buffer.clear().slice();
   }
 
-  /** Writes the record that was put into {@link #room}, and waits until it is durable. */
-  void append(int recordBytes) throws IOException {
-    buffer.position(buffer.position() + recordBytes);
-    int end = padTo(JournalFiles.BLOCK_BYTES);
-    padTo(unitBytes);
-    JournalFiles.writeFully(file, buffer.flip(), bufferOffset);
-    int finished = end - end % unitBytes;
-    buffer.position(finished).limit(end).compact();
-    bufferOffset += finished;
-  }
-
-  private int padTo(int multiple) {
-    return buffer.put(ZEROS, 0, -buffer.position() & (multiple - 1)).position();
+  /**
+   * Writes the record that was put into {@link #room}, and waits until it is durable.
+   *
+   * @param paddedBytes the bytes to write; zeros follow the record
+   */
+  void write(int offset, int recordBytes, int paddedBytes) throws IOException {
+    buffer.position(recordBytes).put(ZEROS, 0, paddedBytes - recordBytes);
+    JournalFiles.writeFully(file, buffer.flip(), offset);
+    if (NEEDS_FORCE) {
+      file.force(false);
+    }
   }
 
   @Override

@@ -48,8 +48,8 @@ class JournalTest {
 
   /** The first size allows direct writes, in whole pages; the second does not. */
   @ParameterizedTest
-  @ValueSource(ints = {64 * 4096, 64 * 4096 + 512})
-  void recordsThatShareAPageAllStay(int fileBytes) throws IOException {
+  @ValueSource(ints = {128 * 4096, 128 * 4096 + 512})
+  void recordsOfManySizesAllStay(int fileBytes) throws IOException {
     Journal.create(directory, OWNER, fileBytes);
     String[] bodies =
         IntStream.range(0, 40)
@@ -59,6 +59,40 @@ class JournalTest {
     write(0, bodies);
 
     assertThat(recovered(1)).containsExactly(bodies);
+  }
+
+  /** A power failure may garble every 4 KB sector that a write touches. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 17})
+  void aTornWriteDamagesNoEarlierRecord(int earlierCount) throws IOException {
+    Journal.create(directory, OWNER, 32 * 4096);
+    List<String> earlier = IntStream.range(0, earlierCount).mapToObj(i -> "r" + i).toList();
+    int tornPage;
+    try (Journal journal = Journal.open(directory, OWNER)) {
+      journal.recover(0, body -> {});
+      for (String text : earlier) {
+        journal.append(record(text));
+      }
+      journal.append(record("torn"));
+      tornPage = journal.bodyPosition() / 4096;
+    }
+
+    byte[] bytes = Files.readAllBytes(file(0));
+    Arrays.fill(bytes, tornPage * 4096, (tornPage + 1) * 4096, (byte) 0x5A);
+    Files.write(file(0), bytes);
+
+    assertThat(recovered(1)).isEqualTo(earlier);
+  }
+
+  /** Release 0.1.0 began records at multiples of 512 in files of every size. */
+  @Test
+  void tightlyPackedRecordsAreRecoveredFromALargeFile() throws IOException {
+    write(0, "a", "x".repeat(1000), "c");
+    for (int number = 0; number < 2; number++) {
+      Files.write(file(number), Arrays.copyOf(Files.readAllBytes(file(number)), 32 * 4096));
+    }
+
+    assertThat(recovered(1)).containsExactly("a", "x".repeat(1000), "c");
   }
 
   @Test
