@@ -1,14 +1,18 @@
 package heartwood.server;
 
+import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +30,17 @@ final class PortCheck {
   private PortCheck() {}
 
   static void requireFree(ServerConfig config) {
-    for (String address : config.get(Directives.BIND)) {
-      if (!address.startsWith(
-          "-")) { // A minus before an address means that the machine may lack it.
-        requireFree("port", address, config.get(Directives.PORT));
-        requireFree("proxy-port", address, config.get(Directives.PROXY_PORT));
-        requireFree("sentinel-port", address, config.get(Directives.SENTINEL_PORT));
+    for (BindAddress address : BindAddress.parse(config.get(Directives.BIND))) {
+      if (!address.isOptional()) {
+        requireFree("port", address.host(), config.get(Directives.PORT));
+        requireFree("proxy-port", address.host(), config.get(Directives.PROXY_PORT));
+        requireFree("sentinel-port", address.host(), config.get(Directives.SENTINEL_PORT));
       }
     }
     if (config.isGiven(Directives.ADMIN_PORT)) {
-      for (String address : config.get(Directives.ADMIN_BIND)) {
-        if (!address.startsWith("-")) {
-          requireFree("admin-port", address, config.get(Directives.ADMIN_PORT));
+      for (BindAddress address : BindAddress.parse(config.get(Directives.ADMIN_BIND))) {
+        if (!address.isOptional()) {
+          requireFree("admin-port", address.host(), config.get(Directives.ADMIN_PORT));
         }
       }
     }
@@ -70,10 +73,18 @@ final class PortCheck {
   }
 
   private static @Nullable IOException tryToBind(String host, int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      boolean isIpv6 = address instanceof Inet6Address;
+      try (ServerSocketChannel socket =
+          ServerSocketChannel.open(
+              isIpv6 ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET)) {
+        socket.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+        socket.bind(new InetSocketAddress(address, port));
+      }
       return null;
+    } catch (UnsupportedOperationException e) {
+      return new IOException("this machine has no IPv6", e);
     } catch (IOException e) {
       return e;
     }

@@ -19,6 +19,7 @@ import heartwood.server.command.node.NodeIdentity;
 import heartwood.server.command.node.NodePorts;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
+import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
@@ -66,6 +67,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,7 @@ public final class ServerNode implements AutoCloseable {
   /** The additional time that requests wait for a leader after a start, in election timeouts. */
   private static final long START_ELECTION_TIMEOUTS = 3;
 
+  private static final int MAX_UPGRADE_TICKS = 500;
   private static final int SAMPLE_MILLIS = 1000;
   private static final int FINISH_MILLIS = 1000;
   private static final String VERSION = "0.1.0";
@@ -370,7 +373,7 @@ public final class ServerNode implements AutoCloseable {
             picture,
             counters,
             faults,
-            new ProxyCaller(sockets, config.current(), network::proxyPort));
+            new ProxyCaller(sockets, config.current(), network::plainPort));
   }
 
   /**
@@ -406,6 +409,7 @@ public final class ServerNode implements AutoCloseable {
     Member self = data.self(config.current());
     diskSpace.start();
     scrub.start();
+    awaitVersionIfAlone();
     network.listen(self, config.current());
     admin.open();
     ticker = apart(TICK_MILLIS, threads.raft(), () -> runOrFail(this::tick));
@@ -418,6 +422,25 @@ public final class ServerNode implements AutoCloseable {
         proxyPort(),
         peerPort(),
         engine.state().appliedIndex());
+    PortGuide.lines(config.current(), peerPort() == 0, port(), proxyPort(), sentinelPort())
+        .forEach(logger::info);
+  }
+
+  /**
+   * Lets the only member of a cluster raise the cluster version before clients can connect.
+   * Otherwise the first client of a new server would be told that MULTI needs an upgrade.
+   */
+  private void awaitVersionIfAlone() {
+    int wanted = Math.min(config.get(Directives.CLUSTER_VERSION_MAX), ClusterVersion.LATEST);
+    boolean isAlone =
+        node.status().configuration().isVoter(data.identity().nodeId()) && otherMembers().isEmpty();
+    for (int i = 0; isAlone && i < MAX_UPGRADE_TICKS; i++) {
+      if (hasFailed || engine.state().applied().clusterVersion() >= wanted) {
+        return;
+      }
+      onRaftLoop(() -> runOrFail(this::tick));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+    }
   }
 
   /**

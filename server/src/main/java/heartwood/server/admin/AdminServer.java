@@ -1,5 +1,6 @@
 package heartwood.server.admin;
 
+import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.fault.Faults;
@@ -87,14 +88,13 @@ public final class AdminServer implements AutoCloseable {
     EventLoopGroup group = sockets.group(node + "-admin", 1);
     loops = group;
     ServerBootstrap bootstrap = bootstrap(group, new EventStream(group.next(), reporter));
-    for (String address : config.get(Directives.ADMIN_BIND)) {
-      boolean isOptional = address.startsWith("-");
-      String host = isOptional ? address.substring(1) : address;
-      var bound = bootstrap.bind(host, wanted).awaitUninterruptibly();
+    for (BindAddress address : sockets.toBind(config.get(Directives.ADMIN_BIND))) {
+      String host = address.host();
+      var bound = sockets.bind(bootstrap, address.resolve(wanted)).awaitUninterruptibly();
       if (bound.isSuccess()) {
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         logger.info("{} serves its status at http://{}:{}/", node, shown(host), port);
-      } else if (!isOptional) {
+      } else if (!address.isOptional()) {
         logger.warn(
             "{} has no admin port: cannot bind port {} on {}: {}",
             node,
@@ -123,7 +123,6 @@ public final class AdminServer implements AutoCloseable {
     ChannelGroup connections = new DefaultChannelGroup(group.next());
     return new ServerBootstrap()
         .group(group)
-        .channelFactory(sockets.serverChannels())
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)

@@ -37,7 +37,8 @@ public final class Directives {
           "6379",
           AT_START,
           NODE,
-          "Port for Redis Cluster clients, which follow redirects; 0: none.");
+          "Port for Redis Cluster clients, which follow redirects. On a single node, or with"
+              + " cluster-enabled no, it serves plain clients. 0: the system chooses a free port.");
   public static final Directive<Integer> PROXY_PORT =
       add(
           "proxy-port",
@@ -70,8 +71,8 @@ public final class Directives {
           "127.0.0.1 -::1",
           AT_START,
           NODE,
-          "Addresses to listen on. An address with a leading minus is skipped if it does not"
-              + " exist.");
+          "Addresses to listen on. * means all IPv4 addresses, and ::* all IPv6 addresses. An"
+              + " address with a leading minus is skipped if it does not exist.");
   public static final Directive<Integer> TCP_BACKLOG =
       add(
           "tcp-backlog",
@@ -145,6 +146,15 @@ public final class Directives {
 
   // The cluster.
 
+  public static final Directive<Boolean> CLUSTER_ENABLED =
+      add(
+          "cluster-enabled",
+          yesNo(),
+          "yes",
+          AT_START,
+          NODE,
+          "Whether port answers like Redis Cluster; no: it is a proxy port. The node replicates"
+              + " either way.");
   public static final Directive<String> CLUSTER_ID =
       add(
           "cluster-id",
@@ -218,7 +228,8 @@ public final class Directives {
           "no",
           LIVE,
           NODE,
-          "Whether the redirect port accepts commands whose keys are in several slots.");
+          "Whether the redirect port accepts commands whose keys are in several slots. Without"
+              + " cluster-members the default is yes.");
   public static final Directive<Integer> ELECTION_TIMEOUT_MS =
       add(
           "election-timeout-ms",

@@ -15,6 +15,9 @@ public final class ListenAddress {
 
   /** The value of a directive that is not set. */
   static Object valueOf(Directive<?> directive, ServerConfig config) {
+    if (directive == Directives.CLUSTER_ALLOW_CROSS_SLOT) {
+      return isAlone(config); // A single node serves plain clients on its only port.
+    }
     boolean isAnnounced =
         directive == Directives.BIND
             || directive == Directives.PORT
@@ -47,6 +50,11 @@ public final class ListenAddress {
       complete = complete.with(Directives.BIND, List.copyOf(addresses));
     }
     return complete;
+  }
+
+  /** Whether the node is configured as a single server, without {@code cluster-members}. */
+  public static boolean isAlone(ServerConfig config) {
+    return config.get(Directives.CLUSTER_MEMBERS).isEmpty();
   }
 
   /** The node's own address in {@code cluster-members}, or null. */

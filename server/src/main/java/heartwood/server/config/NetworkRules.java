@@ -63,8 +63,8 @@ public final class NetworkRules {
           "cluster-announce-ip and cluster-announce-port: are for a cluster of one; otherwise"
               + " clients are told the addresses in cluster-members.");
     }
-    for (String address : config.get(Directives.ADMIN_BIND)) {
-      String host = address.startsWith("-") ? address.substring(1) : address;
+    for (BindAddress address : BindAddress.parse(config.get(Directives.ADMIN_BIND))) {
+      String host = address.host();
       if (!isLoopback(host) && config.get(Directives.ADMIN_TOKEN).isEmpty()) {
         reasons.add(
             "admin-bind: " + host + " is not on loopback, so an admin-token must be given.");

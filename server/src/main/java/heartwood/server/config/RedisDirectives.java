@@ -29,7 +29,7 @@ final class RedisDirectives {
           busy-reply-threshold cluster-allow-pubsubshard-when-down
           cluster-allow-reads-when-down cluster-allow-replica-migration
           cluster-announce-hostname cluster-announce-human-nodename cluster-config-file
-          cluster-enabled cluster-link-sendbuf-limit cluster-migration-barrier
+          cluster-link-sendbuf-limit cluster-migration-barrier
           cluster-node-timeout cluster-preferred-endpoint-type cluster-replica-no-failover
           cluster-replica-validity-factor cluster-require-full-coverage cluster-slave-no-failover
           cluster-slave-validity-factor crash-log-enabled crash-memcheck-enabled daemonize
@@ -78,8 +78,7 @@ final class RedisDirectives {
           "dbfilename", "Redis data files are not read",
           "masterauth", "peers need no password",
           "maxmemory", "data is on disk and not limited by memory",
-          "appendonly", "every write is logged",
-          "cluster-enabled", "always one shard, with the nodes in cluster-members");
+          "appendonly", "every write is logged");
 
   /**
    * The rules of the default user as Redis writes them into its file. They have the same effect as

@@ -89,10 +89,13 @@ final class ClientServer implements ClientRegistry {
   }
 
   /** Binds and returns the listening channel, or throws what the socket throws. */
-  Channel listen(String host, int port, Personality personality) throws InterruptedException {
+  Channel listen(InetSocketAddress address, Personality personality) throws InterruptedException {
+    return sockets.bind(bootstrap(personality), address).sync().channel();
+  }
+
+  private ServerBootstrap bootstrap(Personality personality) {
     return new ServerBootstrap()
         .group(loops)
-        .channelFactory(sockets.serverChannels())
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, config.get(Directives.TCP_BACKLOG))
         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -114,10 +117,7 @@ final class ClientServer implements ClientRegistry {
                   refuse(accepted, refusal);
                 }
               }
-            })
-        .bind(host, port)
-        .sync()
-        .channel();
+            });
   }
 
   private @Nullable String refusal(Channel accepted) {

@@ -11,7 +11,9 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Personality;
 import heartwood.server.command.node.ClientRegistry;
+import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
@@ -19,6 +21,7 @@ import heartwood.server.dispatch.Backlog;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.pubsub.Hub;
+import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -264,17 +267,17 @@ public final class NodeNetwork {
     if (wanted != 0) {
       peerPort = bound(listen(() -> peerServer.listen(self.host(), wanted)));
     }
-    for (String address : initial.get(Directives.BIND)) {
-      boolean isOptional = address.startsWith("-");
-      String host = isOptional ? address.substring(1) : address;
+    Personality ofPort = Personality.ofPort(initial);
+    for (BindAddress address : peers.sockets().toBind(initial.get(Directives.BIND))) {
       try {
-        redirectPort =
-            listen(host, initial.get(Directives.PORT), Personality.REDIRECT, redirectPort);
-        proxyPort = listen(host, initial.get(Directives.PROXY_PORT), Personality.PROXY, proxyPort);
+        // A free port that the system chooses for port 0 is the same on every address.
+        int port = redirectPort == 0 ? initial.get(Directives.PORT) : redirectPort;
+        redirectPort = listen(address, port, ofPort);
+        proxyPort = maybeListen(address, initial.get(Directives.PROXY_PORT), Personality.PROXY);
         sentinelPort =
-            listen(host, initial.get(Directives.SENTINEL_PORT), Personality.SENTINEL, sentinelPort);
+            maybeListen(address, initial.get(Directives.SENTINEL_PORT), Personality.SENTINEL);
       } catch (UncheckedIOException e) {
-        if (!isOptional) {
+        if (!address.isOptional()) {
           throw e;
         }
       }
@@ -285,15 +288,19 @@ public final class NodeNetwork {
     }
   }
 
-  private int listen(String host, int port, Personality personality, int boundBefore) {
-    boolean isUnused = port == 0 && !(personality == Personality.REDIRECT);
-    if (isUnused) {
-      return 0;
-    }
-    // An ephemeral port, for tests, is the same on every address.
-    int wanted = port == 0 ? boundBefore : port;
+  private int maybeListen(BindAddress address, int port, Personality personality) {
+    return port == 0 ? 0 : listen(address, port, personality);
+  }
+
+  private int listen(BindAddress address, int port, Personality personality) {
     ClientServer server = personality == Personality.SENTINEL ? sentinelClients : clients;
-    return bound(listen(() -> server.listen(host, wanted, personality)));
+    try {
+      return bound(listen(() -> server.listen(address.resolve(port), personality)));
+    } catch (UncheckedIOException e) {
+      String where = "port " + port + " on " + address.host();
+      throw new UncheckedIOException(
+          new IOException(where + " cannot be bound: " + FileFault.told(e), e));
+    }
   }
 
   private interface Bind {
@@ -324,6 +331,13 @@ public final class NodeNetwork {
 
   public int proxyPort() {
     return proxyPort;
+  }
+
+  /** The port that takes every command of a plain client; 0: there is none. */
+  public int plainPort() {
+    ServerConfig now = config.current();
+    boolean isPlain = !now.get(Directives.CLUSTER_ENABLED) || ListenAddress.isAlone(now);
+    return proxyPort == 0 && isPlain ? redirectPort : proxyPort;
   }
 
   /** The port that answers like Redis Sentinel; 0: there is none. */

@@ -4,6 +4,7 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
+import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import io.netty.bootstrap.Bootstrap;
@@ -13,9 +14,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,10 +44,10 @@ public final class ProxyCaller {
    */
   public ProxyCaller(Sockets sockets, ServerConfig config, IntSupplier port) {
     this.sockets = sockets;
-    String host = config.get(Directives.BIND).get(0).replaceFirst("^-", "");
-    InetAddress bound = new InetSocketAddress(host, 0).getAddress();
-    this.address =
-        bound == null || bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
+    InetAddress bound =
+        BindAddress.parse(config.get(Directives.BIND).get(0)).resolve(0).getAddress();
+    InetAddress loopback = bound instanceof Inet6Address ? NetUtil.LOCALHOST6 : NetUtil.LOCALHOST4;
+    this.address = bound == null || bound.isAnyLocalAddress() ? loopback : bound;
     this.port = port;
   }
 

@@ -9,8 +9,7 @@ class ConfigHelpTest {
   @Test
   void flagsAreAllDirectivesThatCanBeGiven() {
     assertThat(ConfigHelp.flags())
-        .contains(
-            "  --port N\n        Port for Redis Cluster clients, which follow redirects; 0: none. Default: 6379.\n")
+        .contains("  --port N\n        " + Directives.PORT.help() + " Default: 6379.\n")
         .contains("--requirepass PASSWORD")
         .doesNotContain("--appendonly");
   }

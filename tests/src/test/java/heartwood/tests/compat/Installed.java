@@ -17,6 +17,11 @@ final class Installed {
     boolean isInstalled =
         List.of(System.getenv("PATH").split(File.pathSeparator)).stream()
             .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+    require(isInstalled, name);
+  }
+
+  /** The same for something that is not a program on the path. */
+  static void require(boolean isInstalled, String name) {
     if ("true".equals(System.getenv("CI"))) {
       assertThat(isInstalled).as(name + " is installed").isTrue();
     }

@@ -3,6 +3,7 @@ package heartwood.server.command.node;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Personality;
 import heartwood.server.config.Directives;
+import heartwood.server.report.ClusterMember;
 import heartwood.server.report.NodeStatistics.Listeners;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -44,11 +45,17 @@ final class NodeSections {
   }
 
   private int port(Connection connection) {
+    String address = connection.localAddress();
+    int local = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     if (connection.personality() == Personality.SENTINEL) {
-      String address = connection.localAddress();
-      return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+      return local;
     }
-    return node.cluster().topology(connection).own().port(connection.personality());
+    // With cluster-enabled no, a node can have two proxy ports.
+    ClusterMember own = node.cluster().topology(connection).own();
+    boolean isSecond =
+        !node.config().get(Directives.CLUSTER_ENABLED)
+            && local != node.config().get(Directives.PROXY_PORT);
+    return isSecond ? own.redirectPort() : own.port(connection.personality());
   }
 
   private static String property(String name) {

@@ -1,0 +1,62 @@
+// Runs BullMQ against a port of 127.0.0.1. `npm ci` in this directory installs it.
+//
+//   node bullmq.js work PORT COUNT     adds jobs, and a worker completes them
+//   node bullmq.js drain PORT COUNT    adds jobs, and drain() removes them
+//
+// Prints the queue's own counts. The exit code is 1 after any error or wrong count.
+'use strict';
+const assert = require('node:assert');
+const { Queue, Worker } = require('bullmq');
+
+const JOBS_PER_BULK = 1000;
+
+async function add(queue, count) {
+  await queue.add('job', { number: 0 });
+  for (let first = 1; first < count; first += JOBS_PER_BULK) {
+    const length = Math.min(JOBS_PER_BULK, count - first);
+    await queue.addBulk(
+      Array.from({ length }, (_, i) => ({ name: 'job', data: { number: first + i } })));
+  }
+  const waiting = await queue.getWaitingCount();
+  console.log(`added waiting=${waiting}`);
+  assert.equal(waiting, count);
+}
+
+async function work(queue, count, connection) {
+  const open = new Set(Array(count).keys());
+  const worker = new Worker(queue.name, async (job) => job.data.number, { connection });
+  await new Promise((resolve, reject) => {
+    worker.on('completed', (job, number) => open.delete(number) && open.size === 0 && resolve());
+    worker.on('failed', (job, error) => reject(error));
+    worker.on('error', reject);
+  });
+  await worker.close();
+  const completed = await queue.getCompletedCount();
+  console.log(`worked completed=${completed}`);
+  assert.equal(completed, count);
+}
+
+async function drain(queue) {
+  const begin = Date.now();
+  await queue.drain();
+  const millis = Date.now() - begin;
+  const waiting = await queue.getWaitingCount();
+  console.log(`drained waiting=${waiting} ms=${millis}`);
+  assert.equal(waiting, 0);
+}
+
+async function main(mode, port, count) {
+  const action = { work, drain }[mode];
+  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain PORT COUNT');
+  // No reconnecting: a server that dies must end the run.
+  const connection = { host: '127.0.0.1', port, retryStrategy: () => null };
+  const queue = new Queue(`${mode}-${process.pid}`, { connection });
+  await add(queue, count);
+  await action(queue, count, connection);
+  await queue.close();
+}
+
+main(process.argv[2], Number(process.argv[3]), Number(process.argv[4])).catch((error) => {
+  console.error(error.message);
+  process.exit(1);
+});
