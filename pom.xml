@@ -6,7 +6,7 @@
 
   <groupId>heartwood</groupId>
   <artifactId>heartwood</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Heartwood</name>
   <description>A Redis-protocol server that agrees on every write through Raft and forgets no version of a value.</description>
@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>test-support</module>
     <module>resp-codec</module>
     <module>raft</module>
     <module>lua</module>
@@ -118,6 +119,11 @@
       <dependency>
         <groupId>heartwood</groupId>
         <artifactId>tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>heartwood</groupId>
+        <artifactId>test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -286,11 +292,14 @@
             <configurationParameters>
               junit.jupiter.execution.timeout.default = ${test.limit}
               junit.jupiter.execution.timeout.threaddump.enabled = true
+              junit.jupiter.extensions.autodetection.enabled = true
             </configurationParameters>
           </properties>
           <systemPropertyVariables>
             <!-- Of nodes that tests start as processes: they live for seconds. -->
             <heartwood.node.flags>${jvm.opens} ${jvm.extra} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</heartwood.node.flags>
+            <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
+            <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
           </systemPropertyVariables>
         </configuration>
       </plugin>

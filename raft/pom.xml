@@ -6,12 +6,17 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>raft</artifactId>
   <description>Consensus, log and snapshots; knows no other module.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -6,12 +6,17 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>server</artifactId>
   <description>The Redis server: commands, keyspace, replication, network, wiring.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>heartwood</groupId>
       <artifactId>resp-codec</artifactId>
@@ -69,4 +74,62 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>heartwood/server/build.properties</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <!-- Only this file is filtered: the dashboard's JavaScript has placeholders of its own. -->
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+        <includes>
+          <include>heartwood/server/build.properties</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- Records the commit. A copy of the sources without .git builds too, and takes -Dheartwood.commit=… if given. -->
+      <id>git-checkout</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../.git</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <id>commit</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false"
+                          outputproperty="heartwood.commit" logError="true">
+                      <arg line="describe --always --dirty --abbrev=8 --exclude=*" />
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

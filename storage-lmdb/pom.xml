@@ -6,12 +6,17 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>storage-lmdb</artifactId>
   <description>The versioned store over ordered key-value transactions, and Raft's log, in LMDB.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>heartwood</groupId>
       <artifactId>raft</artifactId>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>tests</artifactId>
   <description>Simulation, black-box tests with real processes and clients, architecture.</description>
@@ -17,6 +17,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>heartwood</groupId>
       <artifactId>simulation</artifactId>
@@ -60,19 +65,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- When a test fails, the ends of the logs of its nodes are shown. -->
-            <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>tools</artifactId>
   <description>Everything behind the heartwood command.</description>
@@ -17,6 +17,11 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>heartwood</groupId>
       <artifactId>server</artifactId>

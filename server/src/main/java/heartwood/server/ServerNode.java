@@ -90,7 +90,7 @@ public final class ServerNode implements AutoCloseable {
   private static final int MAX_UPGRADE_TICKS = 500;
   private static final int SAMPLE_MILLIS = 1000;
   private static final int FINISH_MILLIS = 1000;
-  private static final String VERSION = "0.1.0";
+  private static final String VERSION = BuildInfo.CURRENT.version();
 
   private final LiveConfig config;
   private final NodeData data;

@@ -1,5 +1,6 @@
 package heartwood.tools;
 
+import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
 import heartwood.storage.FileFault;
 import heartwood.tools.bench.BenchCommand;
@@ -161,13 +162,12 @@ public final class Main implements Runnable {
     return ExitCode.FAILED;
   }
 
-  /** The version in the jar's manifest, and the JVM. */
+  /** The version and commit of this build, and the JVM. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      String version = Main.class.getPackage().getImplementationVersion();
       return new String[] {
-        "heartwood " + (version == null ? "(development build)" : version),
+        "heartwood " + BuildInfo.CURRENT.describe(),
         "Java " + System.getProperty("java.version") + ", " + System.getProperty("java.vm.name")
       };
     }

@@ -1,23 +1,36 @@
 package heartwood.tools;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.BuildInfo;
 import heartwood.tools.console.ExitCode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
+@Isolated("takes the standard output, and sets the log level of the process")
 class MainTest {
   private final Path directory;
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final StringWriter err = new StringWriter();
 
   MainTest(@TempDir Path directory) {
     this.directory = directory;
+  }
+
+  @Test
+  void versionNamesTheBuild() {
+    assertThat(run("--version")).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(UTF_8).lines()).startsWith("heartwood " + BuildInfo.CURRENT.describe());
   }
 
   @Test
@@ -108,7 +121,13 @@ class MainTest {
   private int run(String... arguments) {
     CommandLine main = Main.commandLine();
     main.setErr(new PrintWriter(err, true));
-    main.setOut(new PrintWriter(new StringWriter()));
-    return main.execute(arguments);
+    main.setOut(new PrintWriter(out, true, UTF_8));
+    PrintStream console = System.out;
+    System.setOut(new PrintStream(out, true, UTF_8));
+    try {
+      return main.execute(arguments);
+    } finally {
+      System.setOut(console);
+    }
   }
 }

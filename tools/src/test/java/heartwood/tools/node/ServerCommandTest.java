@@ -5,20 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.ServerConfig;
 import heartwood.tools.client.RespConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+@Isolated("changes the log level of the process")
 class ServerCommandTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Logger ofTheServer = LoggerFactory.getLogger(ServerNode.class);
+
+  @AfterEach
+  void restoreTheLogLevel() {
+    LogSettings.applyLevel(ServerConfig.defaults());
+  }
 
   @Test
   void configSetChangesWhatIsLoggedWhileTheNodeRuns(@TempDir Path directory) throws Exception {
