@@ -119,12 +119,11 @@ class MainTest {
   }
 
   private int run(String... arguments) {
-    CommandLine main = Main.commandLine();
-    main.setErr(new PrintWriter(err, true));
-    main.setOut(new PrintWriter(out, true, UTF_8));
     PrintStream console = System.out;
     System.setOut(new PrintStream(out, true, UTF_8));
     try {
+      CommandLine main = Main.commandLine();
+      main.setErr(new PrintWriter(err, true));
       return main.execute(arguments);
     } finally {
       System.setOut(console);
