@@ -9,10 +9,12 @@ import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.dispatch.BlockedClient.Ending;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.WaitTicket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients in blocking commands such as BLPOP. They wait on the leader, and waiting writes
@@ -308,7 +311,39 @@ final class BlockedClients {
     if (!wakeUp.unsure().isEmpty()) {
       raftLoop.execute(() -> wakeUp.unsure().forEach(this::checkNext)); // Runs after proposing.
     }
+    if (wakeUp.mayAddAnywhere()) {
+      state.writtenKeys().beginWatch();
+      raftLoop.execute(() -> writes.afterOpenEntries(this::endWatch)); // Runs after proposing.
+    }
     return tries;
+  }
+
+  /** On the apply thread. */
+  private void endWatch() {
+    Set<ByteBuffer> names = state.writtenKeys().endWatch();
+    if (names == null || !names.isEmpty()) {
+      raftLoop.execute(() -> onWritten(names));
+    }
+  }
+
+  /**
+   * Checks the clients that wait for keys that an entry has written.
+   *
+   * @param names in any database; null for all keys
+   */
+  private void onWritten(@Nullable Set<ByteBuffer> names) {
+    if (names == null) {
+      lines.keys().forEach(this::checkNext);
+      readers.wakeAll();
+      return;
+    }
+    for (ByteBuffer name : names) {
+      for (int database = 0; database < Keyspace.DEFAULT_DATABASES; database++) {
+        WaitedKey key = new WaitedKey(database, name);
+        checkNext(key);
+        readers.wake(key);
+      }
+    }
   }
 
   // ---- Ending a wait without an element ----

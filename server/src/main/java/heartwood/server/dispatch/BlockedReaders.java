@@ -163,12 +163,15 @@ final class BlockedReaders {
     }
   }
 
-  /** Wakes the readers of a key. Called before proposing an entry that may add to the key. */
+  /**
+   * Wakes the readers of a key. Called before proposing an entry that may add to the key, or after
+   * applying it.
+   */
   void wake(WaitedKey key) {
     byKey.getOrDefault(key, Set.of()).forEach(this::wake);
   }
 
-  /** Wakes all readers. Called before proposing an entry that may add to any key. */
+  /** Wakes all readers. Called after applying an entry that may have added to any key. */
   void wakeAll() {
     List.copyOf(clients.values()).forEach(this::wake);
   }

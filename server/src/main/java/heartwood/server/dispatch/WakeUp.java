@@ -46,6 +46,7 @@ final class WakeUp {
   private final Set<BlockedClient> open = new HashSet<>();
 
   private final Set<WaitedKey> unsure = new HashSet<>();
+  private boolean mayAddAnywhere;
 
   /**
    * @param isGroupWaiting whether clients wait for a consumer group, which a command may delete
@@ -97,6 +98,11 @@ final class WakeUp {
     return unsure;
   }
 
+  /** Whether the entry may also add elements to keys that its commands do not name. */
+  boolean mayAddAnywhere() {
+    return mayAddAnywhere;
+  }
+
   private void onCommand(CommandSpec spec, Arguments arguments, int database) {
     CarriedCommands carried = spec.carried();
     if (carried != null) {
@@ -107,7 +113,7 @@ final class WakeUp {
               wake(key, inner, innerArgs.count(), false); // A later command may take it again.
             }
           });
-      onAnyKey(); // The commands may have selected another database.
+      mayAddAnywhere = true; // The commands may have selected another database.
       return;
     }
     boolean isSure = AddedElements.isSure(spec, arguments);
@@ -117,17 +123,10 @@ final class WakeUp {
         unsure.add(key);
       }
     }
-    if (AddedElements.isAnywhere(spec)) {
-      onAnyKey();
-    }
+    mayAddAnywhere |= AddedElements.isAnywhere(spec);
     if (isGroupWaiting) {
       unsure.addAll(added.allKeys(spec, arguments, database)); // The group may be gone.
     }
-  }
-
-  private void onAnyKey() {
-    unsure.addAll(lines.keys());
-    readers.wakeAll();
   }
 
   /**

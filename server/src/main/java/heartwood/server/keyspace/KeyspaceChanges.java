@@ -35,6 +35,7 @@ public final class KeyspaceChanges {
 
   private @Nullable Listener listener;
   private final Set<ByteBuffer> keys = new LinkedHashSet<>();
+  private WrittenKeys written = new WrittenKeys();
   private boolean areAll;
   private long author = NO_AUTHOR;
 
@@ -44,6 +45,11 @@ public final class KeyspaceChanges {
     listener = newListener;
   }
 
+  /** From now on, also reports each write there, even if its revision is later discarded. */
+  public void recordIn(WrittenKeys target) {
+    written = target;
+  }
+
   /** Attributes the current revision to the given client. */
   public void sign(long newAuthor) {
     author = newAuthor;
@@ -51,6 +57,7 @@ public final class KeyspaceChanges {
 
   /** Records that a key was written or deleted. Its bytes must not change afterwards. */
   void add(byte[] key) {
+    written.add(key);
     Listener present = listener;
     if (present != null && present.isWanted()) {
       keys.add(ByteBuffer.wrap(key));
@@ -59,6 +66,7 @@ public final class KeyspaceChanges {
 
   /** Records that a database was flushed or swapped. */
   void addAll() {
+    written.addAll();
     areAll = true;
   }
 

@@ -28,6 +28,7 @@ import heartwood.server.keyspace.KeyspaceEvent;
 import heartwood.server.keyspace.KeyspaceEvents;
 import heartwood.server.keyspace.KeyspaceSizes;
 import heartwood.server.keyspace.TtlSampler;
+import heartwood.server.keyspace.WrittenKeys;
 import heartwood.server.pubsub.Exchange;
 import heartwood.server.report.CommandMeter;
 import heartwood.storage.Applied;
@@ -86,6 +87,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private final BlockedRetry retry;
   private final WaitOutcomes waitOutcomes = new WaitOutcomes();
+  private final WrittenKeys writtenKeys = new WrittenKeys();
 
   /** How many writes of clients the present entry has applied. */
   private int writeCount;
@@ -149,6 +151,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     state.keyspace().writer().countIn(counters.busiestKeys());
     state.keyspace().events().listener(events);
     state.keyspace().changes().listener(copies);
+    state.keyspace().changes().recordIn(writtenKeys);
     if (copies != null) {
       copies.onAllChanged(); // A snapshot does not say what has changed.
     }
@@ -277,6 +280,11 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** What became of the blocking commands that this node has forwarded. Any thread. */
   public WaitOutcomes waitOutcomes() {
     return waitOutcomes;
+  }
+
+  /** The keys that entries write, for waking blocked clients. Any thread. */
+  public WrittenKeys writtenKeys() {
+    return writtenKeys;
   }
 
   /** The number of keys in each database after the last entry. Any thread. */

@@ -110,6 +110,9 @@ final class DispatchRig implements NodeListener {
   /** The command budget that this node accepts, and that {@link #upgrade} reports for its peers. */
   long budgetBytes = MemoryBounds.AFFORDABLE_BUDGET_BYTES;
 
+  /** How many lookups of rows have missed the overlay. */
+  long rowReadCount;
+
   private int clientCount;
 
   /** The monotonic clock is the test's; the time of day is as far as {@link #clockMillis}. */
@@ -214,11 +217,14 @@ final class DispatchRig implements NodeListener {
     settle();
   }
 
-  private static VersionedStore store(Applied applied) {
+  private VersionedStore store(Applied applied) {
     MemoryTables tables = new MemoryTables();
     VersionedStore.initialize(tables, applied);
     return VersionedStore.openStepped(
-        tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+        new CountingTables(tables, () -> rowReadCount++),
+        Keyspace.rowKinds(),
+        OVERLAY_BYTES,
+        () -> Long.MAX_VALUE);
   }
 
   private static String textOf(Request request) {
