@@ -136,6 +136,28 @@ public final class RealRedis implements Server {
     }
   }
 
+  /** Like {@link #pipeline}, but does not parse the replies, so they may be very long. */
+  public void pipelineUnparsed(List<String> lines) {
+    try {
+      for (String line : lines) {
+        write(List.of(line.split(" ", -1)));
+      }
+      write(List.of("ECHO", "the end"));
+      String tail = "";
+      while (!tail.endsWith("the end\r\n")) {
+        int length = channel.read(buffer.clear());
+        if (length < 0) {
+          throw new IOException("closed");
+        }
+        int last = Math.min(length, 16);
+        tail = tail.substring(Math.max(0, tail.length() - 16));
+        tail += new String(buffer.array(), length - last, last, StandardCharsets.ISO_8859_1);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The reply as it goes over the wire, one char per byte; so are the words. */
   public String send(String... words) {
     try {

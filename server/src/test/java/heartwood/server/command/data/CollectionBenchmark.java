@@ -1,0 +1,150 @@
+package heartwood.server.command.data;
+
+import heartwood.server.command.data.CollectionLoad.Case;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * How the cost of every collection command grows with the size, beside a real redis-server. It
+ * prints a Markdown table, and exits with 1 if a command fails its verdict.
+ *
+ * <pre>
+ *   CollectionBenchmark DIR [SMALL LARGE [hash|list|set|sorted-set|stream|geo ...]]
+ * </pre>
+ *
+ * <p>The sizes are multiples of 200, by default 100,000 and a million. Each command is timed on the
+ * fresh collection, and again after a twentieth as many elements have come and gone. Both sizes and
+ * both servers are interleaved, and a figure is the median of the rounds. See {@link
+ * CollectionSample} for what is timed.
+ *
+ * <p>GROWS: the cost rose by more than twice Redis' documented growth times log n. The factor of
+ * two allows for CPU caches; the next worse complexity would give a factor of ten. CHURN: the cost
+ * after churn is more than three times the fresh one.
+ */
+final class CollectionBenchmark {
+  private static final double CACHE_FACTOR = 2;
+  private static final double MAX_CHURN_FACTOR = 3;
+
+  /** For a command whose cost should hardly grow. Any other is run once in each round. */
+  private static final int COMMANDS_A_ROUND = 40;
+
+  /** Median microseconds of a command at the two sizes. */
+  private record Times(double small, double large, double redisSmall, double redisLarge) {
+    double growth() {
+      return large / small;
+    }
+  }
+
+  private final CollectionSample small;
+  private final CollectionSample large;
+
+  private CollectionBenchmark(CollectionSample small, CollectionSample large) {
+    this.small = small;
+    this.large = large;
+  }
+
+  public static void main(String[] args) throws IOException {
+    Path dir = Path.of(args[0]);
+    int smallSize = args.length > 1 ? Integer.parseInt(args[1]) : 100_000;
+    int largeSize = args.length > 1 ? Integer.parseInt(args[2]) : 1_000_000;
+    List<String> groups = Arrays.stream(args).skip(3).toList();
+    System.out.printf(
+        "Microseconds at %d / %d elements.%n%n"
+            + "| command | documented | fresh | after churn | Redis, fresh | Redis, after churn"
+            + " | growth | limit | verdict |%n|---|---|---|---|---|---|---|---|---|%n",
+        smallSize, largeSize);
+    long failedCount = 0;
+    for (CollectionLoad load : CollectionLoad.values()) {
+      if (groups.isEmpty() || groups.contains(load.group)) {
+        warmUp(dir, load);
+        try (CollectionSample small = new CollectionSample(dir, load, smallSize);
+            CollectionSample large = new CollectionSample(dir, load, largeSize)) {
+          failedCount += new CollectionBenchmark(small, large).run(load.cases());
+        }
+      }
+    }
+    System.out.printf("%n%d commands failed their verdict.%n", failedCount);
+    System.exit(failedCount == 0 ? 0 : 1);
+  }
+
+  /** Lets the JIT compile the commands, on a collection of their own. */
+  private static void warmUp(Path dir, CollectionLoad load) throws IOException {
+    try (CollectionSample sample = new CollectionSample(dir, load, 30_000)) {
+      sample.fill();
+      for (int round = 0; round < 10; round++) {
+        for (Case each : load.cases()) {
+          sample.time(each, round, each.growth().isCheap() ? 200 : 1);
+        }
+      }
+    }
+  }
+
+  /** Returns how many cases failed. */
+  private long run(List<Case> cases) {
+    small.fill();
+    large.fill();
+    List<Times> fresh = cases.stream().map(this::measure).toList();
+    small.churn();
+    large.churn();
+    long failedCount = 0;
+    for (int i = 0; i < cases.size(); i++) {
+      failedCount += report(cases.get(i), fresh.get(i), measure(cases.get(i))) ? 0 : 1;
+    }
+    return failedCount;
+  }
+
+  private Times measure(Case of) {
+    boolean isCheap = of.growth().isCheap();
+    int warmUpRounds = isCheap ? 8 : 1;
+    int rounds = isCheap ? 7 : 3;
+    int count = isCheap ? Math.min(COMMANDS_A_ROUND, Math.max(1, small.size / 1000)) : 1;
+    List<List<CollectionSample.Micros>> times = List.of(new ArrayList<>(), new ArrayList<>());
+    for (int round = 0; round < warmUpRounds + rounds; round++) {
+      times.get(0).add(small.time(of, round, count));
+      if (isCheap || round >= warmUpRounds) {
+        times.get(1).add(large.time(of, round, count));
+      }
+    }
+    CollectionSample.Micros ofSmall = medianOfLast(times.get(0), rounds);
+    CollectionSample.Micros ofLarge = medianOfLast(times.get(1), rounds);
+    return new Times(ofSmall.ours(), ofLarge.ours(), ofSmall.redis(), ofLarge.redis());
+  }
+
+  private static CollectionSample.Micros medianOfLast(
+      List<CollectionSample.Micros> all, int count) {
+    List<CollectionSample.Micros> last = all.subList(all.size() - count, all.size());
+    return new CollectionSample.Micros(
+        last.stream().mapToDouble(CollectionSample.Micros::ours).sorted().toArray()[count / 2],
+        last.stream().mapToDouble(CollectionSample.Micros::redis).sorted().toArray()[count / 2]);
+  }
+
+  /** Prints a row and returns whether the case passed. */
+  private boolean report(Case of, Times fresh, Times churned) {
+    double growth = Math.max(fresh.growth(), churned.growth());
+    double limit = CACHE_FACTOR * of.growth().ratioTimesLog(small.size, large.size);
+    double churn = Math.max(churned.small / fresh.small, churned.large / fresh.large);
+    String verdict = growth > limit ? "GROWS" : churn > MAX_CHURN_FACTOR ? "CHURN" : "ok";
+    System.out.printf(
+        Locale.ROOT,
+        "| `%s` | %s | %s | %s | %s | %s | %.1f | %.1f | %s |%n",
+        of.command(),
+        of.growth().symbol,
+        pair(fresh.small, fresh.large),
+        pair(churned.small, churned.large),
+        pair(fresh.redisSmall, fresh.redisLarge),
+        pair(churned.redisSmall, churned.redisLarge),
+        growth,
+        limit,
+        verdict);
+    return verdict.equals("ok");
+  }
+
+  private static String pair(double small, double large) {
+    String format = small < 100 ? "%,.1f / %,.1f" : "%,.0f / %,.0f";
+    return Double.isNaN(small) ? "–" : String.format(Locale.ROOT, format, small, large);
+  }
+}

@@ -1,0 +1,149 @@
+package heartwood.server.command.data;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.RealRedis;
+import heartwood.server.command.data.CollectionTemplates.Round;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.version.VersionedStore;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One collection of {@link CollectionBenchmark}, in a store over LMDB and in a redis-server. Both
+ * are timed without sockets and logs: our commands by the CPU time of their thread, without
+ * checkpoints, and those of Redis by its INFO commandstats.
+ */
+final class CollectionSample implements AutoCloseable {
+  private static final int COMMANDS_AN_ENTRY = 100;
+
+  /**
+   * The mean time of a command.
+   *
+   * @param redis NaN if this version of Redis does not have the command
+   */
+  record Micros(double ours, double redis) {}
+
+  final int size;
+  private final CollectionLoad load;
+  private final CollectionTemplates templates;
+  private final Path dir;
+  private final LmdbTables tables;
+  private final VersionedStore store;
+  private final DataServer server;
+  private final RealRedis redis;
+
+  CollectionSample(Path parent, CollectionLoad load, int size) throws IOException {
+    this.size = size;
+    this.load = load;
+    templates = new CollectionTemplates(size);
+    dir = Files.createTempDirectory(Files.createDirectories(parent), "state");
+    tables = LmdbTables.open(dir, LmdbOptions.forState());
+    store =
+        VersionedStore.openStepped(
+            tables,
+            Keyspace.rowKinds(),
+            VersionedStore.DEFAULT_OVERLAY_BYTES,
+            () -> Long.MAX_VALUE);
+    store.takeRules(VersionedStore.LAST_RULES);
+    server = new DataServer(store);
+    redis = RealRedis.start();
+  }
+
+  /** Builds the collection, without history, and writes it to LMDB. */
+  void fill() {
+    run(load.fill(size));
+    checkpoint();
+  }
+
+  /** Lets elements come and go. Their tombstones stay in the overlay until that is full. */
+  void churn() {
+    checkpoint();
+    run(templates.churn(load).stream());
+  }
+
+  private void run(Stream<String> lines) {
+    List<String> entry = new ArrayList<>();
+    lines.forEach(
+        line -> {
+          entry.add(line);
+          if (entry.size() == COMMANDS_AN_ENTRY) {
+            runEntry(entry);
+            entry.clear();
+          }
+        });
+    runEntry(entry);
+  }
+
+  /** Runs commands on both servers, and returns the CPU time of ours in nanoseconds. */
+  private long runEntry(List<String> lines) {
+    List<byte[][]> commands = lines.stream().map(CollectionSample::words).toList();
+    long begin = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    for (int i = 0; i < commands.size(); i++) {
+      if (server.call(commands.get(i)) instanceof String reply && isError(reply)) {
+        throw new AssertionError(lines.get(i) + ": " + reply);
+      }
+    }
+    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begin;
+    server.endEntry();
+    store.raiseHorizon(Long.MAX_VALUE);
+    while (store.maybeCheckpoint() || store.maybeMerge()) {}
+    store.refresh();
+    redis.pipelineUnparsed(lines);
+    return nanos;
+  }
+
+  Micros time(CollectionLoad.Case of, int roundNumber, int count) {
+    Round round = templates.round(of, roundNumber, count);
+    runEntry(round.preparation());
+    redis.send("CONFIG", "RESETSTAT");
+    long nanos = runEntry(round.commands());
+    return new Micros(nanos / 1e3 / count, redisMicros(round.commands().get(0)) / count);
+  }
+
+  private double redisMicros(String line) {
+    String name = requireNonNull(DataServer.TABLE.lookup(Arguments.of(words(line)))).name();
+    Matcher stats =
+        Pattern.compile(
+                "cmdstat_" + Pattern.quote(name) + ":calls=\\d+,usec=(\\d+),.*failed_calls=0")
+            .matcher(redis.send("INFO", "commandstats"));
+    return stats.find() ? Double.parseDouble(stats.group(1)) : Double.NaN;
+  }
+
+  private static boolean isError(String reply) {
+    return reply.startsWith("-") && Character.isLetter(reply.charAt(1));
+  }
+
+  private void checkpoint() {
+    server.endEntry();
+    store.checkpoint();
+  }
+
+  private static byte[][] words(String line) {
+    return RandomCommands.bytes(line.split(" ", -1));
+  }
+
+  @Override
+  public void close() throws IOException {
+    redis.close();
+    store.close();
+    tables.close();
+    try (Stream<Path> files = Files.walk(dir)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

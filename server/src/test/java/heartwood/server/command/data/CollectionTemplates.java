@@ -1,0 +1,82 @@
+package heartwood.server.command.data;
+
+import heartwood.server.command.data.CollectionLoad.Case;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Makes commands from the templates of {@link CollectionLoad}, for a collection of one size.
+ *
+ * <pre>
+ *   #   the number of an element in the lower half; successive ones are far apart
+ *   ^   the number of an element in the upper half
+ *   ?   the index or rank of the element #
+ *   %   how many commands the case has made, so that one case can undo another
+ *   $   the number of the second element, then of the third, and so on
+ *   &amp;   a twentieth of the size
+ *   =   padding that makes an element 100 bytes long
+ *   !   the keys of 600 sets with one member each
+ *   &#64;   a stream id after all earlier ones
+ * </pre>
+ */
+final class CollectionTemplates {
+  /** Numbers have eight digits, so that they sort alike as numbers and as bytes. */
+  private static final int FIRST_NUMBER = 10_000_000;
+
+  /** A prime, so that its multiples reach each element of a half once. */
+  private static final long STRIDE = 7_368_787;
+
+  private static final String PADDING = "p".repeat(91);
+  private static final String SMALL_SETS =
+      IntStream.range(0, CollectionLoad.SMALL_SETS)
+          .mapToObj(i -> "one" + i)
+          .collect(Collectors.joining(" "));
+
+  /** Commands that prepare, and commands that are timed. */
+  record Round(List<String> preparation, List<String> commands) {}
+
+  private final int size;
+  private long madeCount;
+  private int lastInOrder;
+  private long lastMillis = 9_000_000_000_000L;
+
+  CollectionTemplates(int size) {
+    this.size = size;
+  }
+
+  static String numbered(String template, int element) {
+    return template.replace("#", Integer.toString(FIRST_NUMBER + element)).replace("=", PADDING);
+  }
+
+  List<String> churn(CollectionLoad load) {
+    lastMillis = 10_000_000_000_000L; // after the stream ids of the churn
+    return load.churn(size / CollectionLoad.PART).toList();
+  }
+
+  /** The commands of a case in the round with the given number. */
+  Round round(Case of, int number, int count) {
+    Round round = new Round(new ArrayList<>(), new ArrayList<>());
+    for (int i = number * count; i < (number + 1) * count; i++) {
+      int element = (int) (++madeCount * STRIDE % (size / 2));
+      for (String each : of.preparation()) {
+        round.preparation.add(expand(each, element, i));
+      }
+      round.commands.add(expand(of.command(), element, i));
+    }
+    return round;
+  }
+
+  private String expand(String template, int element, int inCase) {
+    lastInOrder += template.contains("$") ? 1 : 0;
+    return numbered(template, element)
+        .replace("$", Integer.toString(FIRST_NUMBER + lastInOrder))
+        .replace("^", Integer.toString(FIRST_NUMBER + size / 2 + element))
+        .replace("?", Integer.toString(element))
+        .replace("%", Integer.toString(inCase))
+        .replace("&", Integer.toString(size / CollectionLoad.PART))
+        .replace("!", SMALL_SETS)
+        .replace("@", Long.toString(++lastMillis));
+  }
+}
