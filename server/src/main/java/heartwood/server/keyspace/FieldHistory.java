@@ -1,8 +1,11 @@
 package heartwood.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -117,9 +120,9 @@ public final class FieldHistory {
       }
       return;
     }
-    boolean wasInSet = wasField != null && wasField.type() == KeyType.SET;
-    if (wasInSet && atBegin != null && hash.type() == KeyType.SET) {
-      return; // The member stayed. See SetValue: a set may get a new object id at any time.
+    boolean isInBoth = wasField != null && atBegin != null;
+    if (isInBoth && hashBefore != null && hasStayed(hashBefore, hash, revision)) {
+      return;
     }
     long stampMillis = keyspace.stampOf(revision);
     if (atBegin != null && atBegin.isThereAt(stampMillis)) {
@@ -127,6 +130,25 @@ public final class FieldHistory {
     } else if (wasField != null && !tellsItsEnd(wasField, stampMillis)) {
       visit(KeyEvent.absence(revision));
     }
+  }
+
+  /**
+   * Whether a member of two successive objects only stayed while its set moved. A set may get a new
+   * object id at any time, and a large sorted set when it shrinks: see {@link Remainder}.
+   */
+  private boolean hasStayed(KeyEvent before, KeyEvent after, long revision) {
+    if (before.type() != after.type() || after.type() == KeyType.HASH) {
+      return false;
+    }
+    return after.type() == KeyType.SET
+        || (before.size() > Remainder.MANY_ELEMENTS
+            && after.size() < before.size()
+            && Arrays.equals(scoreAt(before, revision - 1), scoreAt(after, revision)));
+  }
+
+  private byte[] scoreAt(KeyEvent sortedSet, long revision) {
+    Row row = requireNonNull(past.at(revision).get(rawKey(sortedSet)));
+    return SortedSetValue.copyOfScore(row.value());
   }
 
   /**

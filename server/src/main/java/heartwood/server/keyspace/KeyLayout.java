@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *              … │ 0A │ node 8                                 sorted set: counts
  *              … │ 0B │ group 8 │ name …                       stream: a consumer
  *              … │ 0C │ number 8 │ ms 8 │ sequence 8           stream: a pending entry
+ *              … │ 0D │ group 8 │ consumer 8 │ id 16           stream: see PendingIndex
  *   EXPIRY     04 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1, or 1 │ 1
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
@@ -111,6 +112,7 @@ final class KeyLayout {
   static final byte SORTED_SET_COUNTS = 10;
   static final byte STREAM_CONSUMER = 11;
   static final byte STREAM_PENDING = 12;
+  static final byte STREAM_PENDING_INDEX = 13;
 
   static final byte SCRIPT_BODY = 1;
   static final byte SCRIPT_PLACE = 2;
@@ -358,6 +360,16 @@ final class KeyLayout {
     putLong(raw, ELEMENT_HEAD, group);
     putLong(raw, ELEMENT_HEAD + 8, id.millis());
     putLong(raw, ELEMENT_HEAD + 16, id.sequence());
+    return raw;
+  }
+
+  static byte[] streamPendingIndexKey(long objectId, long group, long consumer, StreamId id) {
+    byte[] raw = new byte[ELEMENT_HEAD + 32];
+    putElementHead(raw, objectId, STREAM_PENDING_INDEX);
+    putLong(raw, ELEMENT_HEAD, group);
+    putLong(raw, ELEMENT_HEAD + 8, consumer);
+    putLong(raw, ELEMENT_HEAD + 16, id.millis());
+    putLong(raw, ELEMENT_HEAD + 24, id.sequence());
     return raw;
   }
 

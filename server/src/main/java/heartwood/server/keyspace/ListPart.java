@@ -20,9 +20,18 @@ import java.util.List;
  * @param count how many elements of the list are here, at least one
  * @param skipped how many elements at the beginning of a chunk no longer belong to the list. A
  *     chunk may also have such elements at its end
+ * @param filter the {@link ListFilter} of a chunk. Only branches store it
  */
-record ListPart(long row, long count, int skipped) {
+record ListPart(long row, long count, int skipped, int filter) {
   static final int MAX_BYTES = 3 * ListVarint.MAX_BYTES;
+
+  ListPart(long row, long count, int skipped) {
+    this(row, count, skipped, ListFilter.UNKNOWN);
+  }
+
+  ListPart withFilter(int newFilter) {
+    return new ListPart(row, count, skipped, newFilter);
+  }
 
   static long count(List<ListPart> parts) {
     long count = 0;

@@ -14,7 +14,11 @@ import java.util.List;
  * <pre>
  *   03 │ object id 8 │ 04 │ row number 8   →   11 │ elements, see ListElements     a chunk
  *                                          →   12 │ parts, see ListPart            a branch
+ *                                          →   13 │ n 1 │ n parts │ n filters 4   a branch of chunks
  * </pre>
+ *
+ * <p>From cluster version 3 on, a branch of chunks has a {@link ListFilter} for each. The root has
+ * no filters, because each push and pop writes it.
  *
  * <p>A push adds to the elements at one end of the root. When they exceed {@link #MAX_CHUNK_BYTES}
  * they become a chunk, and when a level of an end has more than {@link #MAX_PARTS} parts, these
@@ -39,6 +43,7 @@ final class ListTree {
 
   private static final byte CHUNK = 0x11;
   private static final byte BRANCH = 0x12;
+  private static final byte FILTERED_BRANCH = 0x13;
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
@@ -59,27 +64,37 @@ final class ListTree {
   // Reading.
 
   ListElements readChunk(ListPart part) {
-    ListElements stored = new ListElements(read(part, CHUNK));
-    return stored.part(part.skipped(), part.skipped() + (int) part.count());
+    ByteBuffer value = read(part);
+    requireKind(part, value.get(), CHUNK);
+    return new ListElements(value).part(part.skipped(), part.skipped() + (int) part.count());
   }
 
   List<ListPart> readBranch(ListPart part) {
-    return ListPart.getAll(read(part, BRANCH), Long.MAX_VALUE);
+    ByteBuffer value = read(part);
+    byte kind = value.get();
+    if (kind != FILTERED_BRANCH) {
+      requireKind(part, kind, BRANCH);
+      return ListPart.getAll(value, Long.MAX_VALUE);
+    }
+    List<ListPart> chunks = ListPart.getAll(value, value.get());
+    chunks.replaceAll(each -> each.withFilter(value.getInt()));
+    return chunks;
   }
 
-  private ByteBuffer read(ListPart part, byte kind) {
+  private ByteBuffer read(ListPart part) {
     keyspace.budget().onRow();
     Row row = keyspace.reads().get(rawKey(part.row()));
     if (row == null) {
       throw new IllegalStateException("row " + part.row() + " of a list is missing");
     }
-    ByteBuffer value = row.value().slice();
-    byte stored = value.get();
+    return row.value().slice();
+  }
+
+  private static void requireKind(ListPart part, byte stored, byte kind) {
     if (stored != kind) {
       throw new IllegalStateException(
           "row " + part.row() + " of a list is of kind " + stored + " (expected: " + kind + ")");
     }
-    return value;
   }
 
   private byte[] rawKey(long row) {
@@ -119,7 +134,7 @@ final class ListTree {
     while (parts.size() > MAX_PARTS) {
       int from = end == ListEnd.LEFT ? parts.size() - MAX_PARTS : 0;
       List<ListPart> farthest = parts.subList(from, from + MAX_PARTS);
-      ListPart branch = writeBranch(root.newRow(), farthest);
+      ListPart branch = writeBranch(root.newRow(), farthest, level == 1);
       farthest.clear();
       add(end, level + 1, branch);
     }
@@ -221,7 +236,10 @@ final class ListTree {
       step.replacePart(changed);
       if (i > 0) {
         ListPart branch = walk.steps().get(i - 1).part();
-        changed = rewrite(branch, groupsOf(step.parts()), this::writeBranch);
+        boolean hasChunks = i == walk.steps().size() - 1;
+        changed =
+            rewrite(
+                branch, groupsOf(step.parts()), (row, parts) -> writeBranch(row, parts, hasChunks));
       }
     }
     maybeRaise(walk.end(), walk.steps().size());
@@ -301,13 +319,27 @@ final class ListTree {
     ByteBuffer target = ByteBuffer.allocate(1 + elements.byteCount());
     target.put(CHUNK).put(elements.bytes());
     keyspace.writer().putElement(entry, rawKey(row), target.array());
-    return new ListPart(row, elements.count(), 0);
+    ListPart chunk = new ListPart(row, elements.count(), 0);
+    return hasFilters() ? chunk.withFilter(ListFilter.of(elements)) : chunk;
   }
 
-  private ListPart writeBranch(long row, List<ListPart> parts) {
-    ByteBuffer target = ByteBuffer.allocate(1 + parts.size() * ListPart.MAX_BYTES);
-    target.put(BRANCH);
-    ListPart.putAll(target, parts);
+  private boolean hasFilters() {
+    return keyspace.rules() >= 3;
+  }
+
+  private int filterOf(ListPart chunk) {
+    return chunk.filter() == ListFilter.UNKNOWN ? ListFilter.of(readChunk(chunk)) : chunk.filter();
+  }
+
+  private ListPart writeBranch(long row, List<ListPart> parts, boolean hasChunks) {
+    ByteBuffer target =
+        ByteBuffer.allocate(2 + parts.size() * (ListPart.MAX_BYTES + Integer.BYTES));
+    if (hasChunks && hasFilters()) {
+      ListPart.putAll(target.put(FILTERED_BRANCH).put((byte) parts.size()), parts);
+      parts.forEach(each -> target.putInt(filterOf(each)));
+    } else {
+      ListPart.putAll(target.put(BRANCH), parts);
+    }
     byte[] value = Arrays.copyOf(target.array(), target.position());
     keyspace.writer().putElement(entry, rawKey(row), value);
     return new ListPart(row, ListPart.count(parts), 0);

@@ -3,6 +3,7 @@ package heartwood.server.keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -24,18 +25,12 @@ public final class ListValue {
 
   private static final int LISTPACK_ELEMENT_BYTES = 2;
 
-  /**
-   * When more elements than this are removed, copying the remaining ones can be cheaper than
-   * deleting rows.
-   */
-  private static final int MANY_ELEMENTS = 1000;
-
   /** The most non-empty elements that normally fit in a row. Used for estimates. */
   private static final int ELEMENTS_A_ROW = 64;
 
   @FunctionalInterface
   private interface Visitor {
-    /** Returns whether to continue. */
+    /** Returns whether to continue a scan, or to keep the element in a copy. */
     boolean element(long index, ByteBuffer element);
   }
 
@@ -117,7 +112,21 @@ public final class ListValue {
    * @param visitor gets the index of each, and returns whether to continue
    */
   public void search(ListEnd end, long max, ByteBuffer value, LongPredicate visitor) {
-    scan(end, max, (index, element) -> !element.equals(value) || visitor.test(index));
+    int bits = ListFilter.bitsOf(value);
+    ListWalk walk = new ListWalk(tree);
+    long size = size();
+    long passed = 0;
+    while (passed < Math.min(max, size)) {
+      long index = end == ListEnd.LEFT ? passed : size - 1 - passed;
+      walk.moveTo(index);
+      if (!walk.mayContain(bits)) {
+        passed = end == ListEnd.LEFT ? walk.to() : size - walk.from();
+      } else if (walk.get(index).equals(value) && !visitor.test(index)) {
+        return;
+      } else {
+        passed++;
+      }
+    }
   }
 
   /** The index of the first element that is equal to a value, or -1. */
@@ -197,8 +206,8 @@ public final class ListValue {
     if (removed == 0) {
       return;
     }
-    if (removed > MANY_ELEMENTS && kept <= removed) {
-      moveToNewObject(from, to);
+    if (Remainder.isCheaperToCopy(kept, removed)) {
+      moveToNewObject(from, to, kept, (index, element) -> true);
       return;
     }
     keyspace.writer().touch(entry);
@@ -207,9 +216,13 @@ public final class ListValue {
     save(kept);
   }
 
-  /** Copies a range of elements to a new object, and leaves the old rows to the sweep. */
-  private void moveToNewObject(long from, long to) {
-    if (from == to) {
+  /**
+   * Copies elements of a range to a new object, and leaves the old rows to the sweep.
+   *
+   * @param count how many elements of the range {@code isKept} accepts
+   */
+  private void moveToNewObject(long from, long to, long count, Visitor isKept) {
+    if (count == 0) {
       keyspace.writer().remove(entry);
       return;
     }
@@ -222,11 +235,14 @@ public final class ListValue {
       int first = (int) (i - walk.from());
       int last = (int) (Math.min(to, walk.to()) - walk.from());
       ListElements kept = walk.elements().part(first, last);
+      long index = i;
       for (ByteBuffer element : kept.copy().views()) {
-        tree.push(ListEnd.RIGHT, element);
+        if (isKept.element(index++, element)) {
+          tree.push(ListEnd.RIGHT, element);
+        }
       }
     }
-    save(to - from);
+    save(count);
   }
 
   /** Moves the element at one end to an end of the same list. */
@@ -272,23 +288,54 @@ public final class ListValue {
    * @return how many were removed
    */
   public long remove(ListEnd end, long max, ByteBuffer value) {
+    if (keyspace.rules() < 3 || Math.min(max, size()) <= Remainder.MANY_ELEMENTS) {
+      return removeInPlace(end, end == ListEnd.LEFT ? 0 : size() - 1, max, value);
+    }
+    LongSummaryStatistics matches = new LongSummaryStatistics();
+    search(
+        end,
+        Long.MAX_VALUE,
+        value,
+        index -> {
+          matches.accept(index);
+          return matches.getCount() < max;
+        });
+    long count = matches.getCount();
+    long lowest = matches.getMin();
+    long highest = matches.getMax();
+    if (!Remainder.isCheaperToCopy(size() - count, count)) {
+      return removeInPlace(end, end == ListEnd.LEFT ? lowest : highest, count, value);
+    }
+    moveToNewObject(
+        0,
+        size(),
+        size() - count,
+        (index, element) -> index < lowest || index > highest || !element.equals(value));
+    return count;
+  }
+
+  /** Rewrites the chunks that have the value, beginning with the chunk of the given index. */
+  private long removeInPlace(ListEnd end, long firstIndex, long max, ByteBuffer value) {
+    int bits = ListFilter.bitsOf(value);
     long removed = 0;
     long size = size();
-    long next = end == ListEnd.LEFT ? 0 : size - 1;
+    long next = firstIndex;
     ListWalk walk = new ListWalk(tree);
     while (removed < max && next >= 0 && next < size) {
       walk.moveTo(next);
       long from = walk.from();
-      List<ByteBuffer> present = walk.elements().views();
+      List<ByteBuffer> present = walk.mayContain(bits) ? walk.elements().views() : List.of();
+      if (!present.contains(value)) {
+        next = end == ListEnd.LEFT ? walk.to() : from - 1;
+        continue;
+      }
       List<ByteBuffer> rest = without(present, value, end, max - removed);
       next = end == ListEnd.LEFT ? from + rest.size() : from - 1;
-      if (rest.size() < present.size()) {
-        keyspace.writer().touch(entry);
-        tree.replace(walk, rest);
-        walk = new ListWalk(tree);
-        removed += present.size() - rest.size();
-        size -= present.size() - rest.size();
-      }
+      keyspace.writer().touch(entry);
+      tree.replace(walk, rest);
+      walk = new ListWalk(tree);
+      removed += present.size() - rest.size();
+      size -= present.size() - rest.size();
     }
     if (removed > 0) {
       save(size);

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the elements of a list by their index, in any order. Neighbours are found without reading a
@@ -70,8 +71,12 @@ final class ListWalk {
   private ListEnd end = ListEnd.LEFT;
 
   private int level;
-  private ListElements elements = ListElements.NONE;
+
+  /** Null while the current chunk has not been read. */
+  private @Nullable ListElements elements = ListElements.NONE;
+
   private long from;
+  private long to;
 
   ListWalk(ListTree tree) {
     this.tree = tree;
@@ -79,7 +84,7 @@ final class ListWalk {
 
   /** Moves to the chunk or root elements that contain the index, which must exist. */
   void moveTo(long index) {
-    if (from <= index && index < to()) {
+    if (from <= index && index < to) {
       return;
     }
     while (!steps.isEmpty() && !last().contains(index)) {
@@ -94,7 +99,8 @@ final class ListWalk {
       boolean isChunk = steps.size() == level;
       if (isChunk) {
         from = last().partFrom;
-        elements = tree.readChunk(part);
+        to = from + part.count();
+        elements = null;
         return;
       }
       steps.add(new Step(tree.readBranch(part), last().partFrom));
@@ -124,6 +130,7 @@ final class ListWalk {
           }
           elements = root.elements(side);
           from = next;
+          to = next + count;
           return true;
         }
         next += count;
@@ -138,12 +145,20 @@ final class ListWalk {
 
   /** A view of the element at an index that the walk has moved to. */
   ByteBuffer get(long index) {
-    return elements.get((int) (index - from));
+    return elements().get((int) (index - from));
   }
 
   /** The elements that the walk is on. */
   ListElements elements() {
+    if (elements == null) {
+      elements = tree.readChunk(last().part());
+    }
     return elements;
+  }
+
+  /** Whether {@link #elements()} may have an element with these {@link ListFilter} bits. */
+  boolean mayContain(int bits) {
+    return steps.isEmpty() || ListFilter.passes(last().part().filter(), bits);
   }
 
   /** The list index of the first of {@link #elements()}. */
@@ -153,7 +168,7 @@ final class ListWalk {
 
   /** The list index just after the last of {@link #elements()}. */
   long to() {
-    return from + elements.count();
+    return to;
   }
 
   List<Step> steps() {

@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.keyspace.ScoreNode.Child;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,17 +51,31 @@ final class ScoreTree {
 
   private static final int MIN_CHILDREN = 4;
 
-  private static final long ROOT = 0;
+  static final long ROOT = 0;
 
   /** The overhead of a member in a leaf, in bytes. */
   private static final int MEMBER_BYTES = 9;
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
+  private final LongSupplier objectId;
 
   ScoreTree(Keyspace keyspace, KeyEntry entry) {
+    this(keyspace, entry, entry::objectId);
+  }
+
+  private ScoreTree(Keyspace keyspace, KeyEntry entry, LongSupplier objectId) {
     this.keyspace = keyspace;
     this.entry = entry;
+    this.objectId = objectId;
+  }
+
+  /** Gives the key a new object with an empty tree. Returns the old tree, for reading. */
+  ScoreTree renew() {
+    long oldId = entry.objectId();
+    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setPayload(new byte[0], 0, 0);
+    return new ScoreTree(keyspace, entry, () -> oldId);
   }
 
   // Writing. The caller must have touched the entry.
@@ -120,11 +136,7 @@ final class ScoreTree {
   private @Nullable Split writeOrSplit(ScoreNode node, int grownAt) {
     int size = node.entries.size();
     boolean isLeaf = node.children == null;
-    boolean isLarge =
-        isLeaf
-            ? size > 1 && bytes(node) > MAX_LEAF_BYTES
-            : size > MAX_CHILDREN || (size > MIN_CHILDREN && bytes(node) > MAX_INNER_BYTES);
-    if (!isLarge) {
+    if (!isTooLarge(isLeaf, size, bytes(node))) {
       write(node);
       return null;
     }
@@ -136,12 +148,23 @@ final class ScoreTree {
     return new Split(isLeaf ? ScoreNode.limit(last, first) : first, right);
   }
 
+  /** Whether a node with this many entries and bytes must split. */
+  static boolean isTooLarge(boolean isLeaf, int size, long bytes) {
+    return isLeaf
+        ? size > 1 && bytes > MAX_LEAF_BYTES
+        : size > MAX_CHILDREN || (size > MIN_CHILDREN && bytes > MAX_INNER_BYTES);
+  }
+
   private static long bytes(ScoreNode node) {
     long bytes = 0;
     for (ScoredMember each : node.entries) {
-      bytes += MEMBER_BYTES + each.member().length;
+      bytes += bytes(each);
     }
     return bytes;
+  }
+
+  static long bytes(ScoredMember entry) {
+    return (long) MEMBER_BYTES + entry.member().length;
   }
 
   void remove(ScoredMember member) {
@@ -170,11 +193,63 @@ final class ScoreTree {
       node = ScoreNode.decode(id, row, null);
       node.entries.remove(node.membersBefore(after(member)) - 1);
     }
+    return writeOrDelete(node);
+  }
+
+  /**
+   * Removes the members with the ranks {@code from <= rank < to}, and writes each node once.
+   *
+   * @param visitor gets each of them, and may write
+   */
+  void removeRanks(long from, long to, Consumer<ScoredMember> visitor) {
+    removeRanks(ROOT, from, to, visitor);
+  }
+
+  /** The ranks count within the node. Returns whether the node was deleted. */
+  private boolean removeRanks(long id, long from, long to, Consumer<ScoredMember> visitor) {
+    ByteBuffer row = row(nodeKey(id));
+    if (!ScoreNode.isInner(row)) {
+      ScoreNode leaf = ScoreNode.decode(id, row, null);
+      List<ScoredMember> removed = leaf.entries.subList((int) from, (int) to);
+      removed.forEach(visitor);
+      removed.clear();
+      return writeOrDelete(leaf);
+    }
+    long[] children = ScoreNode.childIds(row);
+    long[] counts = counts(id);
+    List<Integer> emptied = new ArrayList<>();
+    long begin = 0;
+    for (int i = 0; i < counts.length && begin < to; i++) {
+      long first = Math.max(from - begin, 0);
+      long end = Math.min(to - begin, counts[i]);
+      begin += counts[i];
+      if (first < end) {
+        counts[i] -= end - first;
+        if (removeRanks(children[i], first, end, visitor)) {
+          emptied.add(i);
+        }
+      }
+    }
+    if (emptied.isEmpty()) {
+      writeCounts(id, counts);
+      return false;
+    }
+    ScoreNode node = ScoreNode.decode(id, row(nodeKey(id)), counts);
+    int at = emptied.get(0); // The emptied children are adjacent.
+    requireNonNull(node.children).subList(at, at + emptied.size()).clear();
+    node.entries.subList(at, at + emptied.size()).clear();
+    return writeOrDelete(node);
+  }
+
+  /**
+   * Writes a node that has shrunk, or deletes it if it is empty. Returns whether it was deleted.
+   */
+  private boolean writeOrDelete(ScoreNode node) {
     if (node.entries.isEmpty()) {
       deleteRows(node);
       return true;
     }
-    write(id == ROOT ? withoutOnlyChildren(node) : node);
+    write(node.id == ROOT ? withoutOnlyChildren(node) : node);
     return false;
   }
 
@@ -295,7 +370,7 @@ final class ScoreTree {
     return row.value();
   }
 
-  private void write(ScoreNode node) {
+  void write(ScoreNode node) {
     writeNode(node);
     if (node.children != null) {
       writeCounts(node.id, node.children.stream().mapToLong(Child::count).toArray());
@@ -318,14 +393,14 @@ final class ScoreTree {
   }
 
   private byte[] nodeKey(long id) {
-    return KeyLayout.nodeKey(entry.objectId(), KeyLayout.SORTED_SET_NODE, id);
+    return KeyLayout.nodeKey(objectId.getAsLong(), KeyLayout.SORTED_SET_NODE, id);
   }
 
   private byte[] countsKey(long id) {
-    return KeyLayout.nodeKey(entry.objectId(), KeyLayout.SORTED_SET_COUNTS, id);
+    return KeyLayout.nodeKey(objectId.getAsLong(), KeyLayout.SORTED_SET_COUNTS, id);
   }
 
-  private long newId() {
+  long newId() {
     ByteBuffer payload = entry.payload();
     long id = payload.hasRemaining() ? payload.getLong(payload.position()) : ROOT + 1;
     byte[] next = new byte[8];

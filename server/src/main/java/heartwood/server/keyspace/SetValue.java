@@ -140,6 +140,37 @@ public final class SetValue {
     keyspace.writer().touch(entry);
   }
 
+  /**
+   * Removes the members that {@link #randomDistinct} drew, but not all members. If they are most of
+   * a large set, copies the others to a new object.
+   */
+  public void removeDrawn(List<byte[]> drawn) {
+    long kept = size() - drawn.size();
+    if (keyspace.rules() < 3 || !Remainder.isCheaperToCopy(kept, drawn.size())) {
+      drawn.forEach(this::remove);
+      return;
+    }
+    MemberScan old = scan();
+    keyspace.writer().touch(entry);
+    entry.setObjectId(keyspace.writer().newObjectId());
+    entry.setSize(kept);
+    int[] next = {0}; // A draw of so many members lists them in the order of their rows.
+    walk(
+        old,
+        member -> {
+          if (next[0] < drawn.size() && Arrays.equals(member, drawn.get(next[0]))) {
+            next[0]++;
+          } else {
+            byte[] rawKey = rawKey(member);
+            keyspace.writer().putElement(entry, rawKey, encode(rawKey, member));
+          }
+          return true;
+        });
+    if (next[0] != drawn.size()) {
+      throw new IllegalStateException("drawn members are not in the order of their rows");
+    }
+  }
+
   private boolean hasText() {
     return entry.payloadLength() > 0 && entry.payloadByte(0) == 1;
   }
@@ -161,14 +192,17 @@ public final class SetValue {
    * one too if it was opened again.
    */
   public void walk(Predicate<byte[]> visitor) {
-    if (!entry.exists()) {
-      return;
+    if (entry.exists()) {
+      walk(scan(), visitor);
     }
+  }
+
+  private static void walk(MemberScan scan, Predicate<byte[]> visitor) {
     List<byte[]> members = new ArrayList<>();
     long cursor = 0;
     do {
       members.clear();
-      cursor = scan().page(cursor, PAGE_ROWS, (rawKey, row) -> members.add(memberOf(rawKey, row)));
+      cursor = scan.page(cursor, PAGE_ROWS, (rawKey, row) -> members.add(memberOf(rawKey, row)));
       for (byte[] member : members) {
         if (!visitor.test(member)) {
           return;

@@ -2,7 +2,10 @@ package heartwood.server.keyspace;
 
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,11 @@ public final class SortedSetValue {
   private static final int MAX_LISTPACK_ENTRIES = 128;
 
   private static final int MAX_LISTPACK_BYTES = 64;
+
+  /** The order of the members. */
+  public static final Comparator<ScoredMember> ORDER =
+      Comparator.<ScoredMember>comparingDouble(each -> each.score() + 0.0) // -0.0 becomes 0.0
+          .thenComparing(ScoredMember::member, Arrays::compareUnsigned);
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
@@ -95,10 +103,36 @@ public final class SortedSetValue {
     } else {
       order.add(scored);
     }
+    countNew(member);
+  }
+
+  private void countNew(byte[] member) {
     entry.setSize(entry.size() + 1);
     if (entry.size() > MAX_LISTPACK_ENTRIES || member.length > MAX_LISTPACK_BYTES) {
       entry.setLarge(true);
     }
+  }
+
+  /** Creates the sorted set, which must not exist, from one or more different members. */
+  public void create(List<ScoredMember> members) {
+    if (keyspace.rules() < 3) {
+      members.forEach(each -> put(each.member(), each.score()));
+      return;
+    }
+    List<ScoredMember> sorted = new ArrayList<>(members);
+    sorted.sort(ORDER);
+    entry.setObject(KeyType.SORTED_SET, keyspace.writer().newObjectId());
+    keyspace.writer().touch(entry);
+    ScoreTreeBuilder builder = new ScoreTreeBuilder(order);
+    sorted.forEach(each -> append(new ScoredMember(each.member(), each.score() + 0.0), builder));
+    builder.finish();
+  }
+
+  private void append(ScoredMember last, ScoreTreeBuilder builder) {
+    byte[] rawKey = rawKey(last.member());
+    keyspace.writer().putElement(entry, rawKey, encode(rawKey, last.member(), last.score()));
+    builder.add(last);
+    countNew(last.member());
   }
 
   /**
@@ -118,6 +152,39 @@ public final class SortedSetValue {
       keyspace.writer().removeEmptied(entry);
     }
     return true;
+  }
+
+  /**
+   * Removes the members with the ranks {@code from <= rank < to}, and deletes the key if none
+   * remain. The cost is that of the removed members or of the remaining ones, whichever are fewer.
+   * Needs cluster version 3.
+   */
+  public void removeRanks(long from, long to) {
+    long removed = to - from;
+    long kept = size() - removed;
+    keyspace.budget().willVisit(Math.min(kept, removed));
+    if (kept == 0) {
+      keyspace.writer().remove(entry);
+      return;
+    }
+    keyspace.writer().touch(entry);
+    if (Remainder.isCheaperToCopy(kept, removed)) {
+      moveToNewObjectWithout(from, to);
+      return;
+    }
+    order.removeRanks(
+        from, to, each -> keyspace.writer().deleteElement(entry, rawKey(each.member())));
+    entry.setSize(kept);
+  }
+
+  private void moveToNewObjectWithout(long from, long to) {
+    long size = size();
+    ScoreTree old = order.renew();
+    entry.setSize(0);
+    ScoreTreeBuilder builder = new ScoreTreeBuilder(order);
+    old.forEach(0, from, false, each -> append(each, builder));
+    old.forEach(to, size - to, false, each -> append(each, builder));
+    builder.finish();
   }
 
   // The order.

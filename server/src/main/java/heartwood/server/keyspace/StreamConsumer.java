@@ -9,10 +9,12 @@ import java.util.List;
  * <pre>
  *   consumer row   03 │ object id 8 │ 0B │ group 8 │ name …   →
  *
- *   1        format 1 (high four bits)
+ *   1        format 1 (high four bits) │ flags (low four bits): 1 has a number
  *   varint   pending entries
  *   varint   when it last asked for entries: milliseconds since 1970
  *   varint   when it last got some, plus one; 0: never
+ *   varint   with the flag: its number in the keys of {@link PendingIndex}
+ *   varint   with the flag: pending entries in that index
  *   rest     the full name, when the raw key holds only its hash
  * </pre>
  */
@@ -20,12 +22,21 @@ public final class StreamConsumer {
   /** The value of {@link #activeMillis()} for a consumer that has never received an entry. */
   public static final long NEVER = -1;
 
+  /** The number of a consumer that has never had an indexed entry. */
+  static final long NO_NUMBER = 0;
+
   private static final byte FORMAT = 1 << 4;
+  private static final byte HAS_NUMBER = 1;
 
   private final byte[] name;
   private long pendingCount;
   private long seenMillis;
   private long activeMillis = NEVER;
+  private long number = NO_NUMBER;
+
+  /** Invariant: at most {@link #pendingCount}. */
+  private long indexedCount;
+
   private boolean isChanged;
 
   StreamConsumer(byte[] name) {
@@ -35,12 +46,14 @@ public final class StreamConsumer {
   static StreamConsumer decode(ByteBuffer rawKey, ByteBuffer row) {
     ByteBuffer value = row.slice();
     byte format = value.get();
-    if (format != FORMAT) {
+    if ((format & ~HAS_NUMBER) != FORMAT) {
       throw new IllegalStateException("format of a consumer: " + (format >> 4 & 0xf));
     }
     long pending = ListVarint.get(value);
     long seen = ListVarint.get(value);
     long active = ListVarint.get(value) - 1;
+    long number = format == FORMAT ? NO_NUMBER : ListVarint.get(value);
+    long indexed = format == FORMAT ? 0 : ListVarint.get(value);
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.MEMBER_HEAD);
     StreamConsumer consumer =
         new StreamConsumer(
@@ -48,17 +61,23 @@ public final class StreamConsumer {
     consumer.pendingCount = pending;
     consumer.seenMillis = seen;
     consumer.activeMillis = active;
+    consumer.number = number;
+    consumer.indexedCount = indexed;
     return consumer;
   }
 
   byte[] encode(byte[] rawKey) {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.MEMBER_HEAD);
     ByteBuffer row =
-        ByteBuffer.allocate(1 + 3 * ListVarint.MAX_BYTES + (isHashed ? name.length : 0));
-    row.put(FORMAT);
+        ByteBuffer.allocate(1 + 5 * ListVarint.MAX_BYTES + (isHashed ? name.length : 0));
+    row.put(number == NO_NUMBER ? FORMAT : (byte) (FORMAT | HAS_NUMBER));
     ListVarint.put(row, pendingCount);
     ListVarint.put(row, seenMillis);
     ListVarint.put(row, activeMillis + 1);
+    if (number != NO_NUMBER) {
+      ListVarint.put(row, number);
+      ListVarint.put(row, indexedCount);
+    }
     if (isHashed) {
       row.put(name);
     }
@@ -91,6 +110,29 @@ public final class StreamConsumer {
 
   void addPending(long more) {
     pendingCount += more;
+    isChanged = true;
+  }
+
+  long number() {
+    return number;
+  }
+
+  void setNumber(long newNumber) {
+    number = newNumber;
+    isChanged = true;
+  }
+
+  long indexedCount() {
+    return indexedCount;
+  }
+
+  /** Whether {@link PendingIndex} has all of its pending entries. */
+  boolean isFullyIndexed() {
+    return indexedCount == pendingCount;
+  }
+
+  void addIndexed(long more) {
+    indexedCount += more;
     isChanged = true;
   }
 

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -9,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer group of a stream, with a row for itself, one for each consumer and one for each
+ * A consumer group of a stream, with a row for itself, one for each consumer and two for each
  * pending entry. Confined to the thread of its keyspace, valid within one command. Pending entries
  * are written at once, the group and its consumers by {@link #save}.
  *
@@ -40,6 +42,7 @@ public final class StreamGroup {
   private final byte[] name;
   private final long number;
   private final PendingRows pendingRows;
+  private final PendingIndex index;
   private StreamId lastDelivered = StreamId.ZERO;
   private long entriesRead = StreamValue.UNKNOWN;
 
@@ -59,6 +62,7 @@ public final class StreamGroup {
     this.name = name;
     this.number = number;
     this.pendingRows = pendingRows;
+    this.index = new PendingIndex(keyspace, stream, number);
   }
 
   static @Nullable StreamGroup find(Keyspace keyspace, StreamValue stream, byte[] name) {
@@ -136,6 +140,7 @@ public final class StreamGroup {
     stream.deleteRow(KeyLayout.streamGroupKey(objectId(), name));
     stream.deleteRows(KeyLayout.streamGroupPosition(objectId(), KeyLayout.STREAM_CONSUMER, number));
     pendingRows.deleteAll();
+    index.deleteAll();
   }
 
   private long objectId() {
@@ -246,18 +251,21 @@ public final class StreamGroup {
     return all;
   }
 
-  /** Deletes a consumer and its pending entries. */
-  public void removeConsumer(StreamConsumer consumer) {
+  /** Deletes a consumer and its pending entries, and returns the number of those. */
+  public long removeConsumer(StreamConsumer consumer) {
+    long pendingCount = consumer.pendingCount();
     List<StreamId> page = new ArrayList<>();
     StreamId from = StreamId.ZERO;
     while (from != null) {
       page.clear();
-      forEachPendingOf(consumer, from, each -> page.add(each.id()) && page.size() < PAGE_ROWS);
-      page.forEach(pendingRows::delete);
+      forEachPendingOf(
+          consumer, from, pendingCount, each -> page.add(each.id()) && page.size() < PAGE_ROWS);
+      page.forEach(each -> removePending(consumer, each));
       from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).next();
     }
     consumers.remove(ByteBuffer.wrap(consumer.name()));
     stream.deleteRow(consumerKey(consumer.name()));
+    return pendingCount;
   }
 
   // Pending entries.
@@ -276,9 +284,20 @@ public final class StreamGroup {
    * Visits the pending entries of one consumer starting at an id, until the visitor returns false.
    */
   public void forEachPendingOf(StreamConsumer consumer, StreamId from, PendingVisitor visitor) {
+    forEachPendingOf(consumer, from, consumer.pendingCount(), visitor);
+  }
+
+  /**
+   * @param max ends the walk after this many entries. Scripts pay for the rows that it reads
+   */
+  private void forEachPendingOf(
+      StreamConsumer consumer, StreamId from, long max, PendingVisitor visitor) {
     ByteBuffer wanted = ByteBuffer.wrap(consumer.name());
-    long[] rest = {consumer.pendingCount()};
-    if (rest[0] > 0) {
+    long[] rest = {max};
+    if (rest[0] > 0 && consumer.isFullyIndexed()) {
+      index.forEach(
+          consumer, from, id -> visitor.visit(requireNonNull(pending(id))) && --rest[0] > 0);
+    } else if (rest[0] > 0) {
       forEachPending(
           from,
           StreamId.MAX,
@@ -319,10 +338,14 @@ public final class StreamGroup {
       StreamConsumer consumer,
       long deliveredMillis,
       long deliveryCount) {
-    if (was != null) {
-      takeFromConsumer(was);
+    StreamConsumer owner = was == null ? null : ownerOf(was);
+    if (owner != consumer || !index.contains(consumer, id)) {
+      if (owner != null) {
+        takeFrom(owner, id);
+      }
+      consumer.addPending(1);
+      index.add(consumer, id);
     }
-    consumer.addPending(1);
     pendingRows.put(new PendingEntry(id, consumer.name(), deliveredMillis, deliveryCount));
   }
 
@@ -333,16 +356,25 @@ public final class StreamGroup {
 
   /** Removes an entry from the pending entries. */
   public void removePending(PendingEntry pending) {
-    takeFromConsumer(pending);
-    pendingRows.delete(pending.id());
+    removePending(ownerOf(pending), pending.id());
   }
 
-  private void takeFromConsumer(PendingEntry pending) {
-    StreamConsumer had = consumer(pending.consumer());
-    if (had == null) {
+  private void removePending(StreamConsumer owner, StreamId id) {
+    takeFrom(owner, id);
+    pendingRows.delete(id);
+  }
+
+  private void takeFrom(StreamConsumer owner, StreamId id) {
+    index.remove(owner, id);
+    owner.addPending(-1);
+  }
+
+  private StreamConsumer ownerOf(PendingEntry pending) {
+    StreamConsumer owner = consumer(pending.consumer());
+    if (owner == null) {
       throw new IllegalStateException("a pending entry has no consumer");
     }
-    had.addPending(-1);
+    return owner;
   }
 
   private long now() {

@@ -149,11 +149,15 @@ final class StreamHead {
   }
 
   boolean isInFirstBlock(long place) {
-    return endOfBlock(place) == endOfBlock(firstPlace);
+    return isSameBlock(place, firstPlace);
+  }
+
+  static boolean isSameBlock(long place, long other) {
+    return endOfBlock(place) == endOfBlock(other);
   }
 
   boolean isInLastBlock(long place) {
-    return endOfBlock(place) == endOfBlock(nextPlace - 1);
+    return isSameBlock(place, nextPlace - 1);
   }
 
   /** The first place after the block that contains the given place. */

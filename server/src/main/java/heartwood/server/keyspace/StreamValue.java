@@ -23,9 +23,6 @@ public final class StreamValue {
 
   private static final int PAGE_ROWS = 512;
 
-  /** Above this many entries, copying the ones to keep can be cheaper than deleting the others. */
-  private static final int MANY_ENTRIES = 1000;
-
   private final Keyspace keyspace;
   private final KeyEntry entry;
   private final StreamHead head;
@@ -241,8 +238,9 @@ public final class StreamValue {
    */
   public long trim(long maxSize, StreamId minId) {
     long sizeBefore = size();
-    if (sizeBefore > MANY_ENTRIES) {
-      maybeMoveToNewObject(maxSize, minId);
+    KeptEntries kept = fewKept(maxSize, minId);
+    if (kept != null) {
+      maybeMoveToNewObject(kept);
     }
     List<StreamEntry> old = new ArrayList<>();
     do {
@@ -256,23 +254,33 @@ public final class StreamValue {
   }
 
   /**
-   * Copies the entries to keep to a new object if that is less work than deleting the others. The
-   * old rows are left to the sweep.
+   * The entries that exact trimming keeps, counted up to half of the stream. Null if the stream is
+   * short, or if trimming probably keeps more.
    */
-  private void maybeMoveToNewObject(long maxSize, StreamId minId) {
+  private @Nullable KeptEntries fewKept(long maxSize, StreamId minId) {
     long most = size() / 2;
-    if (maxSize >= most && leastBefore(minId) < most) {
-      return;
+    if (size() <= Remainder.MANY_ELEMENTS || (maxSize >= most && leastBefore(minId) < most)) {
+      return null;
     }
     KeptEntries kept = new KeptEntries();
     if (maxSize > 0) {
       forEach(minId, StreamId.MAX, true, each -> kept.add(each) < Math.min(maxSize, most + 1));
     }
+    return kept;
+  }
+
+  /**
+   * Copies the entries to keep to a new object if that is less work than deleting the others. The
+   * old rows are left to the sweep.
+   */
+  private void maybeMoveToNewObject(KeptEntries kept) {
     long copiedRows = kept.count;
     for (StreamGroup group : groups()) {
-      copiedRows += StreamConsumer.pendingCount(group.consumers());
+      for (StreamConsumer consumer : group.consumers()) {
+        copiedRows += consumer.pendingCount() + consumer.indexedCount();
+      }
     }
-    if (copiedRows > most) {
+    if (copiedRows > (keyspace.rules() < 3 ? size() / 2 : size() - kept.count)) {
       return;
     }
     long oldObject = entry.objectId();
@@ -302,6 +310,19 @@ public final class StreamValue {
       lastBlockCount += head.isInLastBlock(earlier.place()) ? 1 : 0;
       return ++count;
     }
+
+    /** Adds the earlier entries of the first entry's block. */
+    void completeBlock() {
+      StreamEntry last = first;
+      StreamId before = last == null ? null : last.id().previous();
+      if (last != null && before != null) {
+        forEach(
+            StreamId.ZERO,
+            before,
+            true,
+            each -> StreamHead.isSameBlock(each.place(), last.place()) && add(each) > 0);
+      }
+    }
   }
 
   /** A lower bound on the number of entries below an id, computed from their places. */
@@ -321,6 +342,15 @@ public final class StreamValue {
    */
   public long trimBlocks(long maxSize, StreamId minId, long limit) {
     long sizeBefore = size();
+    long most = limit == 0 ? sizeBefore : limit;
+    KeptEntries kept =
+        keyspace.rules() >= 3 && most >= sizeBefore / 2 ? fewKept(maxSize, minId) : null;
+    if (kept != null) {
+      kept.completeBlock();
+      if (sizeBefore - kept.count <= most) {
+        maybeMoveToNewObject(kept);
+      }
+    }
     while (size() > 0 && isFirstBlockOld(maxSize, minId)) {
       List<StreamEntry> old = new ArrayList<>();
       StreamEntry rest = collect(old, each -> head.isInFirstBlock(each.place()));

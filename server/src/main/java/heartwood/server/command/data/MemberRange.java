@@ -12,7 +12,7 @@ sealed interface MemberRange {
   /** The members from rank {@code from} (inclusive) to rank {@code to} (exclusive). */
   record Ranks(long from, long to) {
     long count() {
-      return Math.max(0, to - from);
+      return to > from ? to - from : 0; // The difference of extreme ranks may overflow.
     }
   }
 

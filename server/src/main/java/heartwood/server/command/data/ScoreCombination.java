@@ -6,6 +6,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ScoredMember;
+import heartwood.server.keyspace.Subtraction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,12 +52,14 @@ final class ScoreCombination {
     }
   }
 
+  private final Keyspace keyspace;
   private final Kind kind;
   private final List<Weighted> sources = new ArrayList<>();
   private Aggregate aggregate = Aggregate.SUM;
   private boolean withScores;
 
-  private ScoreCombination(Kind kind) {
+  private ScoreCombination(Keyspace keyspace, Kind kind) {
+    this.keyspace = keyspace;
     this.kind = kind;
   }
 
@@ -69,7 +72,7 @@ final class ScoreCombination {
   static ScoreCombination parse(
       Arguments args, int from, Kind kind, boolean isStored, Keyspace keyspace, String command) {
     int end = endOfKeys(args, from, command);
-    ScoreCombination combination = new ScoreCombination(kind);
+    ScoreCombination combination = new ScoreCombination(keyspace, kind);
     List<ScoredSource> sources = sources(args, from + 1, end, keyspace);
     double[] weights = null;
     boolean isWeighted = kind != Kind.DIFFERENCE;
@@ -139,7 +142,7 @@ final class ScoreCombination {
     return switch (kind) {
       case UNION -> sources.stream().mapToLong(each -> each.source.size()).sum();
       case INTERSECTION -> bySize().get(0).source.size() * sources.size();
-      case DIFFERENCE -> sources.get(0).source.size() * sources.size();
+      case DIFFERENCE -> subtraction().rows();
     };
   }
 
@@ -193,16 +196,20 @@ final class ScoreCombination {
   }
 
   private void difference(FoundMembers found) {
-    List<Weighted> others = sources.subList(1, sources.size());
+    Subtraction subtraction = subtraction();
     sources
         .get(0)
         .source
         .forEach(
             member -> {
-              if (others.stream().allMatch(each -> each.source.score(member.member()) == null)) {
+              if (!subtraction.removes(member.member())) {
                 found.add(member);
               }
             });
+  }
+
+  private Subtraction subtraction() {
+    return new Subtraction(keyspace, sources.stream().map(each -> each.source.entry()).toList());
   }
 
   /** As in Redis, smaller sources first: the order matters to sums of floating point numbers. */

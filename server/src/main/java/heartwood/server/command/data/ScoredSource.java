@@ -18,19 +18,26 @@ sealed interface ScoredSource {
         : new Sorted(keyspace.sortedSet(entry));
   }
 
-  long size();
+  KeyEntry entry();
+
+  default long size() {
+    return entry().size();
+  }
 
   /** The score of a member, or null. */
   @Nullable Double score(byte[] member);
 
-  /** Visits all members in no particular order. The visitor must not write. */
+  /** Visits all members in the order of their rows. The visitor must not write. */
   void forEach(Consumer<ScoredMember> visitor);
+
+  /** Visits at least {@code count} members, and returns the next cursor or 0. */
+  long page(long cursor, long count, Consumer<byte[]> visitor);
 
   /** A sorted set. */
   record Sorted(SortedSetValue set) implements ScoredSource {
     @Override
-    public long size() {
-      return set.size();
+    public KeyEntry entry() {
+      return set.entry();
     }
 
     @Override
@@ -42,13 +49,18 @@ sealed interface ScoredSource {
     public void forEach(Consumer<ScoredMember> visitor) {
       set.forEach(visitor);
     }
+
+    @Override
+    public long page(long cursor, long count, Consumer<byte[]> visitor) {
+      return set.page(cursor, count, each -> visitor.accept(each.member()));
+    }
   }
 
   /** A set. */
   record Plain(SetValue set) implements ScoredSource {
     @Override
-    public long size() {
-      return set.size();
+    public KeyEntry entry() {
+      return set.entry();
     }
 
     @Override
@@ -59,6 +71,11 @@ sealed interface ScoredSource {
     @Override
     public void forEach(Consumer<ScoredMember> visitor) {
       set.forEach(member -> visitor.accept(new ScoredMember(member, 1)));
+    }
+
+    @Override
+    public long page(long cursor, long count, Consumer<byte[]> visitor) {
+      return set.page(cursor, count, visitor);
     }
   }
 }

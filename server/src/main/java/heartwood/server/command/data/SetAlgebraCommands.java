@@ -43,11 +43,12 @@ final class SetAlgebraCommands {
   private static void read(
       Arguments args, Keyspace keyspace, ReplySink reply, SetCombination combination) {
     List<SetValue> sets = sets(args, 1, args.count(), keyspace);
-    keyspace.budget().willVisit(combination.rows(sets));
+    keyspace.budget().willVisit(combination.rows(sets, keyspace));
     Set<ByteBuffer> seen = new HashSet<>();
     FoundKeys found = new FoundKeys(keyspace);
     combination.visit(
         sets,
+        keyspace,
         member -> {
           if (combination != SetCombination.UNION || seen.add(ByteBuffer.wrap(member))) {
             found.add(member);
@@ -64,12 +65,13 @@ final class SetAlgebraCommands {
   private static void store(
       String name, Arguments args, Keyspace keyspace, ReplySink reply, SetCombination combination) {
     List<SetValue> sets = sets(args, 2, args.count(), keyspace);
-    keyspace.budget().willVisit(combination.rows(sets));
+    keyspace.budget().willVisit(combination.rows(sets, keyspace));
     KeyEntry entry = keyspace.find(args.bytes(1));
     boolean existed = entry.exists();
     SetValue destination = keyspace.setOver(entry);
     combination.visit(
         sets,
+        keyspace,
         member -> {
           destination.add(member);
           return true;
@@ -95,9 +97,9 @@ final class SetAlgebraCommands {
     int end = 2 + (int) keys;
     long limit = requireLimit(args, end);
     List<SetValue> sets = sets(args, 2, end, keyspace);
-    keyspace.budget().willVisit(SetCombination.INTERSECTION.rows(sets));
+    keyspace.budget().willVisit(SetCombination.INTERSECTION.rows(sets, keyspace));
     long[] count = new long[1];
-    SetCombination.INTERSECTION.visit(sets, member -> ++count[0] != limit);
+    SetCombination.INTERSECTION.visit(sets, keyspace, member -> ++count[0] != limit);
     reply.integer(count[0]);
   }
 

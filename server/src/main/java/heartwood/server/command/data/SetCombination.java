@@ -1,6 +1,8 @@
 package heartwood.server.command.data;
 
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.SetValue;
+import heartwood.server.keyspace.Subtraction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -10,12 +12,12 @@ enum SetCombination {
   /** All members; those of several sets are visited several times. */
   UNION {
     @Override
-    void visit(List<SetValue> sets, Predicate<byte[]> visitor) {
+    void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
       sets.forEach(set -> set.walk(visitor));
     }
 
     @Override
-    long rows(List<SetValue> sets) {
+    long rows(List<SetValue> sets, Keyspace keyspace) {
       return sets.stream().mapToLong(SetValue::size).sum();
     }
   },
@@ -23,7 +25,7 @@ enum SetCombination {
   /** The members that all sets have. */
   INTERSECTION {
     @Override
-    void visit(List<SetValue> sets, Predicate<byte[]> visitor) {
+    void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
       SetValue smallest = smallest(sets);
       smallest.walk(
           member -> {
@@ -34,7 +36,7 @@ enum SetCombination {
     }
 
     @Override
-    long rows(List<SetValue> sets) {
+    long rows(List<SetValue> sets, Keyspace keyspace) {
       return smallest(sets).size() * sets.size();
     }
   },
@@ -42,27 +44,26 @@ enum SetCombination {
   /** The members that only the first set has. */
   DIFFERENCE {
     @Override
-    void visit(List<SetValue> sets, Predicate<byte[]> visitor) {
-      List<SetValue> others = sets.subList(1, sets.size());
-      sets.get(0)
-          .walk(
-              member -> {
-                boolean isInAnother = others.stream().anyMatch(each -> each.contains(member));
-                return isInAnother || visitor.test(member);
-              });
+    void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
+      Subtraction subtraction = subtraction(sets, keyspace);
+      sets.get(0).walk(member -> subtraction.removes(member) || visitor.test(member));
     }
 
     @Override
-    long rows(List<SetValue> sets) {
-      return sets.get(0).size() * sets.size();
+    long rows(List<SetValue> sets, Keyspace keyspace) {
+      return subtraction(sets, keyspace).rows();
     }
   };
 
   /** Visits the result until the visitor returns false. The visitor may write other keys. */
-  abstract void visit(List<SetValue> sets, Predicate<byte[]> visitor);
+  abstract void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor);
 
   /** About how many rows the combination reads. */
-  abstract long rows(List<SetValue> sets);
+  abstract long rows(List<SetValue> sets, Keyspace keyspace);
+
+  private static Subtraction subtraction(List<SetValue> sets, Keyspace keyspace) {
+    return new Subtraction(keyspace, sets.stream().map(SetValue::entry).toList());
+  }
 
   private static SetValue smallest(List<SetValue> sets) {
     return sets.stream().min(Comparator.comparingLong(SetValue::size)).orElseThrow();

@@ -111,7 +111,7 @@ final class SetCommands {
     if (set.exists() && popped.size() == set.size()) {
       keyspace.writer().remove(set.entry());
     } else {
-      popped.forEach(set::remove);
+      set.removeDrawn(popped);
     }
     if (!popped.isEmpty()) {
       tellRemoval(keyspace, "spop", set);

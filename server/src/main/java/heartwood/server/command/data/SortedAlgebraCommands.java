@@ -7,9 +7,13 @@ import heartwood.server.command.data.ScoreCombination.Kind;
 import heartwood.server.keyspace.Keyspace;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Commands that combine sorted sets. They also accept plain sets, whose members have score 1. */
 final class SortedAlgebraCommands {
+  /** ZINTERCARD with a limit checks it after each page of this many members. */
+  private static final int PAGE_MEMBERS = 32;
+
   private SortedAlgebraCommands() {}
 
   static void register(CommandTable table) {
@@ -55,14 +59,23 @@ final class SortedAlgebraCommands {
     long limit = SetAlgebraCommands.requireLimit(args, end);
     ScoredSource smallest =
         sources.stream().min(Comparator.comparingLong(ScoredSource::size)).orElseThrow();
-    keyspace.budget().willVisit(smallest.size() * sources.size());
     long[] count = new long[1];
-    smallest.forEach(
+    Consumer<byte[]> counting =
         member -> {
-          if (sources.stream().allMatch(each -> each.score(member.member()) != null)) {
+          if (sources.stream().allMatch(each -> each == smallest || each.score(member) != null)) {
             count[0]++;
           }
-        });
+        };
+    if (limit == 0 || keyspace.rules() < 3) { // Scripts pay for the rows on every node.
+      keyspace.budget().willVisit(smallest.size() * sources.size());
+      smallest.forEach(each -> counting.accept(each.member()));
+    } else {
+      long cursor = 0;
+      do {
+        keyspace.budget().willVisit(Math.min(PAGE_MEMBERS, smallest.size()) * sources.size());
+        cursor = smallest.page(cursor, PAGE_MEMBERS, counting);
+      } while (cursor != 0 && count[0] < limit);
+    }
     reply.integer(limit == 0 ? count[0] : Math.min(limit, count[0]));
   }
 }

@@ -44,7 +44,10 @@ final class SortedPopCommands {
     FoundMembers popped = new FoundMembers(keyspace);
     if (set.exists()) {
       set.forEach(0, count, isMax, popped::add);
-      SortedRangeCommands.removeAll(popped.members(), set, keyspace, isMax ? "zpopmax" : "zpopmin");
+      long from = isMax ? set.size() - popped.members().size() : 0;
+      MemberRange.Ranks ranks = new MemberRange.Ranks(from, from + popped.members().size());
+      SortedRangeCommands.removeAll(
+          ranks, popped.members(), set, keyspace, isMax ? "zpopmax" : "zpopmin");
     }
     return popped;
   }

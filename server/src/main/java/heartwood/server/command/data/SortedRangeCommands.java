@@ -70,7 +70,7 @@ final class SortedRangeCommands {
       return 0;
     }
     SortedSetValue set = keyspace.sortedSetOver(entry);
-    members.forEach(each -> set.put(each.member(), each.score()));
+    set.create(members);
     keyspace.events().ofKey(KeyEventClass.SORTED_SET, command, entry);
     return set.size();
   }
@@ -138,22 +138,32 @@ final class SortedRangeCommands {
   private static void remove(
       MemberRange range, Arguments args, Keyspace keyspace, ReplySink reply, String command) {
     SortedSetValue set = keyspace.sortedSet(args.bytes(1));
+    MemberRange.Ranks ranks = set.exists() ? range.ranks(set) : new MemberRange.Ranks(0, 0);
     FoundMembers found = new FoundMembers(keyspace);
-    if (set.exists()) {
-      MemberRange.Ranks ranks = range.ranks(set);
+    if (keyspace.rules() < 3 && set.exists()) {
       set.forEach(ranks.from(), ranks.count(), false, found::add);
     }
-    reply.integer(found.members().size());
-    removeAll(found.members(), set, keyspace, command);
+    reply.integer(ranks.count());
+    removeAll(ranks, found.members(), set, keyspace, command);
   }
 
-  /** Removes the given members, which must be distinct, and notifies subscribers. */
+  /**
+   * Removes a range of members and notifies subscribers.
+   *
+   * @param members the members of the range; only needed before cluster version 3
+   */
   static void removeAll(
-      List<ScoredMember> members, SortedSetValue set, Keyspace keyspace, String command) {
-    if (members.isEmpty()) {
+      MemberRange.Ranks ranks,
+      List<ScoredMember> members,
+      SortedSetValue set,
+      Keyspace keyspace,
+      String command) {
+    if (ranks.count() == 0) {
       return;
     }
-    if (members.size() == set.size()) {
+    if (keyspace.rules() >= 3) {
+      set.removeRanks(ranks.from(), ranks.to());
+    } else if (members.size() == set.size()) {
       keyspace.writer().remove(set.entry());
     } else {
       members.forEach(each -> set.remove(each.member()));

@@ -178,11 +178,12 @@ final class StreamGroupCommands {
     StreamValue stream = requireStream(args, keyspace);
     StreamGroup group = requireGroup(args, stream);
     StreamConsumer consumer = group.consumer(args.bytes(4));
+    long pendingCount = 0;
     if (consumer != null) {
-      group.removeConsumer(consumer);
+      pendingCount = group.removeConsumer(consumer);
       tell(keyspace, stream, "xgroup-delconsumer");
     }
-    reply.integer(consumer == null ? 0 : consumer.pendingCount());
+    reply.integer(pendingCount);
   }
 
   // XACK and XPENDING.

@@ -16,6 +16,7 @@ class ListLayoutTest {
 
   @Test
   void rowsStayAsTheyAre() { // a format on disk: this test may grow, its lines may not change
+    server.store.rules = 2;
     String large = "x".repeat(257);
     call("RPUSH l a b " + large + " c d");
     call("LPUSH l mmmmm");
@@ -47,6 +48,14 @@ class ListLayoutTest {
             030000000000000002040000000000000012 5 12\
             """
                 + "02".repeat(32));
+  }
+
+  @Test
+  void fromVersion3OnABranchHasAFilterForEachChunk() { // a format on disk
+    call("RPUSH l" + (" " + "x".repeat(257)).repeat(17));
+
+    assertThat(rows("030000000000000001040000000000000012"))
+        .endsWith(" 1310" + "02".repeat(32) + "10100002".repeat(16));
   }
 
   /** The rows whose keys begin in some way. */
@@ -93,7 +102,7 @@ class ListLayoutTest {
     }
 
     assertThat(call("LINDEX l 15050")).isEqualTo("\"element150\"");
-    assertThat(writesOf("LSET l 15050 other")).isEqualTo(2);
+    assertThat(writesOf("LSET l 15050 other")).isEqualTo(3);
     assertThat(writesOf("LINSERT l BEFORE element150 more")).isLessThan(8);
     assertThat(writesOf("LREM l 1 other")).isLessThan(8);
     assertThat(call("LLEN l")).isEqualTo("30000");

@@ -42,8 +42,8 @@ class StreamLayoutTest {
     assertThat(writesOf("XADD s * f v")).isEqualTo(2);
     assertThat(writesOf("XADD s MAXLEN ~ 2950 * f v")).isEqualTo(2);
     assertThat(writesOf("XDEL s 1500")).isEqualTo(2);
-    assertThat(writesOf("XACK s g 50")).isEqualTo(3);
-    assertThat(writesOf("XREADGROUP GROUP g ann COUNT 1 STREAMS s >")).isEqualTo(4);
+    assertThat(writesOf("XACK s g 50")).isEqualTo(4);
+    assertThat(writesOf("XREADGROUP GROUP g ann COUNT 1 STREAMS s >")).isEqualTo(5);
     assertThat(writesOf("XTRIM s MAXLEN 2999")).isEqualTo(3);
   }
 
@@ -61,7 +61,7 @@ class StreamLayoutTest {
     call("PING");
     call("XADD s * f v");
     call("XADD s * f v");
-    assertThat(elements()).hasSize(32 + 1 + 1 + 2);
+    assertThat(elements()).hasSize(32 + 1 + 1 + 2 * 2);
     assertThat(call("XRANGE s - + COUNT 1").toString()).contains("2971-0");
     assertThat(call("XPENDING s g").toString())
         .isEqualTo("[2, \"1-0\", \"2-0\", [[\"ann\", \"2\"]]]");
