@@ -10,6 +10,7 @@ import heartwood.storage.history.RunTables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class Layers {
   private Overlay active;
   private @Nullable Overlay sealed;
   private int openCursors;
+  private long scanSteps;
 
   /**
    * The overlay of the last checkpoint, until it is cleared; otherwise null. Its newest versions
@@ -149,7 +151,7 @@ final class Layers {
     if (uppermost != null) {
       sources.add(uppermost);
     }
-    addOverlays(sources, revision);
+    addOverlays(sources, overlay -> overlay.cursor(revision));
     sources.add(new TableSource(reader.cursor(current), Long.MAX_VALUE));
     return merge(sources, from, to, isForward);
   }
@@ -159,7 +161,7 @@ final class Layers {
    */
   Cursor scan(byte[] from, byte[] to, boolean isForward, long at) {
     List<RowSource> sources = new ArrayList<>();
-    addOverlays(sources, at);
+    addOverlays(sources, overlay -> overlay.historyCursor(at));
     // At most one of these sources has the row, because the lifetimes of its versions do not
     // overlap.
     sources.add(new TableSource(reader.cursor(current), at));
@@ -167,19 +169,29 @@ final class Layers {
     return merge(sources, from, to, isForward);
   }
 
-  private void addOverlays(List<RowSource> sources, long at) {
+  private void addOverlays(List<RowSource> sources, Function<Overlay, RowSource> cursorOf) {
     if (!active.isEmpty()) {
-      sources.add(active.cursor(at));
+      sources.add(cursorOf.apply(active));
     }
     if (sealed != null && !sealed.isEmpty()) {
-      sources.add(sealed.cursor(at));
+      sources.add(cursorOf.apply(sealed));
     }
   }
 
   private Cursor merge(List<RowSource> sources, byte[] from, byte[] to, boolean isForward) {
     openCursors++;
-    Cursor merged = new MergeCursor(sources, from, to, isForward, () -> openCursors--);
+    Cursor merged = new MergeCursor(sources, from, to, isForward, this::onScanClosed);
     return onVisit == null ? merged : new CountedCursor(merged, onVisit);
+  }
+
+  private void onScanClosed(long steps) {
+    openCursors--;
+    scanSteps += steps;
+  }
+
+  /** How often the finished scans have moved a layer, by one row or by a seek. */
+  long scanSteps() {
+    return scanSteps;
   }
 
   /** The newest revision that is visible. */

@@ -4,6 +4,7 @@ import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,21 @@ import org.jspecify.annotations.Nullable;
  * row counts; if that is a deletion, the key is skipped. Confined to one thread.
  */
 final class MergeCursor implements Cursor {
+  /*
+   * A run of tombstones costs O(log n), in either direction. There are two kinds of tombstone:
+   *
+   * 1. No lower layer is on its key, as when a row came and went between two checkpoints. The
+   *    layer's index skips to its next live row, but not beyond the next key of the lower layers,
+   *    which a later tombstone may shadow.
+   * 2. It shadows a lower row. The first scan passes such rows one by one, and records a long run in
+   *    the layer's ShadowedRanges. Later scans move the lower layers past that range with a seek.
+   *    The tombstones in the range are then of the first kind. So these steps are taken once for
+   *    each deletion, not once for each scan.
+   *
+   * A layer's run may continue over any key that is not live below the layer. It ends when the scan
+   * returns a row, or when a higher layer makes it pass rows that the layer has not looked at.
+   */
+
   /** The layers that still have rows, from the uppermost down. */
   private final List<Layer> layers = new ArrayList<>(4);
 
@@ -19,14 +35,18 @@ final class MergeCursor implements Cursor {
   private final ByteBuffer fromBound;
   private final ByteBuffer toBound;
   private final boolean isForward;
-  private final Runnable onClose;
+  private final LongConsumer onClose;
   private boolean isStarted;
   private @Nullable Layer top;
+  private long steps;
 
   /** A layer and its present key, which is kept because asking the source again is expensive. */
   private static final class Layer {
     final RowSource source;
     ByteBuffer key = ByteBuffer.allocate(0);
+
+    /** Null until a tombstone of the layer shadows a lower row. */
+    @Nullable TombstoneRun run;
 
     Layer(RowSource source) {
       this.source = source;
@@ -37,9 +57,10 @@ final class MergeCursor implements Cursor {
    * @param from the lowest key, included; empty: no bound
    * @param to the highest key, excluded; empty: no bound
    * @param sources from the uppermost down; closed with this
+   * @param onClose gets the number of times that a layer was moved
    */
   MergeCursor(
-      List<RowSource> sources, byte[] from, byte[] to, boolean isForward, Runnable onClose) {
+      List<RowSource> sources, byte[] from, byte[] to, boolean isForward, LongConsumer onClose) {
     sources.forEach(source -> layers.add(new Layer(source)));
     this.from = from;
     this.to = to;
@@ -61,35 +82,83 @@ final class MergeCursor implements Cursor {
       pass(top);
     }
     for (; ; ) {
-      top = first();
+      top = first(0);
       if (top == null) {
         return false;
       }
       if (!top.source.isVisible()) {
         move(layers.indexOf(top)); // Then the layers below decide about the key.
-      } else if (top.source.isDeletion()) {
-        pass(top);
+      } else if (top.source instanceof IndexCursor cursor && cursor.isDeletion()) {
+        passTombstone(top, cursor);
       } else {
+        finishRuns(0);
         return true;
       }
     }
   }
 
-  /** The layer whose row comes next. Among equal keys it is the uppermost. */
-  private @Nullable Layer first() {
+  private void passTombstone(Layer layer, IndexCursor cursor) {
+    int at = layers.indexOf(layer);
+    Layer below = first(at + 1);
+    if (below == null || compare(below.key, layer.key) != 0) {
+      stand(at, cursor.skipTombstones(below == null ? null : bytesOf(below.key), isForward));
+      return;
+    }
+    finishRuns(at + 1);
+    if (layer.run == null) {
+      layer.run = cursor.newRun();
+    }
+    ByteBuffer farthest = layer.run.extend(layer.key, isForward);
+    for (int i = layers.size() - 1; i > at; i--) {
+      movePast(i, farthest);
+    }
+    move(at);
+  }
+
+  /** Moves a layer to its first row beyond a key, unless it is there already. */
+  private void movePast(int at, ByteBuffer key) {
+    Layer layer = layers.get(at);
+    boolean isOn = true;
+    if (isBefore(layer.key, key)) {
+      byte[] bytes = bytesOf(key);
+      isOn = stand(at, isForward ? layer.source.seek(bytes) : layer.source.seekBefore(bytes));
+    }
+    while (isOn && compare(layer.key, key) == 0) {
+      isOn = move(at);
+    }
+  }
+
+  /** Ends the runs of tombstones of a layer and of those below it. */
+  private void finishRuns(int uppermost) {
+    for (int i = uppermost; i < layers.size(); i++) {
+      finishRun(layers.get(i));
+    }
+  }
+
+  private void finishRun(Layer layer) {
+    if (layer.run != null) {
+      layer.run.finish(isForward);
+    }
+  }
+
+  /**
+   * The layer whose row comes next, from the given layer down. Among equal keys it is the highest.
+   */
+  private @Nullable Layer first(int uppermost) {
     Layer best = null;
-    for (int i = 0; i < layers.size(); i++) {
+    for (int i = uppermost; i < layers.size(); i++) {
       Layer layer = layers.get(i);
-      if (best == null) {
+      if (best == null || isBefore(layer.key, best.key)) {
         best = layer;
-      } else {
-        int order = compare(layer.key, best.key);
-        if (isForward ? order < 0 : order > 0) {
-          best = layer;
-        }
       }
     }
     return best;
+  }
+
+  /** Whether the scan reaches one key before another. */
+  private boolean isBefore(ByteBuffer key, ByteBuffer other) {
+    int order = compare(key, other);
+    return isForward ? order < 0 : order > 0;
   }
 
   /**
@@ -116,6 +185,7 @@ final class MergeCursor implements Cursor {
 
   /** Returns whether the layer has a row within the bounds. If not, closes it. */
   private boolean stand(int at, boolean isOnRow) {
+    steps++;
     Layer layer = layers.get(at);
     if (isOnRow) {
       layer.key = layer.source.key();
@@ -125,12 +195,20 @@ final class MergeCursor implements Cursor {
         return true;
       }
     }
+    finishRun(layer);
     layers.remove(at);
     layer.source.close();
     return false;
   }
 
-  private static int compare(ByteBuffer a, ByteBuffer b) {
+  private static byte[] bytesOf(ByteBuffer key) {
+    byte[] bytes = new byte[key.remaining()];
+    key.get(key.position(), bytes);
+    return bytes;
+  }
+
+  /** Compares keys as unsigned bytes. */
+  static int compare(ByteBuffer a, ByteBuffer b) {
     int at = a.mismatch(b);
     if (at < 0) {
       return 0;
@@ -167,6 +245,6 @@ final class MergeCursor implements Cursor {
   public void close() {
     layers.forEach(layer -> layer.source.close());
     layers.clear();
-    onClose.run();
+    onClose.accept(steps);
   }
 }

@@ -4,11 +4,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps row numbers in the order of their keys: a tree of two levels in arrays, insert only. Not
- * thread-safe by itself. With {@link #stableSequence} and {@link #isUnchanged}, threads other than
- * the writer can read without a lock.
+ * Keeps row numbers in the order of their keys: a tree of two levels in arrays, insert only. It
+ * knows which rows are tombstones, and skips a run of them in O(log n). Not thread-safe by itself.
+ * With {@link #stableSequence} and {@link #isUnchanged}, threads other than the writer can read
+ * without a lock.
  */
 final class OrderedIndex {
   /*
@@ -25,11 +27,15 @@ final class OrderedIndex {
    * leaves, and moving the tail of the directory at a split costs a microsecond, once in 32
    * inserts.
    *
+   * Each leaf has a bit for each row whose newest version is live, and the revision of its last
+   * deletion. The bits hold for readers of that revision or a later one. An older reader must look
+   * at every row of the leaf. LiveLeaves finds the next leaf that has a row to look at.
+   *
    * Other threads read optimistically (a sequence lock). The writer makes the sequence odd, moves
    * rows, and makes it even again. A reader that finds the sequence odd or changed tries again. In
    * the meantime such a reader may see wrong values, but the damage is bounded: indexes come from
-   * arrays that only grow, loops halve their range, and an index out of bounds is caught and leads
-   * to another try.
+   * arrays that only grow, loops halve their range, and an exception is caught and leads to another
+   * try.
    */
   static final int LEAF_ROWS = 64;
 
@@ -55,8 +61,7 @@ final class OrderedIndex {
 
   private final KeyOrder keyOrder;
 
-  /** Odd while rows are moved. Invariant: grows by two with each insert. */
-  @SuppressWarnings("unused") // through SEQUENCE
+  /** Odd while rows are moved. Invariant: grows by two with each change. */
   private long sequence;
 
   /** Leaf ids in key order, of which the first {@code leafCount} are valid. */
@@ -75,6 +80,14 @@ final class OrderedIndex {
 
   /** The first 16 bytes of each key: two words for each place of {@code rows}. */
   private long[] prefixes = new long[32 * LEAF_ROWS];
+
+  /** By leaf id: bit n is set if the newest version of the row in slot n is live. */
+  private long[] liveSlots = new long[16];
+
+  /** By leaf id: the last revision that deleted a live row of the leaf, or 0. */
+  private long[] deletedAt = new long[16];
+
+  private final LiveLeaves liveLeaves = new LiveLeaves();
 
   OrderedIndex(KeyOrder keyOrder) {
     this.keyOrder = keyOrder;
@@ -98,13 +111,11 @@ final class OrderedIndex {
   }
 
   /** Adds a row. Its key must not be in the index yet. Writer only. */
-  void insert(byte[] key, int row) {
+  void insert(byte[] key, int row, boolean isLive) {
     long high = word(key, 0);
     long low = word(key, 8);
     long place = find(key, high, low);
-    long before = sequence;
-    SEQUENCE.setOpaque(this, before + 1);
-    VarHandle.storeStoreFence();
+    beginChange();
     int at = directoryPlace(place);
     int slot = slot(place);
     if (counts[order[at]] == LEAF_ROWS) {
@@ -128,7 +139,42 @@ final class OrderedIndex {
       firsts[2 * at] = high;
       firsts[2 * at + 1] = low;
     }
-    SEQUENCE.setRelease(this, before + 2);
+    long live = liveSlots[leaf];
+    long moved = live & (-1L << slot);
+    setLiveSlots(at, (live ^ moved) | moved << 1 | (isLive ? 1L << slot : 0));
+    endChange();
+  }
+
+  /** Notes that a revision deleted the row of a key, or wrote it after a deletion. Writer only. */
+  void setLive(byte[] key, boolean isLive, long revision) {
+    long place = find(key, word(key, 0), word(key, 8));
+    int at = directoryPlace(place);
+    int leaf = order[at];
+    long bit = 1L << slot(place);
+    beginChange();
+    if (!isLive) {
+      deletedAt[leaf] = revision;
+    }
+    setLiveSlots(at, isLive ? liveSlots[leaf] | bit : liveSlots[leaf] & ~bit);
+    endChange();
+  }
+
+  private void setLiveSlots(int at, long live) {
+    int leaf = order[at];
+    boolean wasLive = liveSlots[leaf] != 0;
+    liveSlots[leaf] = live;
+    if (live == 0 || !wasLive) {
+      liveLeaves.set(at, live != 0 ? Long.MAX_VALUE : deletedAt[leaf] - 1);
+    }
+  }
+
+  private void beginChange() {
+    SEQUENCE.setOpaque(this, sequence + 1);
+    VarHandle.storeStoreFence();
+  }
+
+  private void endChange() {
+    SEQUENCE.setRelease(this, sequence + 1);
   }
 
   /** Splits a leaf: all rows after the first {@code keep} move to a new leaf that follows it. */
@@ -149,6 +195,13 @@ final class OrderedIndex {
     firsts[2 * (at + 1)] = prefixes[2 * to];
     firsts[2 * (at + 1) + 1] = prefixes[2 * to + 1];
     leafCount++;
+    long live = liveSlots[leaf];
+    long movedLive = moved == 0 ? 0 : live >>> keep;
+    liveSlots[added] = live;
+    deletedAt[added] = deletedAt[leaf];
+    liveLeaves.split(at);
+    setLiveSlots(at, live ^ movedLive << keep);
+    setLiveSlots(at + 1, movedLive);
   }
 
   private void growIfFull() {
@@ -157,6 +210,8 @@ final class OrderedIndex {
       order = Arrays.copyOf(order, size);
       firsts = Arrays.copyOf(firsts, 2 * size);
       counts = Arrays.copyOf(counts, size);
+      liveSlots = Arrays.copyOf(liveSlots, size);
+      deletedAt = Arrays.copyOf(deletedAt, size);
       rows = Arrays.copyOf(rows, size * LEAF_ROWS);
       prefixes = Arrays.copyOf(prefixes, 2 * size * LEAF_ROWS);
     }
@@ -218,6 +273,66 @@ final class OrderedIndex {
     return before(find(key, word(key, 0), word(key, 8)));
   }
 
+  /** The place of the last row whose key is at most the given one, or {@link #NOWHERE}. */
+  long floor(byte[] key) {
+    long place = find(key, word(key, 0), word(key, 8));
+    return hasKey(place, key) ? place : before(place);
+  }
+
+  /** The place of a key, or {@link #NOWHERE}. */
+  long placeOf(byte[] key) {
+    long place = find(key, word(key, 0), word(key, 8));
+    return hasKey(place, key) ? place : NOWHERE;
+  }
+
+  private boolean hasKey(long place, byte[] key) {
+    return slot(place) < countAt(directoryPlace(place)) && keyOrder.compare(key, row(place)) == 0;
+  }
+
+  /**
+   * The nearest place after or before the given one whose row may be live at a revision, or whose
+   * key is at or beyond a limit; {@link #NOWHERE} if there is none.
+   *
+   * @param limit a key beyond that of the given place; null: no limit
+   */
+  long skipTombstones(long place, byte @Nullable [] limit, long revision, boolean isForward) {
+    long live = nextLive(place, revision, isForward);
+    if (limit == null || live == (isForward ? after(place) : before(place))) {
+      return live;
+    }
+    if (live != NOWHERE) {
+      int limitOrder = keyOrder.compare(limit, row(live));
+      if (isForward ? limitOrder >= 0 : limitOrder <= 0) {
+        return live;
+      }
+    }
+    return isForward ? ceiling(limit) : floor(limit);
+  }
+
+  private long nextLive(long place, long revision, boolean isForward) {
+    int at = directoryPlace(place);
+    long beyond = isForward ? -2L << slot(place) : (1L << slot(place)) - 1;
+    long slots = slotsToRead(at, revision) & beyond;
+    if (slots == 0) {
+      at = liveLeaves.next(at, revision, isForward);
+      if (at == LiveLeaves.NO_LEAF) {
+        return NOWHERE;
+      }
+      slots = slotsToRead(at, revision);
+    }
+    return place(
+        at,
+        isForward
+            ? Long.numberOfTrailingZeros(slots)
+            : LEAF_ROWS - 1 - Long.numberOfLeadingZeros(slots));
+  }
+
+  /** A bit for each row of a leaf that may be live at a revision. */
+  private long slotsToRead(int at, long revision) {
+    int leaf = order[at];
+    return deletedAt[leaf] <= revision ? liveSlots[leaf] : -1L >>> (LEAF_ROWS - counts[leaf]);
+  }
+
   long first() {
     return firstOf(0);
   }
@@ -272,6 +387,9 @@ final class OrderedIndex {
     firsts[0] = 0;
     firsts[1] = 0;
     leafCount = 1;
+    liveSlots[0] = 0;
+    deletedAt[0] = 0;
+    liveLeaves.clear();
   }
 
   /** The approximate number of rows that fit. */
@@ -281,7 +399,8 @@ final class OrderedIndex {
 
   long bytes() {
     return 4L * (order.length + counts.length + rows.length)
-        + 8L * (firsts.length + prefixes.length);
+        + 8L * (firsts.length + prefixes.length + liveSlots.length + deletedAt.length)
+        + liveLeaves.bytes();
   }
 
   /**

@@ -66,6 +66,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   private final Slabs slabs = new Slabs();
   private final HashIndex hashIndex;
   private final OrderedIndex orderedIndex = new OrderedIndex(this);
+  private final ShadowedRanges shadowed = new ShadowedRanges();
   private final OverlayLog log = new OverlayLog();
 
   /** By row: the addresses of the key (upper half) and of the newest version (lower half). */
@@ -75,6 +76,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   private int rowCount = 1;
 
   private int versionCount;
+
+  /** The revision of the newest version. Other threads may read it once the overlay is sealed. */
+  private long lastRevision;
 
   private volatile long bytes;
   private volatile long bytesWhenEmpty;
@@ -115,6 +119,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     slabs.clear();
     hashIndex.clear();
     orderedIndex.clear();
+    shadowed.clear();
     log.clear();
     rowCount = 1;
     versionCount = 0;
@@ -144,6 +149,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       long head = heads[row];
       int version = writeVersion((int) head, born, value, length);
       HEAD.setRelease(heads, row, (head & 0xffffffff00000000L) | (version & 0xffffffffL));
+      if (isDeletion((int) head) != (value == null)) {
+        orderedIndex.setLive(key, value != null, born);
+      }
     } else {
       if (rowCount == heads.length) {
         heads = Arrays.copyOf(heads, Growth.lengthFor(rowCount));
@@ -153,8 +161,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       int version = writeVersion(NONE, born, value, length);
       HEAD.setRelease(heads, row, keyAddress << 32 | (version & 0xffffffffL));
       hashIndex.add(keyHash, row);
-      orderedIndex.insert(key, row);
+      orderedIndex.insert(key, row, value != null);
     }
+    lastRevision = born;
     versionCount++;
     countBytes();
     return row;
@@ -314,9 +323,25 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     return (slab[offset] & 0xff) << 8 | (slab[offset + 1] & 0xff);
   }
 
-  /** A cursor over the rows that are visible at a revision. */
+  /**
+   * A cursor over the rows that are visible at the revision of a snapshot, or over the newest rows
+   * at {@code Long.MAX_VALUE}. Only the writer may ask an overlay that is not sealed for those.
+   */
   OverlayCursor cursor(long revision) {
-    return new OverlayCursor(this, orderedIndex, revision);
+    long since = revision == Long.MAX_VALUE ? lastRevision : revision;
+    return new OverlayCursor(this, orderedIndex, revision, since);
+  }
+
+  /**
+   * A cursor over the rows that were visible at a revision of the history. Its scan records no
+   * shadowed ranges, because the layers below may already lack rows whose versions are not kept.
+   */
+  OverlayCursor historyCursor(long revision) {
+    return new OverlayCursor(this, orderedIndex, revision, TombstoneRun.NOT_RECORDED);
+  }
+
+  ShadowedRanges shadowed() {
+    return shadowed;
   }
 
   /** The changes and stamps, in order of time. */
@@ -338,12 +363,12 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
 
   /** Bytes of memory in use. Any thread. */
   long bytes() {
-    return bytes;
+    return bytes + shadowed.bytes();
   }
 
   /** Bytes of memory that the rows have added. Any thread. */
   long filledBytes() {
-    return bytes - bytesWhenEmpty;
+    return bytes() - bytesWhenEmpty;
   }
 
   /** The share of the limit that the rows have used up; 1 at the limit. Any thread. */

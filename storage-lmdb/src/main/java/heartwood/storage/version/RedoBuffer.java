@@ -2,15 +2,11 @@ package heartwood.storage.version;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the writes of the present revision. Most commands write one to three rows, so a short
- * list is searched row by row. Only a long list gets an index.
+ * list is searched row by row. Only a long list, or one that is scanned, gets an index.
  *
  * <p>Confined to the apply thread.
  */
@@ -20,6 +16,9 @@ final class RedoBuffer {
 
   /** The memory overhead of a row in addition to its key and value, here and in the overlay. */
   private static final int ROW_BYTES = 128;
+
+  /** The buffer has one version of each row, so its index and its scans all use this revision. */
+  private static final long ANY_REVISION = 1;
 
   private byte[][] keys = new byte[16][];
 
@@ -42,8 +41,11 @@ final class RedoBuffer {
   private int rowCount;
   private long bytes;
 
-  /** Maps keys to places; null while there are few rows. */
-  private @Nullable NavigableMap<byte[], Integer> index;
+  /** The places in key order. Invariant: has every row if {@link #isIndexed}, otherwise none. */
+  private OrderedIndex index = newIndex();
+
+  private boolean isIndexed;
+  private final ShadowedRanges shadowed = new ShadowedRanges();
 
   int rowCount() {
     return rowCount;
@@ -89,8 +91,9 @@ final class RedoBuffer {
 
   /** The place of a key, or -1 if the revision has not written it. */
   int find(byte[] key) {
-    if (index != null) {
-      return index.getOrDefault(key, -1);
+    if (isIndexed) {
+      long found = index.placeOf(key);
+      return found == OrderedIndex.NOWHERE ? -1 : index.row(found);
     }
     for (int i = 0; i < rowCount; i++) {
       if (Arrays.equals(keys[i], key)) {
@@ -127,12 +130,20 @@ final class RedoBuffer {
     if (at < 0) {
       at = add(key);
       isFormerKept[at] = keepsFormer;
+      if (isIndexed) {
+        index.insert(key, at, value != null);
+      }
+    } else if (isIndexed && (values[at] == null) != (value == null)) {
+      index.setLive(key, value != null, ANY_REVISION);
     }
     bytes += lengthOf(value) - lengthOf(values[at]);
     values[at] = value;
     operations[at] = operation;
     isVoid[at] = false;
     isForgotten[at] = false;
+    if (!isIndexed && rowCount > INDEX_ABOVE_ROWS) {
+      indexAll();
+    }
     return at;
   }
 
@@ -152,11 +163,6 @@ final class RedoBuffer {
       operations = Arrays.copyOf(operations, at * 2);
     }
     keys[at] = key;
-    if (index != null) {
-      index.put(key, at);
-    } else if (rowCount > INDEX_ABOVE_ROWS) {
-      index = indexOfAll();
-    }
     return at;
   }
 
@@ -168,82 +174,66 @@ final class RedoBuffer {
       isForgotten = new boolean[16];
       isFormerKept = new boolean[16];
       operations = new int[16];
+      index = newIndex();
     } else {
       Arrays.fill(keys, 0, rowCount, null);
       Arrays.fill(values, 0, rowCount, null);
     }
     rowCount = 0;
     bytes = 0;
-    index = null;
+    if (isIndexed) {
+      isIndexed = false;
+      index.clear();
+      shadowed.clear();
+    }
   }
 
   /** The present rows in key order. No row may be written while it is used. */
   RowSource sorted(long born) {
-    return new Sorted(index == null ? indexOfAll() : index, born);
-  }
-
-  private NavigableMap<byte[], Integer> indexOfAll() {
-    NavigableMap<byte[], Integer> all = new TreeMap<>(Arrays::compareUnsigned);
-    for (int i = 0; i < rowCount; i++) {
-      all.put(keys[i], i);
+    if (!isIndexed) {
+      indexAll();
     }
-    return all;
+    return new Sorted(born);
   }
 
-  private final class Sorted implements RowSource {
-    private final NavigableMap<byte[], Integer> places;
-    private final long born;
-    private Map.@Nullable Entry<byte[], Integer> present;
+  private void indexAll() {
+    for (int i = 0; i < rowCount; i++) {
+      index.insert(keys[i], i, values[i] != null);
+    }
+    isIndexed = true;
+  }
 
-    Sorted(NavigableMap<byte[], Integer> places, long born) {
-      this.places = places;
+  private OrderedIndex newIndex() {
+    return new OrderedIndex((key, at) -> Arrays.compareUnsigned(key, keys[at]));
+  }
+
+  /** A void row counts as a tombstone here. The layers below have no live row with its key. */
+  private final class Sorted extends IndexCursor {
+    private final long born;
+
+    Sorted(long born) {
+      super(index, ANY_REVISION);
       this.born = born;
     }
 
     @Override
-    public boolean seek(byte[] key) {
-      present = places.ceilingEntry(key);
-      return toReal(true);
+    byte[] keyBytes(int at) {
+      return keys[at];
     }
 
     @Override
-    public boolean seekBefore(byte[] key) {
-      present = key.length == 0 ? places.lastEntry() : places.lowerEntry(key);
-      return toReal(false);
-    }
-
-    @Override
-    public boolean next() {
-      present = places.higherEntry(present().getKey());
-      return toReal(true);
-    }
-
-    @Override
-    public boolean previous() {
-      present = places.lowerEntry(present().getKey());
-      return toReal(false);
-    }
-
-    private boolean toReal(boolean isForward) {
-      while (present != null && isVoid[present.getValue()]) {
-        byte[] key = present.getKey();
-        present = isForward ? places.higherEntry(key) : places.lowerEntry(key);
-      }
-      return present != null;
-    }
-
-    private Map.Entry<byte[], Integer> present() {
-      return Objects.requireNonNull(present, "the source is at its end");
+    TombstoneRun newRun() {
+      return new TombstoneRun(shadowed, ANY_REVISION, ANY_REVISION);
     }
 
     @Override
     public ByteBuffer key() {
-      return ByteBuffer.wrap(present().getKey()).asReadOnlyBuffer();
+      return ByteBuffer.wrap(keys[row()]).asReadOnlyBuffer();
     }
 
     @Override
     public boolean isDeletion() {
-      return values[present().getValue()] == null;
+      return values[row()] == null;
     }
 
     @Override
@@ -253,14 +243,11 @@ final class RedoBuffer {
 
     @Override
     public ByteBuffer value() {
-      byte[] value = values[present().getValue()];
+      byte[] value = values[row()];
       if (value == null) {
         throw new IllegalStateException("the row is deleted");
       }
       return ByteBuffer.wrap(value).asReadOnlyBuffer();
     }
-
-    @Override
-    public void close() {}
   }
 }

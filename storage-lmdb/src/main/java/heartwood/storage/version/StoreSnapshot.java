@@ -36,6 +36,11 @@ public final class StoreSnapshot implements ReadTxn, AutoCloseable {
     return past;
   }
 
+  /** See {@link VersionedStore#scanSteps}. */
+  long scanSteps() {
+    return layers.scanSteps();
+  }
+
   @Override
   public @Nullable Row get(byte[] key) {
     return layers.get(key);

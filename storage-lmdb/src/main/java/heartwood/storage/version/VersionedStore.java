@@ -642,6 +642,15 @@ public final class VersionedStore implements Store {
     return bytes;
   }
 
+  /**
+   * How often the apply thread's scans have moved a layer, by one row or by a seek. It includes the
+   * work for tombstones, so it differs between nodes: no replicated decision may depend on it.
+   * Apply thread.
+   */
+  public long scanSteps() {
+    return layers.scanSteps();
+  }
+
   /** How many checkpoints were written since the state was opened. Any thread. */
   public long checkpointCount() {
     return driver.checkpointCount();
