@@ -161,10 +161,7 @@ final class FieldExpiries {
     }
   }
 
-  /**
-   * The raw key where scans start: that of the first expiry. An earlier start would only step over
-   * deleted keys.
-   */
+  /** The raw key where scans start: that of the first expiry. */
   private byte[] begin() {
     return KeyLayout.fieldExpiryPosition(entry.objectId(), entry.firstElementExpiry());
   }

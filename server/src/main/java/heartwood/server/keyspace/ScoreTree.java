@@ -26,10 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScoreTree {
   /*
-   * Why not a row for each member, with the score in its key? A member whose score changes would
-   * leave a dead key behind each time, and a scan has to step over all of them until the next
-   * checkpoint. A counter in a leaderboard, or a queue by time, leaves hundreds of thousands. Here
-   * rows have stable keys and are never scanned.
+   * Why not a row for each member, with the score in its key? Finding a rank would then mean
+   * counting rows. Here each node knows how many members are below it.
    *
    * Each change keeps the old version of the rows that it writes, so rows that change often are
    * small: a leaf, and a row of counts for each level above it. A million members need three such

@@ -25,12 +25,12 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   0       1      1 if the set ever had a member that is no integer, for OBJECT ENCODING
- *   1       4      members removed since the set got its object id
+ *   1       4      below cluster version 3: members removed since the set got its object id
  * </pre>
  *
- * <p>A scan steps over the keys of removed members until the next checkpoint. So a set that has
- * lost many more members than it still holds gets a new object id, and its members are rewritten
- * under the new id.
+ * <p>A removed member leaves a tombstone, which the store's cursor skips. Below cluster version 3
+ * the set avoids tombstones itself, and replayed entries must do the same: a set that has lost many
+ * more members than it still holds is rewritten under a new object id.
  */
 public final class SetValue {
   private static final int FORMAT = 1 << 4;
@@ -119,7 +119,7 @@ public final class SetValue {
       keyspace.writer().removeEmptied(entry);
       return true;
     }
-    int removed = removedCount() + 1;
+    int removed = keyspace.rules() >= 3 ? 0 : removedCount() + 1;
     if (removed > MAX_REMOVED && removed > MAX_REMOVED_A_MEMBER * entry.size()) {
       moveToNewObject();
       removed = 0;

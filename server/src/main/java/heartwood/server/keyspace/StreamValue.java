@@ -115,7 +115,7 @@ public final class StreamValue {
    */
   public void forEach(
       StreamId from, StreamId to, boolean isReverse, Predicate<StreamEntry> visitor) {
-    // Only keys of removed entries exist outside these bounds. A scan would step over each one.
+    // No entry exists outside these bounds.
     StreamId first = head.first().isAfter(from) ? head.first() : from;
     StreamId last = to.isAfter(head.last) ? head.last : to;
     if (size() == 0 || first.isAfter(last)) {

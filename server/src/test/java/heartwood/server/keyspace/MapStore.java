@@ -88,9 +88,7 @@ public final class MapStore implements Store {
     deadKeys = new TreeSet<>(Arrays::compareUnsigned);
   }
 
-  /**
-   * How many deleted keys lay within the bounds of forward scans. A real store steps over those.
-   */
+  /** How many deleted keys lay within the bounds of forward scans. */
   public long deadKeysScanned() {
     return deadKeysScanned;
   }

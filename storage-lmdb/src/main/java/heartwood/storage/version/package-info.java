@@ -19,6 +19,9 @@
  *
  * <p>Once the sealed overlay is written, it serves as a cache for {@code get} until the next seal.
  *
+ * <p>A deleted row is a tombstone in its layer until the checkpoint. {@link
+ * heartwood.storage.version.MergeCursor} explains how a scan skips runs of them.
+ *
  * <p>Knows revisions, not Redis, not Raft, not LMDB. Threads: the apply thread writes and reads;
  * one checkpoint thread writes the tables. Any number of readers work at a fixed revision, each
  * with a {@link heartwood.storage.version.StoreSnapshot} that the apply thread has taken. A

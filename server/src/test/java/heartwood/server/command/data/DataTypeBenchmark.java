@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * Leaves its files in the directory.
  *
  * <pre>
- *   DataTypeBenchmark DIR list|zset|stream|queues|churn ...
+ *   DataTypeBenchmark DIR list|zset|stream|queues ...
  * </pre>
  */
 final class DataTypeBenchmark implements AutoCloseable {
@@ -60,7 +60,6 @@ final class DataTypeBenchmark implements AutoCloseable {
           case "zset" -> benchmark.sortedSet();
           case "stream" -> benchmark.stream();
           case "queues" -> benchmark.queues();
-          case "churn" -> benchmark.churn();
           default -> throw new IllegalArgumentException(args[i]);
         }
       }
@@ -137,16 +136,6 @@ final class DataTypeBenchmark implements AutoCloseable {
     run("DEL k");
   }
 
-  /** One field and one pending entry stay, while many others come and go. */
-  private void churn() {
-    run("XADD k 1 job v;XGROUP CREATE k g 0;XREADGROUP GROUP g c STREAMS k >");
-    for (int i = 0; i < JOBS; i++) {
-      run("XADD k " + id(i) + " job v;" + consume(i));
-    }
-
-    measure("XPENDING", 200, i -> "XPENDING k g - + 10");
-  }
-
   /** Builds the same value here, without a past, and in Redis. */
   private void fill(int elements, int elementsACommand, IntFunction<String> command) {
     try (RealRedis redis = RealRedis.start()) {
@@ -170,21 +159,17 @@ final class DataTypeBenchmark implements AutoCloseable {
   }
 
   private void measure(String name, IntFunction<String> command) {
-    measure(name, COMMANDS_A_ROUND, command);
-  }
-
-  private void measure(String name, int count, IntFunction<String> command) {
     double[] micros = new double[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
       byte[][][] commands =
-          IntStream.range(round * count, (round + 1) * count)
+          IntStream.range(round * COMMANDS_A_ROUND, (round + 1) * COMMANDS_A_ROUND)
               .mapToObj(i -> words(command.apply(i)))
               .toArray(byte[][][]::new);
       long begin = cpuNanos();
       for (byte[][] each : commands) {
         call(each);
       }
-      micros[round] = (cpuNanos() - begin) / 1e3 / count;
+      micros[round] = (cpuNanos() - begin) / 1e3 / COMMANDS_A_ROUND;
     }
     Arrays.sort(micros);
     System.out.printf(Locale.ROOT, "%-24s %8.1f microseconds%n", name, micros[ROUNDS / 2]);

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What sets and sorted sets leave in the store, and what commands on them cost it. */
@@ -21,10 +22,11 @@ class SetLayoutTest {
     return server.call(CommandLine.parse(line));
   }
 
-  /** A set that loses many members moves to new objects, whose rows the sweep must find. */
+  /** Below version 3 such a set moves to new objects, whose rows the sweep must find. */
   @ParameterizedTest
   @ValueSource(strings = {"SREM", "SPOP"})
   void everyRowOfASetThatShrinksIsSwept(String command) {
+    server.store.rules = 2;
     server.sweepRows = 0;
     String members =
         IntStream.range(0, 1000).mapToObj(i -> "m" + i).collect(Collectors.joining(" "));
@@ -45,6 +47,21 @@ class SetLayoutTest {
             .collect(Collectors.toSet());
     objects.removeAll(dead);
     assertThat(objects).hasSize(command.equals("SPOP") ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 2", "3, 1"})
+  void onlyBelowVersion3DoesChurnRewriteASet(int clusterVersion, int objectCount) {
+    server.store.rules = clusterVersion;
+    server.sweepRows = 0;
+    call("SADD s kept");
+
+    for (int i = 0; i < 101; i++) {
+      call("SADD s m");
+      call("SREM s m");
+    }
+
+    assertThat(server.store.rowsOf((byte) 3)).isEqualTo(objectCount);
   }
 
   @Test
