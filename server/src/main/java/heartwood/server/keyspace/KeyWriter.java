@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.WriteTxn;
 import java.util.ArrayList;
@@ -37,6 +38,9 @@ public final class KeyWriter {
   /** Directory rows that may have too many old versions. */
   private final List<byte[]> grown = new ArrayList<>();
 
+  /** Objects that the current revision has created and then dropped. */
+  private final List<Long> temporary = new ArrayList<>();
+
   private @Nullable BusiestKeys busiestKeys;
 
   private long writeCount;
@@ -56,6 +60,27 @@ public final class KeyWriter {
   void begin() {
     writeCount = 0;
     writtenBytes = 0;
+    temporary.clear();
+  }
+
+  /**
+   * Frees the rows of values that this revision has created and dropped again, since no read can
+   * ever see them. Called between two inner commands, when no value is open.
+   */
+  void freeTemporaryValues() {
+    for (int i = 0; i < temporary.size(); i++) {
+      long objectId = temporary.get(i);
+      List<byte[]> rawKeys = new ArrayList<>();
+      WriteTxn txn = keyspace.writes();
+      try (Cursor rows =
+          txn.scan(KeyLayout.objectPosition(objectId), KeyLayout.objectPosition(objectId + 1))) {
+        while (rows.next()) {
+          rawKeys.add(KeyLayout.bytes(rows.key()));
+        }
+      }
+      rawKeys.forEach(txn::delete);
+    }
+    temporary.clear();
   }
 
   /** Writes the rest of a command's changes. The next command may belong to the same revision. */
@@ -202,6 +227,10 @@ public final class KeyWriter {
     if (entry.storedObjectId != entry.objectId()) {
       if (entry.storedObjectId != KeyEntry.NO_OBJECT) {
         queueDead(txn, entry, exclusion);
+        if (entry.storedObjectId >= keyspace.state().nextObjectId().kept()
+            && keyspace.meter().isOn()) {
+          temporary.add(entry.storedObjectId);
+        }
       }
       entry.storedObjectId = entry.objectId();
     }

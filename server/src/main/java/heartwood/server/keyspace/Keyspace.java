@@ -157,7 +157,7 @@ public final class Keyspace {
     }
     reads = txn;
     writes = writeTxn == null ? null : new MeteredTxn(writeTxn, meter);
-    meter.stop();
+    meter.begin(writeTxn != null);
     context = commandContext;
     clock.begin(commandContext);
     random.begin(commandContext);
@@ -186,6 +186,7 @@ public final class Keyspace {
   public void beginInner(int operation) {
     writer.flush();
     if (writes != null) {
+      writer.freeTemporaryValues();
       writes.operation(operation);
     }
   }
@@ -484,6 +485,7 @@ public final class Keyspace {
     then.budget.limitRows(budget.maxRowsOfViews());
     then.loadPast(this, view, revision);
     then.begin(view, new CommandContext(stampMillis, 0, revision));
+    then.meter.beginViewOf(meter);
     then.databases.select(databases.selected());
     return then;
   }

@@ -17,6 +17,11 @@ public final class KeyspaceChanges {
   /** The author of a change that is not attributed to a client. */
   public static final long NO_AUTHOR = 0;
 
+  /** The memory for the keys of one revision. If more have changed, all keys are invalidated. */
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+  private static final int KEY_BYTES = 128;
+
   /** Gets the changes of committed revisions. Called on the keyspace's thread. */
   public interface Listener {
     /** Whether any client uses client-side caching. */
@@ -36,6 +41,7 @@ public final class KeyspaceChanges {
   private @Nullable Listener listener;
   private final Set<ByteBuffer> keys = new LinkedHashSet<>();
   private WrittenKeys written = new WrittenKeys();
+  private long bytes;
   private boolean areAll;
   private long author = NO_AUTHOR;
 
@@ -59,14 +65,24 @@ public final class KeyspaceChanges {
   void add(byte[] key) {
     written.add(key);
     Listener present = listener;
-    if (present != null && present.isWanted()) {
-      keys.add(ByteBuffer.wrap(key));
+    if (present != null && present.isWanted() && !areAll) {
+      if (keys.add(ByteBuffer.wrap(key))) {
+        bytes += KEY_BYTES + key.length;
+      }
+      if (bytes > MAX_BYTES) {
+        invalidateAll();
+      }
     }
   }
 
   /** Records that a database was flushed or swapped. */
   void addAll() {
     written.addAll();
+    invalidateAll();
+  }
+
+  private void invalidateAll() {
+    keys.clear();
     areAll = true;
   }
 
@@ -82,6 +98,7 @@ public final class KeyspaceChanges {
 
   void discard() {
     keys.clear();
+    bytes = 0;
     areAll = false;
     author = NO_AUTHOR;
   }

@@ -17,6 +17,9 @@ public sealed interface KeyspaceEvent {
   @SuppressWarnings("ArrayRecordComponent")
   record Published(boolean isSharded, byte[] channel, byte[] message) implements KeyspaceEvent {}
 
+  /** The revision has emitted more keyspace notifications than this node can hold. */
+  record Overflow() implements KeyspaceEvent {}
+
   /** Gets the events of each revision once it is committed. Called on the keyspace's thread. */
   @FunctionalInterface
   interface Listener {

@@ -17,7 +17,16 @@ import org.jspecify.annotations.Nullable;
  * is no listener, for example while a node applies old entries after its start.
  */
 public final class KeyspaceEvents {
+  /**
+   * The memory for the keyspace notifications of one revision. Nodes may collect different ones, so
+   * these cannot count against the command's budget.
+   */
+  private static final long MAX_KEY_EVENT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  private static final int EVENT_BYTES = 64;
+
   private final Keyspace keyspace;
+  private long keyEventBytes;
   private Set<KeyEventClass> wanted = EnumSet.noneOf(KeyEventClass.class);
   private KeyspaceEvent.@Nullable Listener listener;
   private List<KeyspaceEvent> events = new ArrayList<>();
@@ -55,8 +64,7 @@ public final class KeyspaceEvents {
   /** Records an event for a key. */
   public void ofKey(KeyEventClass kind, String name, KeyEntry entry) {
     if (isWanted(kind)) {
-      int database = keyspace.databases().numberOf(entry.counts);
-      events.add(new KeyspaceEvent.OfKey(kind, name, database, entry.key));
+      ofKey(kind, name, keyspace.databases().numberOf(entry.counts), entry.key);
     }
   }
 
@@ -71,13 +79,18 @@ public final class KeyspaceEvents {
 
   /** Records an event for a key of the given database. */
   public void ofKey(KeyEventClass kind, String name, int database, byte[] key) {
-    if (isWanted(kind)) {
+    if (isWanted(kind) && keyEventBytes <= MAX_KEY_EVENT_BYTES) {
+      keyEventBytes += EVENT_BYTES + key.length;
       events.add(new KeyspaceEvent.OfKey(kind, name, database, key));
+      if (keyEventBytes > MAX_KEY_EVENT_BYTES) {
+        events.add(new KeyspaceEvent.Overflow());
+      }
     }
   }
 
   /** Publishes a message when the revision is committed. The arrays must not change afterwards. */
   public void publish(boolean isSharded, byte[] channel, byte[] message) {
+    keyspace.meter().hold((long) EVENT_BYTES + channel.length + message.length);
     if (listener != null) {
       events.add(new KeyspaceEvent.Published(isSharded, channel, message));
     }
@@ -85,6 +98,7 @@ public final class KeyspaceEvents {
 
   void keep() {
     sharedBefore = shared;
+    keyEventBytes = 0;
     KeyspaceEvent.Listener present = listener;
     if (events.isEmpty()) {
       return;
@@ -98,6 +112,7 @@ public final class KeyspaceEvents {
 
   void discard() {
     shared = sharedBefore;
+    keyEventBytes = 0;
     events.clear();
   }
 }

@@ -24,6 +24,11 @@ public final class LargeChangeException extends RuntimeException {
             + " MB of memory (command-budget), nothing was written");
   }
 
+  /** Only one node runs a read, so its own memory is the limit. */
+  static LargeChangeException overReadLimit() {
+    return new LargeChangeException("ERR the reply is too large for this node's memory");
+  }
+
   static LargeChangeException entryIsFull() {
     return new LargeChangeException(
         "OOM too many large writes at the same time, the command was not executed: send it again");

@@ -46,6 +46,9 @@ final class MemberScan {
     }
   }
 
+  /** The memory for remembering a drawn element, besides its raw key. */
+  private static final int SEEN_BYTES = 128;
+
   private final Keyspace keyspace;
   private final long objectId;
   private final byte kind;
@@ -116,6 +119,7 @@ final class MemberScan {
     while (seen.size() < count) {
       CopiedRow row = thrown(size);
       if (seen.add(row.rawKey)) {
+        keyspace.meter().collect(SEEN_BYTES + (long) row.rawKey.remaining());
         row.visit(visitor);
       }
     }
@@ -146,7 +150,11 @@ final class MemberScan {
       return;
     }
     List<CopiedRow> rows = new ArrayList<>((int) size);
-    all((rawKey, value) -> rows.add(copy(rawKey, value)));
+    all(
+        (rawKey, value) -> {
+          keyspace.meter().collect(value.remaining());
+          rows.add(copy(rawKey, value));
+        });
     for (long i = 0; i < count; i++) {
       rows.get((int) keyspace.random().next(rows.size())).visit(visitor);
     }

@@ -42,6 +42,9 @@ public final class RevisionMeter {
   /** The largest budget that this node's heap allows. It differs between nodes. */
   private long affordableBytes = Long.MAX_VALUE / 2;
 
+  /** The largest array that a read may allocate. No limit in a write that is not metered. */
+  private long maxReadBytes;
+
   /** The rows of the earlier commands of the current entry. */
   private long entryBytes;
 
@@ -81,6 +84,17 @@ public final class RevisionMeter {
   /** The most memory that one command may hold. */
   public long budgetBytes() {
     return budgetBytes;
+  }
+
+  /** Begins a revision or a read. Nothing is metered until {@link #start}. */
+  void begin(boolean isWrite) {
+    stop();
+    maxReadBytes = isWrite ? Long.MAX_VALUE : affordableBytes;
+  }
+
+  /** Begins a view of the past. Inside a write, its limit must be the same on every node. */
+  void beginViewOf(RevisionMeter outer) {
+    maxReadBytes = outer.rows != null ? budgetBytes : outer.maxReadBytes;
   }
 
   /**
@@ -151,6 +165,19 @@ public final class RevisionMeter {
   /** Releases what was collected since {@link #collectedBytes} returned this mark. */
   public void dropCollectedSince(long mark) {
     collectedBytes = mark;
+  }
+
+  /**
+   * Checks that there is memory for a large array that the command needs for a moment. Also limits
+   * a read, by this node's memory.
+   */
+  public void requireFree(long bytes) {
+    if (rows != null) {
+      hold(bytes);
+      release(bytes);
+    } else if (bytes > maxReadBytes) {
+      throw LargeChangeException.overReadLimit();
+    }
   }
 
   /**

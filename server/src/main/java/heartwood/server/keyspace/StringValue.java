@@ -77,6 +77,7 @@ public final class StringValue {
   /** Copies a range of bytes, which must be within the string. */
   public byte[] range(long from, int length) {
     willRead(length);
+    keyspace.meter().requireFree(length);
     byte[] target = new byte[length];
     if (!entry.hasObject()) {
       entry.copyPayload((int) from, target, 0, length);

@@ -71,6 +71,34 @@ class BoundedReplySink extends ByteBufReplySink {
     }
   }
 
+  @Override
+  public void simpleString(String text) {
+    if (hasRoom(ByteBufUtil.utf8MaxBytes(text))) {
+      super.simpleString(text);
+    }
+  }
+
+  @Override
+  public void error(String message) {
+    if (message.equals(TOO_LARGE) || hasRoom(ByteBufUtil.utf8MaxBytes(message))) {
+      super.error(message);
+    }
+  }
+
+  @Override
+  public void integer(long value) {
+    if (hasRoom(0)) {
+      super.integer(value);
+    }
+  }
+
+  @Override
+  public void array(int count) {
+    if (hasRoom(0)) {
+      super.array(count);
+    }
+  }
+
   /**
    * Makes room by doubling the buffer, or returns false at the limit. By itself the buffer would
    * grow in steps of a few megabytes, and copy everything at each step.

@@ -29,6 +29,10 @@ public final class Outboxes implements Replies {
   /** An outbox above this size is sent before the batch ends. */
   private static final int MAX_BYTES = 1 << 20;
 
+  /** A reply that fits the command budget also fits after the earlier replies of its outbox. */
+  private static final int MAX_BUFFER_BYTES =
+      (int) Math.min(Integer.MAX_VALUE - 64, MemoryBounds.MAX_REPLY_BYTES + 2L * MAX_BYTES);
+
   private static final int INITIAL_BYTES = 16 * 1024;
   private static final int INITIAL_RUNS = 64;
 
@@ -272,7 +276,7 @@ public final class Outboxes implements Replies {
     Outbox(@Nullable SpareOutboxes home, int initialBytes, int initialRuns) {
       this.home = home;
       bytes = Unpooled.buffer(initialBytes);
-      sink = new BoundedReplySink(bytes, MemoryBounds.MAX_REPLY_BYTES);
+      sink = new BoundedReplySink(bytes, MAX_BUFFER_BYTES);
       clients = new NettyClient[initialRuns];
       ends = new int[initialRuns];
       operations = new int[initialRuns];

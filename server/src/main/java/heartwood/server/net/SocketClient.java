@@ -106,6 +106,7 @@ final class SocketClient extends NettyClient implements Connection {
     this.handler = handler;
     this.statistics = statistics;
     state.subscriptions().receiver(push -> push(push.bytes(), () -> send(push)));
+    state.subscriptions().lossListener(() -> cut("one command caused too many notifications"));
     state
         .tracking()
         .receiver(

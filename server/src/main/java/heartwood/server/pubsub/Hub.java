@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * thread delivers. Thread-safe.
  */
 public final class Hub {
+  /** How the channels of all keyspace notifications begin. */
+  private static final String NOTIFICATION_PREFIX = "__key";
+
   /** The subscribers of one name. Invariant: not empty while it is in the map. */
   private static final class Audience {
     final Set<Subscriptions> clients = ConcurrentHashMap.newKeySet();
@@ -94,6 +97,26 @@ public final class Hub {
                 }
               });
     }
+  }
+
+  /** Disconnects the clients that may have missed keyspace notifications, so that they know. */
+  void onNotificationsLost() {
+    of(ChannelKind.CHANNEL).forEach((name, audience) -> maybeDisconnect(name, audience, false));
+    of(ChannelKind.PATTERN).forEach((name, audience) -> maybeDisconnect(name, audience, true));
+  }
+
+  /** A pattern may match notifications unless its literal start differs from their prefix. */
+  private static void maybeDisconnect(ByteBuffer name, Audience audience, boolean isPattern) {
+    for (int i = 0; i < NOTIFICATION_PREFIX.length(); i++) {
+      int letter = i < name.remaining() ? name.get(name.position() + i) : -1;
+      if (isPattern && "*?[\\".indexOf(letter) >= 0) {
+        break;
+      }
+      if (letter != NOTIFICATION_PREFIX.charAt(i)) {
+        return;
+      }
+    }
+    audience.clients.forEach(Subscriptions::onMessagesLost);
   }
 
   private static ChannelKind kindOf(Message message) {

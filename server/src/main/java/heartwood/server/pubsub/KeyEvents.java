@@ -40,6 +40,8 @@ public final class KeyEvents implements KeyspaceEvent.Listener {
         exchange
             .hub()
             .deliver(new Message(published.isSharded(), published.channel(), published.message()));
+      } else {
+        exchange.hub().onNotificationsLost();
       }
     }
   }

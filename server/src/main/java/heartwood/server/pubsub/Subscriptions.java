@@ -19,12 +19,24 @@ public final class Subscriptions {
   private volatile int patternCount;
   private volatile int shardCount;
   private volatile Consumer<Push> receiver = push -> {};
+  private volatile Runnable lossListener = () -> {};
 
   /**
    * @param newReceiver gets what the client is sent, on any thread. It must not block
    */
   public void receiver(Consumer<Push> newReceiver) {
     receiver = newReceiver;
+  }
+
+  /**
+   * @param listener is called on any thread when messages for the client were lost
+   */
+  public void lossListener(Runnable listener) {
+    lossListener = listener;
+  }
+
+  void onMessagesLost() {
+    lossListener.run();
   }
 
   /** Sends something to the client. Any thread. */

@@ -397,12 +397,16 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Blocks until the running checkpoint has made room. */
   private void awaitRoom() {
     VersionedStore store = state.store();
+    store.refresh(); // A checkpoint that has ended frees its overlay, and the next one may begin.
     if (!store.isFull()) {
       return;
     }
     long began = System.nanoTime();
     while (store.isFull()) {
       LockSupport.parkNanos(ROOM_CHECK_NANOS);
+      if (!store.isFull()) {
+        store.refresh();
+      }
     }
     counters.onCheckpointWait(System.nanoTime() - began);
   }

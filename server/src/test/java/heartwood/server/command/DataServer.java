@@ -145,6 +145,15 @@ public final class DataServer implements Server {
     maybeEndEntry();
   }
 
+  /** Sets the memory that one command may hold, as an entry of the leader does. */
+  public void setBudget(long bytes) {
+    try (WriteTxn txn = present.write(++revision)) {
+      keyspace.meter().writeBudget(txn, bytes);
+      txn.commit();
+    }
+    endEntry();
+  }
+
   private void maybeEndEntry() {
     if (!isEntryEndedByCaller) {
       endEntry();

@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DispatchRig implements NodeListener {
   private static final NodeId SELF = new NodeId(1);
-  private static final NodeId PEER = new NodeId(2);
-  private static final NodeId RIVAL = new NodeId(3);
+  static final NodeId PEER = new NodeId(2);
+  static final NodeId RIVAL = new NodeId(3);
   private static final int UNKNOWN_AFTER_TICKS = 150;
   private static final int MAX_TICKS = 100;
   static final int OVERLAY_BYTES = 1 << 24;

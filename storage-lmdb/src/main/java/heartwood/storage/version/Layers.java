@@ -242,10 +242,14 @@ final class Layers {
     spare = null;
   }
 
-  /** Renews the view of the tables, which contain the sealed overlay now. */
-  void adoptCheckpoint() {
+  /**
+   * Renews the view of the tables, which contain the sealed overlay now.
+   *
+   * @param maxKeptBytes a larger overlay is not reused, because it would keep all its memory
+   */
+  void adoptCheckpoint(long maxKeptBytes) {
     renew();
-    written = sealed;
+    written = sealed != null && sealed.bytes() <= maxKeptBytes ? sealed : null;
     sealed = null;
     if (written != null && written.hasOversizedValue()) {
       clearWritten(); // Keeping its rows would cost extra memory.

@@ -64,6 +64,11 @@ final class RedoBuffer {
     return values[at];
   }
 
+  /** Frees a value that has been committed. Only {@link #clear} may follow for this row. */
+  void dropValue(int at) {
+    values[at] = null;
+  }
+
   /** Whether the row must be ignored: the revision created and deleted it. */
   boolean isVoid(int at) {
     return isVoid[at];

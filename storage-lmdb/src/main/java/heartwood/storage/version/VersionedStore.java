@@ -43,6 +43,9 @@ public final class VersionedStore implements Store {
   /** The newest version of the {@link #rules} that this program knows. */
   public static final int LAST_RULES = 3;
 
+  /** A written overlay that is this much above its half of the limit is not kept for reuse. */
+  private static final long MAX_KEPT_EXCESS_BYTES = 16 << 20;
+
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;
 
@@ -293,6 +296,7 @@ public final class VersionedStore implements Store {
       } else if (key[0] == kinds.floors() && value != null && isUrgentFloor(value)) {
         isCheckpointWanted = true; // The versions below this floor must leave the disk soon.
       }
+      writes.dropValue(i); // A large revision must not be in memory twice.
       wrote = true;
     }
     if (wrote) {
@@ -465,11 +469,13 @@ public final class VersionedStore implements Store {
     applied = now;
     isInsideEntry = false;
     maybeAdopt();
-    View old = view;
-    if (old.checkpoint == null
-        && (isCheckpointWanted || old.active.bytes() >= overlayLimitBytes / 2)) {
+    if (view.checkpoint == null && (isCheckpointWanted || isHalfFull())) {
       seal(now);
     }
+  }
+
+  private boolean isHalfFull() {
+    return view.active.bytes() >= overlayLimitBytes / 2;
   }
 
   private void require(boolean condition, String complaint, Applied now) {
@@ -494,7 +500,7 @@ public final class VersionedStore implements Store {
     View old = view;
     long version = driver.tablesVersion();
     if (old.checkpoint != null && old.checkpoint.isWritten()) {
-      layers.adoptCheckpoint();
+      layers.adoptCheckpoint(overlayLimitBytes / 2 + MAX_KEPT_EXCESS_BYTES);
       view = new View(old.active, null);
       seenTablesVersion = version;
     } else if (old.checkpoint == null && version != seenTablesVersion) {
@@ -512,7 +518,8 @@ public final class VersionedStore implements Store {
     maybeAdopt();
     boolean isBetweenEntries = !isInsideEntry && !isWriting;
     boolean isWorthwhile = isCheckpointWanted && durable().index() < applied.index();
-    if (isBetweenEntries && isWorthwhile && view.checkpoint == null) {
+    boolean isOverdue = isHalfFull() && durable().index() < applied.index();
+    if (isBetweenEntries && (isWorthwhile || isOverdue) && view.checkpoint == null) {
       seal(applied);
     }
   }

@@ -150,6 +150,15 @@ public final class ClusterRig implements AutoCloseable {
     process(node).start();
   }
 
+  /**
+   * Starts a killed or stopped node with its data and more flags, such as another heap. They stay
+   * for its later starts. Does not wait for it.
+   */
+  public void restartWith(int node, String... moreFlags) {
+    process(node).addFlags(List.of(moreFlags));
+    restart(node);
+  }
+
   // ---- Observation ----
 
   /** The data directory of a node, which may be running or not. */

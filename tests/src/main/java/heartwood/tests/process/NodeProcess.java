@@ -30,14 +30,19 @@ final class NodeProcess {
 
   private final MemberAddress address;
   private final Path logFile;
-  private final List<String> command;
+  private final List<String> flags;
   private @Nullable Process process;
   private boolean isPaused;
 
   NodeProcess(MemberAddress address, Path logFile, List<String> flags) {
     this.address = address;
     this.logFile = logFile;
-    this.command = command(flags);
+    this.flags = new ArrayList<>(flags);
+  }
+
+  /** Adds flags for the next starts. Of two heap sizes, the JVM takes the later one. */
+  void addFlags(List<String> more) {
+    flags.addAll(more);
   }
 
   private static List<String> command(List<String> flags) {
@@ -71,7 +76,7 @@ final class NodeProcess {
     try {
       PrivateFiles.createIfMissing(logFile);
       process =
-          new ProcessBuilder(command)
+          new ProcessBuilder(command(flags))
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(log))
               .start();

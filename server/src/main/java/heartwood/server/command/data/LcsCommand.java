@@ -39,7 +39,9 @@ final class LcsCommand {
 
   private static void lcs(Arguments args, Keyspace keyspace, ReplySink reply) {
     byte[] a = string(keyspace, args.bytes(1));
+    keyspace.meter().collect(a.length);
     byte[] b = string(keyspace, args.bytes(2));
+    keyspace.meter().collect(b.length);
     boolean wantsLength = false;
     boolean wantsMatches = false;
     boolean withLengths = false;
@@ -67,6 +69,7 @@ final class LcsCommand {
     }
 
     keyspace.budget().willVisit((a.length + 1L) * (b.length + 1L) / CELLS_A_ROW);
+    keyspace.meter().requireFree((a.length + 1L) * (b.length + 1L) * Integer.BYTES);
     int[] table = table(a, b);
     int length = table[table.length - 1];
     if (wantsLength) {

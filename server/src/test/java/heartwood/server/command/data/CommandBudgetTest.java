@@ -1,0 +1,157 @@
+package heartwood.server.command.data;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.TreeSink;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.keyspace.HeapTooSmallException;
+import heartwood.storage.version.VersionedStore;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What counts against the memory budget of a command, and what happens when it is used up. */
+class CommandBudgetTest extends SteppedServer {
+  private static final String OVER_BUDGET =
+      "-ERR the command needs more than 1 MB of memory (command-budget), nothing was written";
+  private static final String TEN_KB = "x".repeat(10_000);
+
+  @BeforeEach
+  void setBudget() {
+    store.takeRules(VersionedStore.LAST_RULES);
+    server.setBudget(1 << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ZADD k 0 %s|ZRANGE k 0 -1",
+        "RPUSH k %s|LRANGE k 0 -1",
+        "SADD k %s|SMEMBERS k",
+        "HSET k %s v|HGETALL k",
+        "XADD k * f %s|XRANGE k - +",
+        "APPEND k %s|GET k"
+      })
+  void aValueThatCannotBeDeliveredIsNotDeleted(String addAndTake) {
+    String[] commands = addAndTake.split("\\|", -1);
+    for (int i = 0; i < 140; i++) {
+      run(commands[0].formatted(i + TEN_KB));
+    }
+
+    assertThat(exec(List.of(commands[1], "DEL k"))).isEqualTo(OVER_BUDGET);
+    assertThat(call("EXISTS k")).isEqualTo("1");
+  }
+
+  @Test
+  void theRepliesOfATransactionShareTheBudget() {
+    run("SET k " + TEN_KB);
+    List<String> commands = new ArrayList<>(Collections.nCopies(110, "GET k"));
+    commands.add("DEL k");
+
+    assertThat(exec(commands)).isEqualTo(OVER_BUDGET);
+    assertThat(call("EXISTS k")).isEqualTo("1");
+  }
+
+  @Test
+  void aRowThatIsRewrittenCountsOnce() {
+    String value = "x".repeat(1_000);
+
+    assertThat(exec(Collections.nCopies(10_000, "SET k " + value))).startsWith("[OK, OK");
+  }
+
+  @Test
+  void whatAnInnerCommandHasCollectedIsFreeWhenItEnds() {
+    run("SET k " + TEN_KB);
+
+    assertThat(exec(Collections.nCopies(500, "LCS k none LEN"))).startsWith("[0, 0");
+  }
+
+  @Test
+  void aValueThatTheSameTransactionHasReplacedIsFreed() {
+    run("ZADD z 0 " + TEN_KB);
+
+    assertThat(exec(Collections.nCopies(500, "SET k " + TEN_KB))).startsWith("[OK, OK");
+    assertThat(exec(Collections.nCopies(500, "SORT z BY nosort STORE list"))).startsWith("[1, 1");
+    assertThat(call("GET k")).contains(TEN_KB);
+    assertThat(call("LRANGE list 0 -1")).contains(TEN_KB);
+  }
+
+  @Test
+  void aSparseStringIsNotExpandedBeyondTheBudget() {
+    run("SETBIT k 4294967295 1");
+    server.keyspace.meter().afford(64 << 20);
+
+    assertThat(call("GETDEL k")).isEqualTo(OVER_BUDGET);
+    assertThat(call("GET k")).isEqualTo("-ERR the reply is too large for this node's memory");
+    assertThat(call("BITCOUNT k -1 -1")).isEqualTo("1");
+  }
+
+  @Test
+  void theTableOfLcsCountsAgainstTheBudget() {
+    run("SET k " + "x".repeat(1_000));
+
+    assertThat(exec(List.of("LCS k k LEN", "DEL k"))).isEqualTo(OVER_BUDGET);
+  }
+
+  @Test
+  void theLargeWritesOfOneEntryShareItsMemoryAndSmallOnesStillSucceed() {
+    run("SET big " + "x".repeat(900_000));
+    server.endEntry();
+    List<String> replies = new ArrayList<>();
+
+    for (int i = 0; i < 20; i++) {
+      replies.add(call("COPY big copy" + i));
+    }
+
+    assertThat(replies.subList(0, 9)).containsOnly("1");
+    assertThat(replies.get(19)).startsWith("-OOM").contains("not executed");
+    assertThat(call("SET small 1")).isEqualTo("OK");
+    server.endEntry();
+    assertThat(call("COPY big copy19")).isEqualTo("1");
+  }
+
+  @Test
+  void aNodeWithASmallerHeapStopsOnlyBeforeACommandThatItCannotAfford() {
+    run("SET big " + "x".repeat(900_000));
+    server.setBudget(64 << 20);
+    server.keyspace.meter().afford(1 << 20);
+
+    assertThat(call("COPY big a")).isEqualTo("1");
+    assertThatThrownBy(() -> exec(List.of("COPY big b", "COPY big c")))
+        .isInstanceOf(HeapTooSmallException.class)
+        .hasMessageContaining("-Xmx256m");
+  }
+
+  @Test
+  void theBudgetIsPartOfTheState() {
+    assertThat(DataServer.resumed(store).keyspace.meter().budgetBytes()).isEqualTo(1 << 20);
+  }
+
+  private String exec(List<String> commands) {
+    List<QueuedCommand> queued = new ArrayList<>();
+    for (String line : commands) {
+      Arguments args = Arguments.of(CommandLine.parse(line));
+      queued.add(new QueuedCommand(requireNonNull(DataServer.TABLE.lookup(args)), args));
+    }
+    TreeSink sink = new TreeSink();
+    server.executor.write(
+        TransactionCommands.of(DataServer.TABLE).run().keyspaceCommand(),
+        TransactionRequest.of(List.of(), queued),
+        0,
+        store.write(++server.revision),
+        server.context(),
+        sink);
+    return sink.take().toString();
+  }
+}

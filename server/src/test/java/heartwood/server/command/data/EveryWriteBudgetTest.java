@@ -1,0 +1,156 @@
+package heartwood.server.command.data;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandFlag;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.TreeSink;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.version.VersionedStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Every write command of the table, repeated inside one transaction and one script against a small
+ * budget, either succeeds within the budget or changes nothing. A new command fails this test until
+ * {@code write-examples.txt} has a line for it.
+ */
+class EveryWriteBudgetTest extends SteppedServer {
+  private static final long BUDGET_BYTES = 128 << 10;
+  private static final int REPEATS = 1_000;
+  private static final Map<String, Example> EXAMPLES = readExamples();
+
+  /** In all lines, # stands for the number of the repetition. */
+  private record Example(boolean fitsBudget, List<String> setup, String command) {}
+
+  static Stream<CommandSpec> writes() {
+    return DataServer.TABLE.all().stream()
+        .filter(spec -> spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE))
+        .filter(spec -> !spec.has(CommandFlag.NO_MULTI));
+  }
+
+  static Stream<CommandSpec> writesOfScripts() {
+    return writes().filter(spec -> !spec.has(CommandFlag.NOSCRIPT));
+  }
+
+  @Test
+  void everyWriteCommandHasAnExample() {
+    assertThat(EXAMPLES.keySet())
+        .containsExactlyInAnyOrderElementsOf(writes().map(CommandSpec::name).toList());
+  }
+
+  @ParameterizedTest
+  @MethodSource("writes")
+  void aTransactionStaysWithinTheBudgetOrChangesNothing(CommandSpec spec) {
+    Example example = prepare(spec);
+    List<QueuedCommand> queued = new ArrayList<>();
+    for (int i = 0; i < REPEATS; i++) {
+      queued.add(new QueuedCommand(spec, Arguments.of(words(example.command(), i))));
+    }
+
+    CommandSpec exec = TransactionCommands.of(DataServer.TABLE).run();
+    boolean isCommitted = runAndCheck(exec, TransactionRequest.of(List.of(), queued));
+
+    assertThat(isCommitted).isEqualTo(example.fitsBudget());
+  }
+
+  @ParameterizedTest
+  @MethodSource("writesOfScripts")
+  void aScriptStaysWithinTheBudgetOrChangesNothing(CommandSpec spec) {
+    Example example = prepare(spec);
+    String script =
+        """
+        for i = 0, %d do
+          local words = {}
+          for n, word in ipairs(ARGV) do words[n] = word:gsub('#', i) end
+          redis.call(unpack(words))
+        end"""
+            .formatted(REPEATS - 1);
+    List<String> words = new ArrayList<>(List.of("EVAL", script, "0"));
+    words.addAll(List.of(example.command().split(" ")));
+
+    CommandSpec eval = requireNonNull(DataServer.TABLE.named("eval"));
+    boolean isCommitted = runAndCheck(eval, Arguments.of(words.toArray(String[]::new)));
+
+    assertThat(isCommitted).isEqualTo(example.fitsBudget());
+  }
+
+  private Example prepare(CommandSpec spec) {
+    Example example = requireNonNull(EXAMPLES.get(spec.name()), "no example of " + spec.name());
+    store.takeRules(VersionedStore.LAST_RULES);
+    for (String line : example.setup()) {
+      for (int i = 0; i < (line.contains("#") ? REPEATS : 1); i++) {
+        assertThat(server.call(words(line, i)).toString()).as(line).doesNotStartWith("-");
+      }
+    }
+    server.setBudget(BUDGET_BYTES);
+    return example;
+  }
+
+  /** Returns whether the command was committed. */
+  private boolean runAndCheck(CommandSpec spec, Arguments args) {
+    long digestBefore = store.digest();
+    TreeSink sink = new TreeSink();
+    WriteTxn txn = store.write(++server.revision, spec.id());
+    server.executor.begin(txn, server.context());
+    boolean isSound = server.executor.run(spec.keyspaceCommand(), args, 0, sink);
+    String reply = sink.take().toString();
+    if (isSound) {
+      assertThat(txn.bytes()).isLessThanOrEqualTo(BUDGET_BYTES);
+      assertThat(reply).doesNotContain("-ERR", "-WRONGTYPE", "-NO", "-BUSYGROUP");
+      server.executor.commit();
+    } else {
+      assertThat(txn.bytes())
+          .as("stops at the first row too many")
+          .isLessThan(BUDGET_BYTES + 5_000);
+      assertThat(reply).startsWith("-ERR").endsWith("nothing was written");
+      server.executor.discard();
+      assertThat(store.digest()).isEqualTo(digestBefore);
+    }
+    server.endEntry();
+    assertThat(call("SET next 1")).isEqualTo("OK");
+    return isSound;
+  }
+
+  private static byte[][] words(String line, int repetition) {
+    return CommandLine.parse(line.replace("#", Integer.toString(repetition)));
+  }
+
+  private static Map<String, Example> readExamples() {
+    Map<String, Example> examples = new TreeMap<>();
+    try (InputStream in = EveryWriteBudgetTest.class.getResourceAsStream("write-examples.txt")) {
+      List<String> setup = List.of();
+      String text = new String(requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+      for (String line : text.lines().filter(each -> !each.startsWith("//")).toList()) {
+        if (line.startsWith("given")) {
+          setup = Stream.of(line.split("; ")).skip(1).toList();
+        } else if (!line.isBlank()) {
+          boolean fits = line.startsWith("fits ");
+          String command = line.substring(fits ? "fits ".length() : 0);
+          CommandSpec spec = DataServer.TABLE.lookup(Arguments.of(words(command, 0)));
+          examples.put(requireNonNull(spec, command).name(), new Example(fits, setup, command));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return examples;
+  }
+}

@@ -1,0 +1,46 @@
+package heartwood.server.pubsub;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.DataServer;
+import heartwood.server.keyspace.KeyEventClass;
+import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.Keyspace;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** One command can cause more keyspace notifications than fit into memory. */
+class LostNotificationsTest {
+  private final Exchange exchange = new Exchange(() -> 1);
+  private final List<String> disconnected = new ArrayList<>();
+
+  @Test
+  void onlyTheClientsThatMayHaveMissedNotificationsAreDisconnected() {
+    subscribe(ChannelKind.CHANNEL, "__keyevent@0__:set", "news", "__k", "*");
+    subscribe(ChannelKind.PATTERN, "__keyspace@*", "?*", "news.*");
+    DataServer server = new DataServer();
+    Keyspace keyspace = server.keyspace;
+    keyspace.events().listener(new KeyEvents(exchange, () -> 1, KeyEventFlags.NONE));
+    keyspace.events().want(EnumSet.allOf(KeyEventClass.class));
+    byte[] key = new byte[1 << 20];
+
+    keyspace.begin(server.store.write(++server.revision), server.context());
+    for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory(); bytes += key.length) {
+      keyspace.events().ofKey(KeyEventClass.STRING, "set", key);
+    }
+    keyspace.commit();
+
+    assertThat(disconnected).containsExactlyInAnyOrder("__keyevent@0__:set", "__keyspace@*", "?*");
+  }
+
+  private void subscribe(ChannelKind kind, String... names) {
+    for (String name : names) {
+      Subscriptions client = new Subscriptions();
+      client.lossListener(() -> disconnected.add(name));
+      exchange.hub().subscribe(client, kind, name.getBytes(UTF_8));
+    }
+  }
+}

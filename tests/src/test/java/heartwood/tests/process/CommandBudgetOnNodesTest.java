@@ -1,0 +1,71 @@
+package heartwood.tests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.tests.rig.Replied;
+import heartwood.tests.rig.RunningCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The command budget in a cluster of processes whose heaps differ. */
+@Tag("slow")
+class CommandBudgetOnNodesTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+
+  @RegisterExtension
+  final RunningCluster cluster = new RunningCluster(3, "-Xmx256m", "-XX:+ExitOnOutOfMemoryError");
+
+  @Test
+  void theSmallestHeapSetsTheBudgetAndANodeNamesTheHeapThatAnOlderEntryNeeds() throws IOException {
+    ClusterRig rig = cluster.rig();
+    rig.awaitVersion();
+    int leader = rig.awaitLeader();
+    int small = rig.follower();
+    try (RawConnection client = rig.connectProxy(leader)) {
+      client.call("SET", "t", "x".repeat(1_000));
+      assertThat(Replied.text(copy(client, 250_000))).contains("command-budget");
+      rig.requireEqualDigests();
+
+      rig.kill(small);
+      assertThat(Replied.elements(copy(client, 30_000))).hasSize(30_000);
+      rig.restartWith(small, "-Xmx96m");
+      Await.until("the node stops", BOUND, () -> rig.unexpectedExit(small) != null);
+      assertThat(rig.log(small)).contains("Start the node with a heap of at least");
+
+      rig.kill(small);
+      rig.restartWith(small, "-Xmx200m");
+      Await.until(
+          "a budget for 200 MB", BOUND, () -> budgetMb(leader) >= 40 && budgetMb(leader) <= 50);
+      rig.requireEqualDigests();
+
+      client.call("CONFIG", "SET", "command-budget", "2mb");
+      Await.until("a budget of 2 MB", BOUND, () -> budgetMb(small) == 2);
+      assertThat(Replied.text(copy(client, 3_000))).contains("more than 2 MB");
+      rig.requireEqualDigests();
+    }
+  }
+
+  private long budgetMb(int node) {
+    return Long.parseLong(cluster.rig().info(node, "raft").getOrDefault("raft_command_budget", "0"))
+        >> 20;
+  }
+
+  /** Copies one key many times in one transaction, and returns the reply to EXEC. */
+  private static Reply copy(RawConnection client, int times) throws IOException {
+    client.call("MULTI");
+    for (int done = 0; done < times; done += 1_000) {
+      List<String[]> copies = new ArrayList<>();
+      for (int i = done; i < done + 1_000; i++) {
+        copies.add(new String[] {"COPY", "t", times + ":" + i});
+      }
+      Replied.pipelined(client, copies);
+    }
+    return client.call("EXEC");
+  }
+}
