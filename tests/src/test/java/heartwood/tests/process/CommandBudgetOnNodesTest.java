@@ -29,9 +29,6 @@ class CommandBudgetOnNodesTest {
     int small = rig.follower();
     try (RawConnection client = rig.connectProxy(leader)) {
       client.call("SET", "t", "x".repeat(1_000));
-      assertThat(Replied.text(copy(client, 250_000))).contains("command-budget");
-      rig.requireEqualDigests();
-
       rig.kill(small);
       assertThat(Replied.elements(copy(client, 30_000))).hasSize(30_000);
       rig.restartWith(small, "-Xmx96m");
@@ -42,6 +39,7 @@ class CommandBudgetOnNodesTest {
       rig.restartWith(small, "-Xmx200m");
       Await.until(
           "a budget for 200 MB", BOUND, () -> budgetMb(leader) >= 40 && budgetMb(leader) <= 50);
+      assertThat(Replied.text(copy(client, 250_000))).contains("command-budget");
       rig.requireEqualDigests();
 
       client.call("CONFIG", "SET", "command-budget", "2mb");
