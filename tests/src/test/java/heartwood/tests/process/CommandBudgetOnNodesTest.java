@@ -4,26 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.tests.rig.Replied;
-import heartwood.tests.rig.RunningCluster;
+import heartwood.tests.rig.SteadyFlags;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The command budget in a cluster of processes whose heaps differ. */
 @Tag("slow")
 class CommandBudgetOnNodesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
-  @RegisterExtension
-  final RunningCluster cluster = new RunningCluster(3, "-Xmx256m", "-XX:+ExitOnOutOfMemoryError");
+  /** One node stops with an error, which a {@code RunningCluster} would not accept. */
+  @AutoClose
+  private final ClusterRig rig =
+      ClusterRig.start(3, SteadyFlags.with("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"));
 
   @Test
   void theSmallestHeapSetsTheBudgetAndANodeNamesTheHeapThatAnOlderEntryNeeds() throws IOException {
-    ClusterRig rig = cluster.rig();
     rig.awaitVersion();
     int leader = rig.awaitLeader();
     int small = rig.follower();
@@ -50,8 +51,7 @@ class CommandBudgetOnNodesTest {
   }
 
   private long budgetMb(int node) {
-    return Long.parseLong(cluster.rig().info(node, "raft").getOrDefault("raft_command_budget", "0"))
-        >> 20;
+    return Long.parseLong(rig.info(node, "raft").getOrDefault("raft_command_budget", "0")) >> 20;
   }
 
   /** Copies one key many times in one transaction, and returns the reply to EXEC. */
