@@ -20,7 +20,8 @@ record HealthChecks(boolean isPassed, String text) {
       if (exclude.contains(check.name())) {
         lines.append("[+]").append(check.name()).append(" excluded: ok\n");
       } else if (check.isPassed()) {
-        lines.append("[+]").append(check.name()).append(" ok\n");
+        lines.append("[+]").append(check.name()).append(" ok");
+        lines.append(check.remark().isEmpty() ? "" : ": " + check.remark()).append('\n');
       } else {
         isPassed = false;
         lines.append("[-]").append(check.name()).append(" failed: ");

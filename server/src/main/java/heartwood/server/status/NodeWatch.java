@@ -325,9 +325,12 @@ public final class NodeWatch implements NodeReporter {
             raft.diskStalledMillis() > 0
                 ? "a write to the log has waited for " + raft.diskStalledMillis() + " ms"
                 : ""),
+        // Never fails: commands use log time, so a node with a wrong clock serves like any other.
+        // And after all clocks were set back, all nodes would be unready at once.
         new HealthCheck(
             "clock",
             false,
+            "",
             LogClock.isOff(raft.clockOffsetMillis())
                 ? "differs from log time by " + raft.clockOffsetMillis() + " ms"
                 : ""));

@@ -164,6 +164,21 @@ class AdminPortTest {
   }
 
   @Test
+  void aNodeStaysReadyAfterItsClockWasSetBack() throws Exception {
+    LocalCluster single = LocalCluster.of(1, "--admin-port", "" + port);
+    cluster = single;
+    single.clock(1).set(Duration.ofMinutes(30));
+    single.call(1, "SET", "key", "before");
+
+    single.clock(1).set(Duration.ZERO);
+    single.call(1, "SET", "key", "after");
+
+    HttpResponse<String> ready = get("/readyz?verbose");
+    assertThat(ready.body()).contains("[+]clock ok: differs from log time by -");
+    assertThat(ready.statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void pagesOfOtherSitesGetNothing() throws Exception {
     start();
 
