@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Describes the health of the cluster in a sentence or two, as one node sees it. */
 final class Explanation {
+  /** A majority that is without a leader for this many election timeouts needs an operator. */
+  private static final int STUCK_ELECTION_TIMEOUTS = 10;
+
   private final NodeStatus status;
   private final NodeId self;
   private final PeerContacts contacts;
@@ -49,7 +52,8 @@ final class Explanation {
       return self
           + " has its log but no state, and "
           + (status.leader() == null ? "waits for a leader" : "asks " + status.leader())
-          + " for a snapshot.";
+          + " for a snapshot."
+          + (status.leader() == null && isStuck(electionTimeoutNanos) ? " " + wayOut() + "." : "");
     }
     if (!configuration.isMember(self)) {
       return self
@@ -66,7 +70,7 @@ final class Explanation {
       text.append(status.term()).append(", with ").append(status.lastIndex());
       text.append(" entries, ").append(status.commitIndex()).append(" of them committed");
     } else {
-      text.append(leaderless());
+      text.append(leaderless(electionTimeoutNanos));
     }
     if (configuration.isJoint()) {
       text.append("; voters change from ").append(names(configuration.outgoing()));
@@ -128,12 +132,10 @@ final class Explanation {
     return text.toString();
   }
 
-  private String leaderless() {
-    Set<NodeId> reached = new TreeSet<>();
-    Set<NodeId> unreached = new TreeSet<>();
-    for (NodeId voter : voters()) {
-      (voter.equals(self) || contacts.isConnected(voter) ? reached : unreached).add(voter);
-    }
+  private String leaderless(long electionTimeoutNanos) {
+    Set<NodeId> unreached = unreachedVoters();
+    Set<NodeId> reached = voters();
+    reached.removeAll(unreached);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - leadership.sinceNanos());
     StringBuilder text = new StringBuilder("No leader for ").append(seconds).append(" s in term ");
     text.append(status.term()).append(": ").append(self).append(" reaches ").append(names(reached));
@@ -143,10 +145,34 @@ final class Explanation {
     if (!isEnough) {
       text.append(" out of ").append(voters().size()).append(" voters, but ").append(needed());
       text.append(": start or reach ").append(names(unreached));
+    } else if (isStuck(electionTimeoutNanos)) {
+      text.append(", but no voter has won. A voter with a lost state, a damaged log or a stalled");
+      text.append(" disk cannot lead, and does not vote for an older log. ").append(wayOut());
     } else {
       text.append(" and an election is under way");
     }
     return text.toString();
+  }
+
+  private boolean isStuck(long electionTimeoutNanos) {
+    return System.nanoTime() - leadership.sinceNanos()
+        > STUCK_ELECTION_TIMEOUTS * electionTimeoutNanos;
+  }
+
+  private String wayOut() {
+    Set<NodeId> unreached = unreachedVoters();
+    return "If this lasts, "
+        + (unreached.isEmpty()
+            ? "run RAFT EXPLAIN on each voter to find the faulty ones"
+            : "start or reach " + names(unreached))
+        + ". As a last resort, run heartwood recover on a node that has its state, which may lose"
+        + " the newest writes";
+  }
+
+  private Set<NodeId> unreachedVoters() {
+    Set<NodeId> unreached = voters();
+    unreached.removeIf(voter -> voter.equals(self) || contacts.isConnected(voter));
+    return unreached;
   }
 
   /** All voters. In a joint configuration, these are the old and the new ones. */
