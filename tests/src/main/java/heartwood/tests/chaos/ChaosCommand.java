@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
 public final class ChaosCommand implements Callable<Integer> {
   private static final int MAX_NODES = 9;
   private static final int MAX_CLIENTS = 60;
+  private static final int MAX_IO_THREADS = 16;
 
   @Option(
       names = "--dir",
@@ -67,6 +68,12 @@ public final class ChaosCommand implements Callable<Integer> {
   private int clients = 9;
 
   @Option(
+      names = "--io-threads",
+      paramLabel = "N",
+      description = "Event loops for clients on each node; 0: depends on the processors.")
+  private int ioThreads;
+
+  @Option(
       names = "--seed",
       paramLabel = "S",
       description = "Decides the faults and what clients ask for; any.")
@@ -88,11 +95,18 @@ public final class ChaosCommand implements Callable<Integer> {
     }
     requireBetween("--nodes", nodes, 1, MAX_NODES);
     requireBetween("--clients", clients, 1, MAX_CLIENTS);
+    requireBetween("--io-threads", ioThreads, 0, MAX_IO_THREADS);
     requireEmpty(directory);
     long chosen = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
     ChaosOptions options =
         new ChaosOptions(
-            directory.toAbsolutePath().normalize(), duration, kinds(), nodes, clients, chosen);
+            directory.toAbsolutePath().normalize(),
+            duration,
+            kinds(),
+            nodes,
+            clients,
+            ioThreads,
+            chosen);
     System.out.println("seed " + chosen);
     return new ChaosRun(options, System.out).run() ? ExitCode.OK : ExitCode.FAILED;
   }

@@ -8,6 +8,7 @@ import java.util.Set;
  * The options of a run. Immutable.
  *
  * @param directory for the files of this run; it must be empty or missing
+ * @param ioThreads the directive io-threads of all nodes; 0: not set
  */
 record ChaosOptions(
     Path directory,
@@ -15,6 +16,7 @@ record ChaosOptions(
     Set<FaultKind> faults,
     int nodeCount,
     int clientCount,
+    int ioThreads,
     long seed) {
 
   ChaosOptions {

@@ -31,10 +31,10 @@ import java.util.Set;
 final class ChaosRun {
   private static final Duration RECOVERY = Duration.ofSeconds(10);
   private static final Duration CALM = Duration.ofMinutes(2);
-  private static final String[] WIDE = {};
 
   /** Limits so small that a node constantly needs more disk space. */
-  private static final String[] NARROW = {"--log-max-bytes", "1mb", "--overlay-max-bytes", "1mb"};
+  private static final List<String> NARROW =
+      List.of("--log-max-bytes", "1mb", "--overlay-max-bytes", "1mb");
 
   private static final int READS_PER_TRIP = 50;
   private static final int MAX_PAST_READS = 200;
@@ -56,8 +56,7 @@ final class ChaosRun {
   boolean run() throws IOException {
     PrivateFiles.createDirectories(options.directory());
     ClusterLayout layout =
-        ClusterLayout.mapped(
-            options.directory(), options.nodeCount(), fillsDisks() ? NARROW : WIDE);
+        ClusterLayout.mapped(options.directory(), options.nodeCount(), nodeFlags());
     try (HistoryFile file = HistoryFile.create(options.historyFile());
         FaultProxy proxy = new FaultProxy(options.seed());
         SmallDisks disks = new SmallDisks()) {
@@ -75,6 +74,14 @@ final class ChaosRun {
         return report(recorder, file);
       }
     }
+  }
+
+  private String[] nodeFlags() {
+    List<String> flags = new ArrayList<>(fillsDisks() ? NARROW : List.of());
+    if (options.ioThreads() != 0) {
+      flags.addAll(List.of("--io-threads", "" + options.ioThreads()));
+    }
+    return flags.toArray(String[]::new);
   }
 
   private boolean fillsDisks() {

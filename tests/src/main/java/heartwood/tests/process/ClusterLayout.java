@@ -21,6 +21,9 @@ public final class ClusterLayout {
    */
   private static final @Nullable String KEPT_LOGS = System.getProperty("heartwood.node.logs");
 
+  /** This system property sets io-threads for all nodes whose flags do not. */
+  public static final String IO_THREADS_PROPERTY = "heartwood.io-threads";
+
   private final Path directory;
   private final boolean isTemporary;
   private final List<MemberAddress> members;
@@ -47,7 +50,7 @@ public final class ClusterLayout {
 
   /**
    * Nodes 1 to N on free ports, in a new directory. Each gets the given flags. Flags that begin
-   * with {@code -X} are for the JVM.
+   * with {@code -X}, {@code -D} or {@code -javaagent} are for the JVM.
    */
   public static ClusterLayout create(int nodeCount, String... moreFlags) {
     return of(temporaryDirectory(), true, nodeCount, false, moreFlags);
@@ -83,6 +86,29 @@ public final class ClusterLayout {
         layout.peerPorts,
         layout.moreFlags,
         FreePorts.find(nodeCount));
+  }
+
+  /**
+   * Like {@link #withAdminPorts}, but the members have the host names {@code n1.test} and so on.
+   * The nodes resolve them by this hosts file alone, and never ask DNS.
+   */
+  public static ClusterLayout withHostNames(Path hostsFile, int nodeCount, String... moreFlags) {
+    ClusterLayout layout = withAdminPorts(nodeCount, moreFlags);
+    List<MemberAddress> members =
+        layout.members.stream()
+            .map(
+                member ->
+                    new MemberAddress(
+                        member.id(),
+                        "n" + member.id() + ".test",
+                        member.redirectPort(),
+                        member.proxyPort(),
+                        member.peerPort(),
+                        member.adminPort()))
+            .toList();
+    List<String> flags = new ArrayList<>(layout.moreFlags);
+    flags.addAll(List.of("--peer-insecure", "yes", "-Djdk.net.hosts.file=" + hostsFile));
+    return new ClusterLayout(layout.directory, true, members, layout.peerPorts, flags, List.of());
   }
 
   private static Path temporaryDirectory() {
@@ -168,6 +194,11 @@ public final class ClusterLayout {
     return directory.resolve("node-" + member.id());
   }
 
+  /** A member's configuration file. The node has one only if a test creates it. */
+  public Path configFile(MemberAddress member) {
+    return directory.resolve("node-" + member.id() + ".conf");
+  }
+
   /** The server's flags for each start of a node. */
   public List<String> flags(MemberAddress member) {
     List<String> flags = new ArrayList<>(flags(member, members));
@@ -177,6 +208,9 @@ public final class ClusterLayout {
 
   private List<String> flags(MemberAddress member, List<MemberAddress> told) {
     List<String> flags = new ArrayList<>();
+    if (Files.exists(configFile(member))) {
+      flags.add(configFile(member).toString());
+    }
     flags.addAll(List.of("--dir", dataDirectory(member).toString()));
     flags.addAll(List.of("--node-id", "" + member.id(), "--cluster-id", "rig"));
     flags.add("--cluster-members");
@@ -190,6 +224,10 @@ public final class ClusterLayout {
       flags.addAll(List.of("--sentinel-port", "" + sentinelPorts.get(member.id() - 1)));
     }
     flags.addAll(moreFlags);
+    String ioThreads = System.getProperty(IO_THREADS_PROPERTY);
+    if (ioThreads != null && !flags.contains("--io-threads")) {
+      flags.addAll(List.of("--io-threads", ioThreads));
+    }
     return flags;
   }
 

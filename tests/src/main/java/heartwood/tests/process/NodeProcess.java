@@ -64,7 +64,7 @@ final class NodeProcess {
 
   /** Flags such as {@code -Xmx96m}. The server's own flags begin with two dashes. */
   private static boolean isOfJvm(String flag) {
-    return flag.startsWith("-X");
+    return flag.startsWith("-X") || flag.startsWith("-D") || flag.startsWith("-javaagent:");
   }
 
   MemberAddress address() {

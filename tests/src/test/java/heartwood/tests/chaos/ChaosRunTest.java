@@ -18,16 +18,18 @@ import java.time.Duration;
 import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A short run of the whole: real processes, each kind of fault that needs no rights, once. */
 @Tag("slow")
 class ChaosRunTest {
   @TempDir private Path directory = Path.of("");
 
-  @Test
-  void whatClientsHearUnderFaultsIsLinearizable() throws Exception {
+  @ParameterizedTest(name = "io-threads {0}")
+  @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
+  void whatClientsHearUnderFaultsIsLinearizable(int ioThreads) throws Exception {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     ChaosOptions options =
         new ChaosOptions(
@@ -36,6 +38,7 @@ class ChaosRunTest {
             Set.of(KILL, PAUSE, PARTITION, MEMBERS, HISTORY),
             3,
             6,
+            ioThreads,
             Long.getLong("seed", 3));
 
     boolean isOk = new ChaosRun(options, new PrintStream(said, true, UTF_8)).run();

@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.Durations;
 import heartwood.tests.rig.Ledger;
 import heartwood.tests.rig.RunningCluster;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * run, {@code -Dseed=…} for the same faults again.
  */
 @Tag("slow")
+@AlsoWithIoThreads
 class KillTest {
   private static final int WRITERS = 6;
   private static final int ROUNDS = Integer.getInteger("rounds", 3);

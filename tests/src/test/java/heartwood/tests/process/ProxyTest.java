@@ -2,6 +2,7 @@ package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.RunningCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a client of a follower's proxy notices of elections. */
 @Tag("slow")
+@AlsoWithIoThreads
 class ProxyTest {
   private static final int COMMANDS_AFTER_DEATH = 200;
 

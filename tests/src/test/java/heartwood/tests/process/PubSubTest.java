@@ -3,6 +3,7 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.RunningCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages between clients of different nodes. */
 @Tag("slow")
+@AlsoWithIoThreads
 class PubSubTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;

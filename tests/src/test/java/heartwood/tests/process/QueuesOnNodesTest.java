@@ -3,6 +3,7 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
+import heartwood.tests.rig.AlsoWithIoThreads;
 import heartwood.tests.rig.Replied;
 import heartwood.tests.rig.RunningCluster;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * a list, the others in a sorted set.
  */
 @Tag("slow")
+@AlsoWithIoThreads
 class QueuesOnNodesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int JOBS = 400;

@@ -6,6 +6,8 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -30,6 +32,9 @@ public final class RunningCluster
   private boolean isShared;
   private @Nullable ClusterRig rig;
 
+  /** Of the running nodes, see {@link AlsoWithIoThreads}; 0: not set. */
+  private int ioThreads;
+
   /** A cluster of so many nodes, each with these flags of the server and {@link SteadyFlags}. */
   public RunningCluster(int nodeCount, String... flags) {
     this.nodeCount = nodeCount;
@@ -44,9 +49,18 @@ public final class RunningCluster
 
   @Override
   public void beforeEach(ExtensionContext context) {
+    int wanted = IoThreadRuns.countOf(context);
+    if (wanted != ioThreads) {
+      close();
+      ioThreads = wanted;
+    }
     ClusterRig running = rig;
     if (running == null) {
-      rig = ClusterRig.start(nodeCount, flags);
+      List<String> all = new ArrayList<>(List.of(flags));
+      if (ioThreads != 0) {
+        all.addAll(List.of("--io-threads", "" + ioThreads));
+      }
+      rig = ClusterRig.start(nodeCount, all.toArray(String[]::new));
     } else {
       tidy(running);
     }
