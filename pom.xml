@@ -51,6 +51,7 @@
     <jedis.version>7.0.0</jedis.version>
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
     <bucket4j.version>8.15.0</bucket4j.version>
+    <blockhound.version>1.0.15.RELEASE</blockhound.version>
     <lint.extra></lint.extra>
     <!-- While writing: -Dwarnings.fail=-Xdiags:verbose shows all warnings at once. -->
     <warnings.fail>-Werror</warnings.fail>
@@ -196,6 +197,11 @@
         <groupId>com.bucket4j</groupId>
         <artifactId>bucket4j_jdk17-lettuce</artifactId>
         <version>${bucket4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.projectreactor.tools</groupId>
+        <artifactId>blockhound</artifactId>
+        <version>${blockhound.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -64,6 +64,11 @@
       <artifactId>bucket4j_jdk17-lettuce</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor.tools</groupId>
+      <artifactId>blockhound</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

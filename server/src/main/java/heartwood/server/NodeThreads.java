@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  * @param log writes the log and blocks on its disk
  * @param apply runs commands, and stops after the first failure
  * @param snapshot reads and writes snapshot files
+ * @param logReads reads old entries for followers that are behind
  * @param readers run reads that would block the apply thread for too long
  */
 record NodeThreads(
@@ -29,6 +30,7 @@ record NodeThreads(
     ExecutorService log,
     ExecutorService apply,
     ExecutorService snapshot,
+    ExecutorService logReads,
     ExecutorService readers)
     implements AutoCloseable {
   private static final int STOP_SECONDS = 10;
@@ -52,6 +54,7 @@ record NodeThreads(
         new TurnThread(task -> daemon(task, name + "-log"), SLOW_SYNC_NANOS),
         new FailStopThread(task -> forScripts(task, name + "-apply"), onApplyFailure),
         single(name + "-snapshot"),
+        single(name + "-log-reads"),
         Executors.newFixedThreadPool(READERS, task -> forScripts(task, name + "-reader")));
   }
 
@@ -114,10 +117,10 @@ record NodeThreads(
   public void close() {
     raft.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
     clients.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
-    for (ExecutorService executor : new ExecutorService[] {log, apply, snapshot}) {
+    for (ExecutorService executor : new ExecutorService[] {log, apply, snapshot, logReads}) {
       executor.shutdown();
     }
-    for (ExecutorService executor : new ExecutorService[] {log, apply, snapshot}) {
+    for (ExecutorService executor : new ExecutorService[] {log, apply, snapshot, logReads}) {
       awaitEnd(executor);
     }
   }

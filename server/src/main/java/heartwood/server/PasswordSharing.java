@@ -10,6 +10,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.PasswordHash;
+import heartwood.server.config.ServerConfig;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -205,8 +206,8 @@ final class PasswordSharing implements SharedPassword, AutoCloseable {
    * Called after CONFIG REWRITE has written the current password to the configuration file. This
    * does not count as an edit.
    */
-  private void onRewrite() {
-    configured = PasswordHash.hashed(config.get(Directives.REQUIREPASS));
+  private void onRewrite(ServerConfig written) {
+    configured = PasswordHash.hashed(written.get(Directives.REQUIREPASS));
     if (present.number() > 0) {
       writer.execute(this::write);
     }

@@ -21,7 +21,9 @@ import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.MemberAddress;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.ServerConfig;
@@ -123,7 +125,8 @@ public final class ServerNode implements AutoCloseable {
   private long lastTickNanos = System.nanoTime();
 
   /**
-   * Opens data, threads and listeners. Returns when the node accepts connections.
+   * Opens data, threads and listeners. Returns when the node accepts connections. Waits while the
+   * node's own host name does not resolve; an interrupt ends that wait.
    *
    * @param configFile the file that CONFIG REWRITE writes, or null
    * @throws StartException if the node must not or cannot start. Its data is unchanged then
@@ -146,6 +149,8 @@ public final class ServerNode implements AutoCloseable {
       ServerConfig config, @Nullable Path configFile, Clock clock, NodeData data) {
     ServerNode node = null;
     try {
+      Member self = data.self(config); // Without cluster-members, only the data has the name.
+      awaitOwnName(config, self.host(), self.peerPort());
       node = new ServerNode(new LiveConfig(data.complete(config), configFile), clock, data);
       node.open();
       return node;
@@ -167,7 +172,8 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
-   * Checks the addresses and ports of a configuration, without starting a node.
+   * Checks the addresses and ports of a configuration, without starting a node. Waits while the
+   * node's own host name does not resolve to an address of this machine.
    *
    * @throws StartException if they are not allowed or not free
    */
@@ -176,7 +182,18 @@ public final class ServerNode implements AutoCloseable {
     if (!reasons.isEmpty()) {
       throw new StartException(String.join(" ", reasons));
     }
+    MemberAddress own = ListenAddress.own(config);
+    if (own != null) {
+      awaitOwnName(config, own.host(), own.peerPort());
+    }
     PortCheck.requireFree(config);
+  }
+
+  /** Only the peer port needs the name. */
+  private static void awaitOwnName(ServerConfig config, String host, int peerPort) {
+    if (peerPort != 0 || config.get(Directives.CLUSTER_PORT) != 0) {
+      OwnName.await(host);
+    }
   }
 
   private ServerNode(LiveConfig config, Clock clock, NodeData data) {
@@ -258,7 +275,8 @@ public final class ServerNode implements AutoCloseable {
             probe.state(state),
             data.configuration(),
             probe.transport(network.transport(this::onUnreachable, () -> news(clock))),
-            new NodeExecutors(raftLoop, threads.log(), threads.apply(), threads.snapshot()),
+            new NodeExecutors(
+                raftLoop, threads.log(), threads.apply(), threads.snapshot(), threads.logReads()),
             new Listener(),
             NodeSettings.lease(config, nodeClock));
     engine.attachTo(node);
@@ -671,6 +689,9 @@ public final class ServerNode implements AutoCloseable {
   /** Stops the node after a failure. Damage is recorded first, for the next start. */
   private void stopAfter(Throwable failure) {
     try {
+      if (failure instanceof DivergenceException) {
+        data.condemnState(String.valueOf(failure.getMessage()));
+      }
       data.noteDamage(failure);
     } finally {
       close();
@@ -756,9 +777,6 @@ public final class ServerNode implements AutoCloseable {
     public void onFailure(Throwable failure) {
       hasFailed = true;
       engine.onFailure();
-      if (failure instanceof DivergenceException) {
-        runOrFail(() -> data.condemnState(String.valueOf(failure.getMessage())));
-      }
       String disk = DiskFault.told(data.directory(), failure);
       whyFailed = disk == null ? FileFault.told(failure) : disk;
       Thread stopper = new Thread(() -> stopAfter(failure), "stopper");

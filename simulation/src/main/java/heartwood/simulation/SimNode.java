@@ -152,7 +152,12 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
               server,
               configuration,
               this::send,
-              new NodeExecutors(threads.loop(), threads.log(), threads.apply(), threads.snapshot()),
+              new NodeExecutors(
+                  threads.loop(),
+                  threads.log(),
+                  threads.apply(),
+                  threads.snapshot(),
+                  threads.snapshot()), // As in a server, reads of the log may overtake its writes.
               this,
               lease());
       server.attach(raft);

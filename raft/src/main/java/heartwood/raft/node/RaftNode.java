@@ -124,7 +124,7 @@ public final class RaftNode {
     this.damagedAtStart = start.damaged();
     int maxAppendBytes = options.core().maxAppendBytes();
     this.cache = new EntryCache(log.lastIndex() + 1, options.cacheBytes());
-    this.sender = new EntrySender(this, log, cache, transport, maxAppendBytes);
+    this.sender = new EntrySender(this, log, cache, transport, executors, maxAppendBytes);
     this.writer = new LogWriter(this, log, transport, executors, options.maxWriteTicks());
     this.refused = new RefusedMessages(core);
     SnapshotWork work = new SnapshotWork(this, executors);

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class LiveConfig {
   private final @Nullable Path file;
   private final List<Consumer<ServerConfig>> listeners = new CopyOnWriteArrayList<>();
-  private final List<Runnable> rewriteListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ServerConfig>> rewriteListeners = new CopyOnWriteArrayList<>();
+
+  /** Held while the file is written. Event loops need the monitor of this, so it cannot serve. */
+  private final Object rewriting = new Object();
+
   private volatile ServerConfig current;
 
   /**
@@ -40,8 +44,8 @@ public final class LiveConfig {
     listeners.add(listener);
   }
 
-  /** Calls the listener after each {@link #rewrite}, on the thread that does it. */
-  public void onRewrite(Runnable listener) {
+  /** Calls the listener with the written values after each {@link #rewrite}, on its thread. */
+  public void onRewrite(Consumer<ServerConfig> listener) {
     rewriteListeners.add(listener);
   }
 
@@ -77,12 +81,17 @@ public final class LiveConfig {
     return file;
   }
 
-  /** Writes the current values into the file. Comments and the order of lines stay. */
-  public synchronized void rewrite() throws IOException {
+  /** Writes the current values into the file. Comments and the order of lines stay. Blocks. */
+  public void rewrite() throws IOException {
     if (file == null) {
       throw new IllegalStateException("no configuration file");
     }
-    ConfigRewriter.rewrite(file, current);
-    rewriteListeners.forEach(Runnable::run);
+    synchronized (rewriting) {
+      ServerConfig written = current;
+      ConfigRewriter.rewrite(file, written);
+      synchronized (this) {
+        rewriteListeners.forEach(listener -> listener.accept(written));
+      }
+    }
   }
 }

@@ -2,6 +2,7 @@ package heartwood.server.net;
 
 import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
+import heartwood.raft.message.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -9,7 +10,10 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +40,8 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
 
   private long fragmentBytes;
 
-  /** Another thread is joining a body. */
-  private boolean isJoining;
+  /** Another thread is joining a body or binding the peer, so later input waits. */
+  private boolean isPaused;
 
   /**
    * @param joiner joins long bodies
@@ -63,10 +67,41 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
     return () -> onFrame(ctx, whole);
   }
 
+  /**
+   * Checks that a peer is the node that was met before. At the first contact this writes to the
+   * disk, on another thread.
+   *
+   * @param then called on the loop with the result, unless the connection has closed
+   */
+  final void bind(
+      ChannelHandlerContext ctx,
+      PeerNetwork network,
+      NodeId peer,
+      long incarnation,
+      Consumer<Boolean> then) {
+    OptionalLong known = network.bindings().peerIncarnation(peer);
+    if (known.isPresent()) {
+      then.accept(known.getAsLong() == incarnation);
+      return;
+    }
+    pause(ctx);
+    CompletableFuture.supplyAsync(
+            () -> network.bindings().bindPeer(peer, incarnation), network.binder())
+        .whenCompleteAsync(
+            (isSame, failure) -> {
+              if (failure == null) {
+                resume(ctx, () -> then.accept(isSame));
+              } else {
+                exceptionCaught(ctx, failure);
+              }
+            },
+            ctx.executor());
+  }
+
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
     try {
-      while (in.isReadable() && ctx.channel().isActive() && !isJoining) {
+      while (in.isReadable() && ctx.channel().isActive() && !isPaused) {
         ByteBuffer available = in.nioBuffer();
         int frameBytes = Frame.frameBytes(available);
         if (frameBytes == 0 || frameBytes > available.remaining()) {
@@ -115,8 +150,7 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
     int bytes = Math.toIntExact(fragmentBytes);
     fragments = new ArrayList<>();
     fragmentBytes = 0;
-    isJoining = true;
-    ctx.channel().config().setAutoRead(false);
+    pause(ctx);
     joiner.execute(
         () -> {
           ByteBuf whole = Unpooled.EMPTY_BUFFER;
@@ -136,8 +170,21 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
         });
   }
 
+  private void pause(ChannelHandlerContext ctx) {
+    isPaused = true;
+    ctx.channel().config().setAutoRead(false);
+  }
+
   private void onJoined(ChannelHandlerContext ctx, ByteBuf joined, Runnable handOn) {
-    isJoining = false;
+    try {
+      resume(ctx, handOn);
+    } finally {
+      joined.release();
+    }
+  }
+
+  private void resume(ChannelHandlerContext ctx, Runnable handOn) {
+    isPaused = false;
     try {
       if (ctx.channel().isActive()) {
         handOn.run();
@@ -150,8 +197,6 @@ abstract class PeerFrameDecoder extends ByteToMessageDecoder {
       refuse(ctx, e);
     } catch (Exception | Error e) {
       exceptionCaught(ctx, e);
-    } finally {
-      joined.release();
     }
   }
 

@@ -1,7 +1,6 @@
 package heartwood.server.net;
 
 import heartwood.raft.log.NodeIdentity;
-import heartwood.raft.log.PeerBindings;
 import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.Member;
@@ -14,6 +13,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,18 @@ abstract class PeerLink {
   }
 
   void open() {
+    if (!isClosed) {
+      network.resolver().resolve(peer.host()).whenCompleteAsync(this::onResolved, loop);
+    }
+  }
+
+  private void onResolved(@Nullable InetAddress address, @Nullable Throwable failure) {
     if (isClosed) {
+      return;
+    }
+    if (address == null) { // The resolver has logged the failure.
+      onBroken();
+      retryLater();
       return;
     }
     ChannelFuture connected =
@@ -91,7 +102,7 @@ abstract class PeerLink {
                     opened.pipeline().addLast(new Handler(network.identity()));
                   }
                 })
-            .connect(peer.host(), peer.peerPort());
+            .connect(address, peer.peerPort());
     channel = connected.channel();
     connected.addListener(
         done -> {
@@ -235,21 +246,29 @@ abstract class PeerLink {
     }
 
     private void onWelcome(ChannelHandlerContext ctx, Frame frame) {
-      PeerBindings bindings = network.bindings();
-      if (!frame.from().equals(peer.id())
-          || !bindings.bindPeer(peer.id(), PeerFrames.readWelcome(frame))) {
+      int protocol = frame.protocol();
+      if (frame.from().equals(peer.id())) {
+        long incarnation = PeerFrames.readWelcome(frame);
+        bind(ctx, network, peer.id(), incarnation, isKnown -> onBound(ctx, isKnown, protocol));
+      } else {
+        onBound(ctx, false, protocol);
+      }
+    }
+
+    private void onBound(ChannelHandlerContext ctx, boolean isExpectedNode, int protocol) {
+      if (!isExpectedNode) {
         complain("the node at this address has a different identity: its data was lost");
         ctx.close();
         return;
       }
-      String refusal = network.refusalOf(peer.id(), frame.protocol());
+      String refusal = network.refusalOf(peer.id(), protocol);
       if (refusal != null) {
         complain(refusal);
         ctx.close();
         return;
       }
       isReady = true;
-      peerProtocol = frame.protocol();
+      peerProtocol = protocol;
       hasComplained = false;
       retryMillis = FIRST_RETRY_MILLIS;
       logger.debug("connected to {} for {}", peer.id(), purpose);

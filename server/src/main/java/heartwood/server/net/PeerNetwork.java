@@ -7,6 +7,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.config.ClusterVersion;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param silenceMillis after this time a connection that accepts no bytes is given up
  * @param clusterVersion the version that a peer must know, see {@link ClusterVersion}
  * @param joiner joins and reads messages that came in fragments, one at a time
+ * @param binder writes the binding of a peer at the first contact
  * @param faults the faults injected into the connections; null without the directive dev
  */
 record PeerNetwork(
@@ -31,9 +33,15 @@ record PeerNetwork(
     int silenceMillis,
     IntSupplier clusterVersion,
     Executor joiner,
+    Executor binder,
+    HostResolver resolver,
     @Nullable PeerFaults faults) {
   private static final int SILENT_ELECTION_TIMEOUTS = 3;
   private static final int MIN_SILENCE_MILLIS = 1000;
+  private static final int RESOLVER_THREADS = 16;
+
+  /** While the disk is stalled, further connections of new peers are closed. They will retry. */
+  private static final int MAX_WAITING_BINDINGS = 64;
 
   PeerNetwork(
       NodeIdentity identity,
@@ -50,19 +58,23 @@ record PeerNetwork(
         sockets,
         silenceMillis,
         clusterVersion,
-        idleThread(identity.nodeId() + "-joiner"),
+        idleThreads(identity.nodeId() + "-joiner", 1, Integer.MAX_VALUE),
+        idleThreads(identity.nodeId() + "-binder", 1, MAX_WAITING_BINDINGS),
+        new HostResolver(
+            InetAddress::getByName,
+            idleThreads(identity.nodeId() + "-resolver", RESOLVER_THREADS, Integer.MAX_VALUE)),
         faults);
   }
 
-  /** A thread that ends when it has nothing to do, and starts again when needed. */
-  private static Executor idleThread(String name) {
+  /** Threads that end when they have nothing to do, and start again when needed. */
+  private static Executor idleThreads(String name, int count, int maxWaitingTasks) {
     ThreadPoolExecutor thread =
         new ThreadPoolExecutor(
-            1,
-            1,
+            count,
+            count,
             1,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
+            new LinkedBlockingQueue<>(maxWaitingTasks),
             new DefaultThreadFactory(name, true));
     thread.allowCoreThreadTimeOut(true);
     return thread;

@@ -231,13 +231,29 @@ final class PeerServer {
         throw new MalformedException("frame of kind " + frame.kind() + " before hello");
       }
       PeerFrames.Hello said = PeerFrames.readHello(frame);
-      String refusal = refusal(said, frame.protocol());
+      String refusal = refusal(said);
       if (refusal != null) {
-        if (refusals.add(refusal)) {
-          logger.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
-        }
-        ctx.writeAndFlush(PeerFrames.refused(ctx.alloc(), network.identity(), refusal))
-            .addListener(ChannelFutureListener.CLOSE);
+        refuse(ctx, refusal);
+        return;
+      }
+      int protocol = frame.protocol();
+      bind(
+          ctx,
+          network,
+          said.from(),
+          said.incarnation(),
+          isSame -> onBound(ctx, said, isSame, protocol));
+    }
+
+    private void onBound(
+        ChannelHandlerContext ctx, PeerFrames.Hello said, boolean isSameNode, int protocol) {
+      String refusal =
+          isSameNode
+              ? network.refusalOf(said.from(), protocol)
+              : said.from()
+                  + " is not the one that was met before: its data directory was lost or replaced";
+      if (refusal != null) {
+        refuse(ctx, refusal);
         return;
       }
       hello = said;
@@ -257,7 +273,15 @@ final class PeerServer {
       ctx.writeAndFlush(PeerFrames.welcome(ctx.alloc(), network.identity()));
     }
 
-    private @Nullable String refusal(PeerFrames.Hello said, int protocol) {
+    private void refuse(ChannelHandlerContext ctx, String refusal) {
+      if (refusals.add(refusal)) {
+        logger.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
+      }
+      ctx.writeAndFlush(PeerFrames.refused(ctx.alloc(), network.identity(), refusal))
+          .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private @Nullable String refusal(PeerFrames.Hello said) {
       if (said.to() != network.identity().nodeId().number()) {
         return "this is " + network.identity().nodeId() + ", not n" + said.to();
       }
@@ -266,11 +290,7 @@ final class PeerServer {
       if (isForward && !isMember.test(said.from())) {
         return said.from() + " is not a member of this cluster";
       }
-      if (!network.bindings().bindPeer(said.from(), said.incarnation())) {
-        return said.from()
-            + " is not the one that was met before: its data directory was lost or replaced";
-      }
-      return network.refusalOf(said.from(), protocol);
+      return null;
     }
 
     private String key(PeerFrames.Hello said) {

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.FileAppender;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
@@ -27,6 +28,12 @@ final class LogSettings {
     String file = config.get(Directives.LOGFILE);
     if (!file.isEmpty()) {
       toFile(Path.of(file));
+    } else {
+      Appender<ILoggingEvent> stdout = root().getAppender("stdout");
+      if (stdout != null) {
+        root().addAppender(loopSafe(stdout));
+        root().detachAppender(stdout);
+      }
     }
     applyLevel(config);
   }
@@ -74,10 +81,16 @@ final class LogSettings {
     appender.setEncoder(encoder);
     appender.start();
     root().detachAndStopAllAppenders();
-    root().addAppender(appender);
+    root().addAppender(loopSafe(appender));
   }
 
-  private static Logger root() {
+  private static LoopSafeAppender loopSafe(Appender<ILoggingEvent> target) {
+    LoopSafeAppender appender = new LoopSafeAppender(target);
+    appender.start();
+    return appender;
+  }
+
+  static Logger root() {
     return (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
   }
 }

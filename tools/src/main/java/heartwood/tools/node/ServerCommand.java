@@ -47,6 +47,7 @@ public final class ServerCommand implements Callable<Integer> {
       printHelp();
       return ExitCode.OK;
     }
+    DnsCache.shorten();
     List<String> remarks = new ArrayList<>();
     ServerConfig config = config(remarks);
     LogSettings.apply(config);

@@ -14,8 +14,6 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.GlobPattern;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.report.NodeStatistics;
-import heartwood.storage.FileFault;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,11 +27,13 @@ final class ConfigCommands {
   private final LiveConfig config;
   private final NodeStatistics statistics;
   private final SharedPassword password;
+  private final ConfigRewrites rewrites;
 
   ConfigCommands(NodePorts node) {
     this.config = node.config();
     this.statistics = node.statistics();
     this.password = node.password();
+    this.rewrites = new ConfigRewrites(config);
   }
 
   void register(CommandTable table) {
@@ -146,11 +146,11 @@ final class ConfigCommands {
       reply.error("ERR The server is running without a config file");
       return;
     }
-    try {
-      config.rewrite();
+    String failure = rewrites.failureFor(connection);
+    if (failure.isEmpty()) {
       reply.ok();
-    } catch (IOException e) {
-      reply.error("ERR Rewriting config file: " + FileFault.told(e));
+    } else {
+      reply.error("ERR Rewriting config file: " + failure);
     }
   }
 }

@@ -1,0 +1,88 @@
+package heartwood.tests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.config.MemberAddress;
+import heartwood.tests.rig.BlockingGuard;
+import heartwood.tests.rig.HostsFile;
+import heartwood.tests.rig.SteadyFlags;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes run under {@link BlockingGuard}, which makes a blocking call on an event loop an error. */
+@Tag("slow")
+class EventLoopsTest {
+  private static final List<String> COMMANDS =
+      List.of(
+          "SET key value EX 100",
+          "GET key",
+          "AT -0s GET key",
+          "SET large " + "x".repeat(2 << 20),
+          "RPUSH jobs a",
+          "BLPOP jobs 0",
+          "PUBLISH news a",
+          "EVAL return(redis.call('GET','key')) 0",
+          "MULTI",
+          "INCR counter",
+          "EXEC",
+          "WAIT 1 0",
+          "INFO everything",
+          "CLIENT LIST",
+          "RAFT EXPLAIN",
+          "CONFIG SET timeout 600",
+          "CONFIG REWRITE");
+
+  @Test
+  void noEventLoopBlocks(@TempDir Path directory) throws Exception {
+    HostsFile hosts = new HostsFile(directory.resolve("hosts"));
+    hosts.write("127.0.0.1 n1.test n2.test n3.test");
+    List<String> flags = new ArrayList<>(BlockingGuard.jvmFlags());
+    flags.addAll(List.of(SteadyFlags.with("--io-threads", "2")));
+    ClusterLayout layout =
+        ClusterLayout.withHostNames(hosts.path(), 3, flags.toArray(String[]::new));
+    for (MemberAddress member : layout.members()) {
+      Files.createFile(layout.configFile(member));
+    }
+
+    try (ClusterRig rig = ClusterRig.start(layout)) {
+      rig.awaitVersion();
+      for (int node : rig.members()) {
+        use(rig, node);
+      }
+      int leader = rig.awaitLeader();
+      rig.terminate(leader);
+      use(rig, leader % 3 + 1);
+
+      for (MemberAddress member : layout.members()) {
+        String log = rig.log(member.id());
+        assertThat(log).as("the guard is at work").contains(BlockingGuard.ALLOWED_CALL);
+        assertThat(rig.errors(member.id())).as("%s", log).isEmpty();
+        assertThat(layout.configFile(member)).content().contains("timeout 600");
+      }
+    }
+  }
+
+  private static void use(ClusterRig rig, int node) throws IOException {
+    try (RawConnection connection = rig.connectProxy(node)) {
+      rig.awaitServing(connection);
+      for (String command : COMMANDS) {
+        String[] words = command.split(" ", -1);
+        assertThat(RawConnection.errorOf(connection.call(words))).as(words[0]).isNull();
+      }
+    }
+    for (String path : List.of("/", "/v1/status", "/metrics", "/livez")) {
+      URI page = URI.create("http://127.0.0.1:" + rig.address(node).adminPort() + path);
+      try (InputStream body = page.toURL().openStream()) {
+        assertThat(body.readAllBytes()).isNotEmpty();
+      }
+    }
+  }
+}
