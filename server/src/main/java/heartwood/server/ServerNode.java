@@ -692,6 +692,10 @@ public final class ServerNode implements AutoCloseable {
       if (failure instanceof DivergenceException) {
         data.condemnState(String.valueOf(failure.getMessage()));
       }
+      String disk = DiskFault.told(data.directory(), failure);
+      if (disk != null) {
+        whyFailed = disk;
+      }
       data.noteDamage(failure);
     } finally {
       close();
@@ -777,8 +781,7 @@ public final class ServerNode implements AutoCloseable {
     public void onFailure(Throwable failure) {
       hasFailed = true;
       engine.onFailure();
-      String disk = DiskFault.told(data.directory(), failure);
-      whyFailed = disk == null ? FileFault.told(failure) : disk;
+      whyFailed = FileFault.told(failure);
       Thread stopper = new Thread(() -> stopAfter(failure), "stopper");
       stopper.setDaemon(true);
       stopper.start();

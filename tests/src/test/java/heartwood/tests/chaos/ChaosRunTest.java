@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ChaosRunTest {
   @TempDir private Path directory = Path.of("");
 
-  @ParameterizedTest(name = "io-threads {0}")
+  @ParameterizedTest
   @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
   void whatClientsHearUnderFaultsIsLinearizable(int ioThreads) throws Exception {
     ByteArrayOutputStream said = new ByteArrayOutputStream();

@@ -32,6 +32,8 @@ public final class BlockingGuard implements BlockHoundIntegration {
       List.of(
           // A follower syncs small writes itself while its disk is quick: see docs/raft.md.
           "heartwood.raft.node.LogWriter.lambda$run",
+          // Polling yields the CPU, and waits for nothing.
+          "java.lang.Thread.yield",
           // These read /proc and /sys, which no disk serves.
           "heartwood.server.status.NodeCounters.",
           "heartwood.server.admin.ProcessMetrics.",
