@@ -14,6 +14,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -133,7 +134,23 @@ final class NewRecovery implements Recovery {
             "%s becomes the only member of a new cluster, %s. No node of the old one can come"
                 + " back. Make sure that none of them runs: otherwise there are two clusters, and"
                 + " their data drifts apart.",
-            identity.nodeId(), newClusterId));
+            identity.nodeId(), newClusterId),
+        planOfTheIncarnation());
+  }
+
+  private String planOfTheIncarnation() {
+    return renewsIncarnation()
+        ? "The cluster gets a new incarnation, so it refuses revisions that name the old one. That"
+            + " raises the cluster's version to at least "
+            + EntryFormat.NEW_INCARNATION_VERSION
+            + "."
+        : "The cluster keeps its incarnation, because cluster-version-max is below "
+            + EntryFormat.NEW_INCARNATION_VERSION
+            + ". Revisions that clients saved earlier may name other data afterwards.";
+  }
+
+  private boolean renewsIncarnation() {
+    return config.get(Directives.CLUSTER_VERSION_MAX) >= EntryFormat.NEW_INCARNATION_VERSION;
   }
 
   private String planOfTheLog() {
@@ -181,9 +198,7 @@ final class NewRecovery implements Recovery {
         new NodeIdentity(newId, identity.nodeId(), new SecureRandom().nextLong() & Long.MAX_VALUE);
     long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
     long index = lastIndex + 1;
-    Configuration alone = Configuration.of(List.of(self()));
-    LogEntry entry =
-        new LogEntry(index, term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(alone));
+    List<LogEntry> founding = foundingEntries(index, term);
     try (LmdbLogStore old = LmdbLogStore.open(files.log(), logOptions(config))) {
       requireAsFound(old);
       try (LmdbLogStore fresh =
@@ -193,9 +208,23 @@ final class NewRecovery implements Recovery {
         for (long next = applied.index() + 1; next < index; next = fresh.lastIndex() + 1) {
           fresh.write(new LogBatch(old.read(next, index - 1, COPY_BYTES), meanwhile));
         }
-        fresh.write(new LogBatch(List.of(entry), new HardState(term, null, index)));
+        fresh.write(new LogBatch(founding, new HardState(term, null, lastIndex + founding.size())));
       }
     }
+  }
+
+  /**
+   * The new cluster's first entries. The incarnation changes through the log, so nodes that join
+   * later get the same one.
+   */
+  private List<LogEntry> foundingEntries(long index, long term) {
+    byte[] alone = ConfigurationCodec.encode(Configuration.of(List.of(self())));
+    LogEntry members = new LogEntry(index, term, EntryKind.CONFIGURATION, alone);
+    if (!renewsIncarnation()) {
+      return List.of(members);
+    }
+    byte[] renewal = EntryFormat.newIncarnation(new SecureRandom().nextLong());
+    return List.of(members, new LogEntry(index + 1, term, EntryKind.COMMANDS, renewal));
   }
 
   /**

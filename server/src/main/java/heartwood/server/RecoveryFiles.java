@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   dir/log.recovered        1. the new log: the entries that the state has not applied yet,
- *                            and a configuration with only this node. It has a new cluster id
- *                            and incarnation, which members of the old cluster refuse
+ *                            a configuration with only this node, and an entry that renews the
+ *                            cluster's incarnation. The log has a new cluster id and a new
+ *                            incarnation of its own, which members of the old cluster refuse
  *   dir/log.recovered/RECOVERY   2. its mark ({@link RecoveryMark}): the new log is complete
  *   dir/log-before-recovery  3. the old log; after another recovery, log-before-recovery-2 and so on
  *   dir/log                  4. renamed from log.recovered

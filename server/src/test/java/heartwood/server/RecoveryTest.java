@@ -13,6 +13,7 @@ import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
+import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
@@ -46,8 +47,14 @@ class RecoveryTest {
   }
 
   private ServerConfig configOf(String clusterId) throws Exception {
+    return configOf(clusterId, ClusterVersion.LATEST);
+  }
+
+  private ServerConfig configOf(String clusterId, int maxVersion) throws Exception {
     return ConfigReader.read(
         List.of(
+            "--cluster-version-max",
+            "" + maxVersion,
             "--dir",
             directory.toString(),
             "--node-id",
@@ -74,10 +81,26 @@ class RecoveryTest {
     try (LmdbLogStore log = openLog("log")) {
       assertThat(log.baseIndex()).isEqualTo(5);
       assertThat(textOf(log, 9)).isEqualTo("entry 9 of term 1");
-      assertThat(log.lastIndex()).isEqualTo(10);
-      assertThat(log.hardState().commitIndex()).isEqualTo(10);
+      assertThat(log.lastIndex()).isEqualTo(11);
+      assertThat(log.hardState().commitIndex()).isEqualTo(11);
     }
     NodeData.open(configOf("new")).close();
+  }
+
+  @Test
+  void belowClusterVersion3NoEntryIsAddedThatTheLastReleaseCannotApply() throws Exception {
+    state(5, 1);
+    log(0, 0, 1, 9);
+
+    Recovery recovery = Recovery.of(configOf("old", 2));
+    assertThat(recovery.plan("new")).anyMatch(line -> line.contains("keeps its incarnation"));
+    recovery.carryOut("new");
+
+    try (LmdbLogStore log = openLog("log")) {
+      assertThat(log.read(10, Long.MAX_VALUE, 1 << 20))
+          .extracting(LogEntry::kind)
+          .containsExactly(EntryKind.CONFIGURATION);
+    }
   }
 
   /** Raft §7: the process died between the installation of a snapshot and the log's reset. */
@@ -113,7 +136,7 @@ class RecoveryTest {
     try (LmdbLogStore log = openLog("log")) {
       assertThat(log.baseIndex()).isEqualTo(index);
       assertThat(log.baseTerm()).isEqualTo(term);
-      assertThat(log.lastIndex()).isEqualTo(index + 1);
+      assertThat(log.lastIndex()).isEqualTo(index + 2);
       assertThat(log.termAt(index + 1)).isGreaterThan(term);
       Configuration alone =
           ConfigurationCodec.decode(log.read(index + 1, index + 1, 1 << 20).get(0).payload());

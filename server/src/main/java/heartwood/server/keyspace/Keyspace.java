@@ -248,6 +248,11 @@ public final class Keyspace {
     return state().incarnation();
   }
 
+  /** Stores another incarnation, drawn from the seed. It takes effect at the next load. */
+  public void writeNewIncarnation(WriteTxn txn, long seed) {
+    state().writeNewIncarnation(txn, seed);
+  }
+
   public CommandContext context() {
     return context;
   }

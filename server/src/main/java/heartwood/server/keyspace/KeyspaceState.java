@@ -3,6 +3,8 @@ package heartwood.server.keyspace;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * keyspace.
  *
  * <p>The first row of a new cluster's state, under META: {@code cluster → format 1 (1 byte) │
- * secret 16 │ number of databases 4}.
+ * secret 16 │ number of databases 4}. From cluster version 3 on, a recovery appends {@code
+ * incarnation 4}.
  *
- * @param incarnation identifies the cluster: 32 bits of the secret, so they are the same on all
- *     nodes
+ * @param incarnation identifies the cluster: 32 bits that are the same on all nodes. They are
+ *     derived from the secret, until a recovery replaces them
  * @param nextObjectId the next object id to allocate
  */
 record KeyspaceState(
@@ -24,13 +27,14 @@ record KeyspaceState(
     KeptCount nextObjectId,
     HistoryRules history) {
   private static final byte FORMAT = 1;
+  private static final int INCARNATION_OFFSET = 1 + SipHash.SECRET_BYTES + 4;
 
   /** Writes the first row, which {@link #read} needs. */
   static void initialize(WriteTxn txn, byte[] secret, int databaseCount) {
     if (secret.length != SipHash.SECRET_BYTES) {
       throw new IllegalArgumentException("secret: " + secret.length + " bytes (expected: 16)");
     }
-    byte[] row = new byte[1 + SipHash.SECRET_BYTES + 4];
+    byte[] row = new byte[INCARNATION_OFFSET];
     row[0] = FORMAT;
     System.arraycopy(secret, 0, row, 1, SipHash.SECRET_BYTES);
     KeyLayout.putInt(row, 1 + SipHash.SECRET_BYTES, databaseCount);
@@ -47,14 +51,29 @@ record KeyspaceState(
     int position = cluster.value().position();
     cluster.value().get(position + 1, secret);
     int databaseCount = cluster.value().getInt(position + 1 + SipHash.SECRET_BYTES);
+    long incarnation =
+        cluster.value().remaining() > INCARNATION_OFFSET
+            ? Integer.toUnsignedLong(cluster.value().getInt(position + INCARNATION_OFFSET))
+            : KeyLayout.incarnation(secret);
     KeptCount nextObjectId = new KeptCount(1);
     nextObjectId.read(txn, KeyLayout.COUNTER_NEXT_OBJECT, 1);
     return new KeyspaceState(
         new KeyLayout(secret),
-        KeyLayout.incarnation(secret),
+        incarnation,
         new Namespaces(txn, databaseCount),
         nextObjectId,
         HistoryRules.read(txn));
+  }
+
+  /** Writes an incarnation that differs from the current one into the first row. */
+  void writeNewIncarnation(WriteTxn txn, long seed) {
+    byte[] key = KeyLayout.metaKey(KeyLayout.META_CLUSTER);
+    ByteBuffer former = Objects.requireNonNull(txn.get(key)).value();
+    byte[] row = new byte[INCARNATION_OFFSET + Integer.BYTES];
+    former.get(former.position(), row, 0, INCARNATION_OFFSET);
+    int drawn = (int) seed;
+    KeyLayout.putInt(row, INCARNATION_OFFSET, drawn == (int) incarnation ? ~drawn : drawn);
+    txn.put(key, row);
   }
 
   /** The state at a moment of the past. Reads only what has changed since. */

@@ -9,7 +9,8 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *    0  format     1   1, or 2 if the version is above 0
- *    1  flags      1   1: delete expired keys after the commands; 2: set the budget
+ *    1  flags      1   1: delete expired keys after the commands; 2: set the budget;
+ *                      4: take a new incarnation from the seed
  *    2  version    2   the cluster version by which the entry is applied
  *    4  stamp      8   milliseconds since 1970 by the leader's clock
  *   12  seed       8   seed for the random numbers of the commands
@@ -32,6 +33,11 @@ public final class EntryFormat {
 
   /** The entry sets the memory that one command may hold. Since cluster version 3. */
   public static final int BUDGET = 2;
+
+  /** The first cluster version that has {@link #newIncarnation} entries. */
+  public static final int NEW_INCARNATION_VERSION = 3;
+
+  private static final int NEW_INCARNATION = 4;
 
   /** The format of entries that the first releases can apply. */
   private static final byte FIRST_FORMAT = 1;
@@ -82,6 +88,20 @@ public final class EntryFormat {
 
   public static boolean isSweep(byte[] payload) {
     return (payload[1] & SWEEP) != 0;
+  }
+
+  /**
+   * The payload of an entry that gives the cluster a new incarnation, drawn from the seed. It has
+   * no commands and does not move the log's time.
+   */
+  public static byte[] newIncarnation(long seed) {
+    byte[] payload = new byte[HEADER_BYTES];
+    seal(payload, NEW_INCARNATION, NEW_INCARNATION_VERSION, 0, seed, 0);
+    return payload;
+  }
+
+  static boolean renewsIncarnation(byte[] payload) {
+    return (payload[1] & NEW_INCARNATION) != 0;
   }
 
   public static boolean setsBudget(byte[] payload) {

@@ -455,6 +455,8 @@ public final class ReplicatedKeyspace implements StateMachine {
     raiseVersion(EntryFormat.version(payload));
     if (!state.isInitialized()) {
       initialize(seed);
+    } else if (EntryFormat.renewsIncarnation(payload)) {
+      renewIncarnation(seed);
     }
     Keyspace keyspace = state.keyspace();
     long expiredBefore = keyspace.writer().expiredKeyCount();
@@ -535,6 +537,16 @@ public final class ReplicatedKeyspace implements StateMachine {
             .array();
     WriteTxn txn = state.store().write(state.nextRevision());
     Keyspace.initialize(txn, secret, Keyspace.DEFAULT_DATABASES);
+    txn.commit();
+    txn.close();
+    state.loadKeyspace();
+    applied.setIncarnation(state.keyspace().incarnation());
+  }
+
+  /** After a recovery, later revisions may differ from those that the lost cluster had. */
+  private void renewIncarnation(long seed) {
+    WriteTxn txn = state.store().write(state.nextRevision());
+    state.keyspace().writeNewIncarnation(txn, seed);
     txn.commit();
     txn.close();
     state.loadKeyspace();

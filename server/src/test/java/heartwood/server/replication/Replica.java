@@ -140,7 +140,7 @@ final class Replica {
     apply(entry.payload(), null);
   }
 
-  private void apply(byte[] payload, @Nullable EntryProposal proposal) {
+  void apply(byte[] payload, @Nullable EntryProposal proposal) {
     state.apply(new LogEntry(++index, 1, EntryKind.COMMANDS, payload), proposal);
   }
 

@@ -17,6 +17,7 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class RecoverCommandTest {
       assertThat(call(files, 1, "SET", "key:" + i, "value:" + i))
           .isEqualTo(new Reply.SimpleString("OK"));
     }
+    String lostIncarnation = incarnation(files, 1);
     assertThat(call(files, 1, "WAIT", "2", "100000")).isEqualTo(new Reply.IntegerReply(2));
     assertThat(recover("--dir", directory.toString(), "--node", "2", "--yes"))
         .as("while nodes run")
@@ -75,12 +77,16 @@ class RecoverCommandTest {
     new LocalCluster(alone).start();
     requireAllKeys(alone, 2);
     assertThat(call(alone, 2, "SET", "later", "1")).isEqualTo(new Reply.SimpleString("OK"));
+    assertThat(call(alone, 2, "AT", "@5." + lostIncarnation, "GET", "key:0").toString())
+        .contains("is a revision of another cluster");
+    String newIncarnation = incarnation(alone, 2);
 
     assertThat(new LocalCluster(alone).add()).isEqualTo(4);
     assertThat(new LocalCluster(ClusterFiles.open(directory)).add()).isEqualTo(5);
     ClusterFiles three = ClusterFiles.open(directory);
     new LocalCluster(three).kill(2);
     requireAllKeys(three, 5);
+    assertThat(incarnation(three, 5)).isEqualTo(newIncarnation);
     assertThat(new Membership(three).isVoter(1)).isFalse();
     new LocalCluster(three).stop();
   }
@@ -165,6 +171,12 @@ class RecoverCommandTest {
     return new CommandLine(new RecoverCommand(new BufferedReader(new StringReader(typed))))
         .setExecutionExceptionHandler((e, command, parsed) -> ExitCode.FAILED)
         .execute(arguments);
+  }
+
+  private static String incarnation(ClusterFiles cluster, int node) throws IOException {
+    List<Reply> info = ((Reply.Array) call(cluster, node, "TIMELINE", "INFO")).elements();
+    Reply value = info.get(info.indexOf(Reply.BulkString.utf8("incarnation")) + 1);
+    return ((Reply.BulkString) value).value().utf8();
   }
 
   private void requireAllKeys(ClusterFiles cluster, int node) throws IOException {
