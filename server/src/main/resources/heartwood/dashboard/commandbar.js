@@ -1,6 +1,7 @@
 // The line at the foot of the page. Commands run as a client's: a person presses Enter.
 
-import { lineOf, run, wordsOf } from './commands.js';
+import { quoted, wordsOf } from './bytes.js';
+import { lineOf, run } from './commands.js';
 import { say, set } from './svg.js';
 
 /** Longer replies stand above the line, over its whole width. */
@@ -55,8 +56,15 @@ export class CommandBar {
   async #submit() {
     const text = this.#line.value;
     const words = wordsOf(text);
+    if (words === null) {
+      this.#tell('Not sent: a quote is not closed, or no space follows it.');
+      return;
+    }
     if (words.length === 0) {
       return;
+    }
+    if (words[0].toUpperCase() === 'AUTH') {
+      this.#line.value = '';
     }
     this.#tell('waits for the reply');
     try {
@@ -64,7 +72,7 @@ export class CommandBar {
       if (this.#offered && text === `${this.#offered} DRYRUN`) {
         const [[key, outcome]] = reply;
         this.#line.value = this.#offered;
-        this.#tell(`${key} ${WOULD[outcome] ?? outcome}. Enter does it.`);
+        this.#tell(`${quoted(key)} ${WOULD[outcome] ?? outcome}. Enter does it.`);
       } else {
         this.#tell(lineOf(reply));
       }

@@ -1,5 +1,6 @@
 // The keys, by what stands before their first colon.
 
+import { bytesOf, quoted, wordsOf } from './bytes.js';
 import { run } from './commands.js';
 import { html, set } from './svg.js';
 import { count } from './words.js';
@@ -12,6 +13,7 @@ export class Keys {
   #search;
   #onKey;
   #chosen = null;
+  #loadCount = 0;
   /** The prefixes whose keys are seen. */
   #unfolded = new Set();
 
@@ -22,23 +24,26 @@ export class Keys {
     this.#list = list;
     this.#search = search;
     this.#onKey = onKey;
-    search.addEventListener('change', () => this.#find(search.value.trim()));
+    search.addEventListener('change', () => this.#find());
   }
 
   /** A name without a wildcard is shown even if the key is gone. */
-  #find(wanted) {
-    if (wanted && !WILDCARD.test(wanted)) {
-      this.#choose(wanted);
+  #find() {
+    const { name } = searchOf(this.#search.value);
+    if (name !== null) {
+      this.#choose(name);
     }
     this.load();
   }
 
   /** Asks for the keys again. */
   async load() {
-    const wanted = this.#search.value.trim();
-    const pattern = WILDCARD.test(wanted) ? wanted : `${wanted}*`;
+    const loading = ++this.#loadCount;
     try {
-      const keys = await scan(pattern);
+      const keys = await scan(searchOf(this.#search.value).pattern);
+      if (loading !== this.#loadCount) {
+        return;   // A later load may be for another database.
+      }
       this.#draw(keys);
       if (this.#chosen === null && keys.length > 0) {
         this.#showFirst();
@@ -70,7 +75,7 @@ export class Keys {
   #makeGroup(prefix, members) {
     const inside = html('ul', { class: 'mono' });
     const button = html('button', {},
-      html('span', {}, prefix), html('span', {}, members.length < MAX_KEYS ? count(members.length) : 'many'));
+      html('span', {}, quoted(prefix)), html('span', {}, members.length < MAX_KEYS ? count(members.length) : 'many'));
     const draw = () => {
       const isUnfolded = this.#unfolded.has(prefix);
       set(button, { 'aria-expanded': isUnfolded });
@@ -87,7 +92,7 @@ export class Keys {
   }
 
   #makeKey(key) {
-    const button = html('button', { 'data-key': key, 'aria-current': key === this.#chosen }, html('span', {}, key));
+    const button = html('button', { 'data-key': key, 'aria-current': key === this.#chosen }, html('span', {}, quoted(key)));
     button.addEventListener('click', () => this.#choose(key));
     return html('li', {}, button);
   }
@@ -99,6 +104,23 @@ export class Keys {
     }
     this.#onKey(key);
   }
+}
+
+/**
+ * What the search field asks for: a pattern, and the name of a key unless it has a wildcard. Text in
+ * quotes is always a name.
+ *
+ * @param {string} typed
+ */
+function searchOf(typed) {
+  const text = typed.trim();
+  const words = text.startsWith('"') ? wordsOf(text) : null;
+  const isQuoted = words?.length === 1;
+  if (!isQuoted && (text === '' || WILDCARD.test(text))) {
+    return { name: null, pattern: bytesOf(text) || '*' };
+  }
+  const name = isQuoted ? words[0] : bytesOf(text);
+  return { name, pattern: `${name.replace(/[*?[\\]/g, '\\$&')}*` };
 }
 
 /** "cart:9" stands before "cart:10". */

@@ -4,6 +4,7 @@
 import { Charts } from './charts.js';
 import { Cluster } from './cluster.js';
 import { CommandBar } from './commandbar.js';
+import { database } from './commands.js';
 import { Events, eventsOf } from './events.js';
 import { Faults } from './faults.js';
 import { Keys } from './keys.js';
@@ -78,7 +79,7 @@ function drawPicture(picture) {
   const name = picture.teller?.report.cluster ?? '';
   say($('cluster-name'), name ? `cluster ${name}, ` : '');
   say($('home'), cluster.home ? `seen from ${cluster.home}` : '');
-  say($('line-node'), cluster.home ?? 'Command');
+  say($('line-node'), `${cluster.home ?? 'Command'} db ${database()}`);
   say($('slowness'), slowness(picture));
   state.draw(picture, name);
   ring.draw(picture);

@@ -1,6 +1,7 @@
 // A key at a moment beside what it is now, and its versions.
 
-import { lineOf, run } from './commands.js';
+import { quoted, readable } from './bytes.js';
+import { database, lineOf, run } from './commands.js';
 import { html, say, set } from './svg.js';
 import { partsOf, valueOf } from './values.js';
 import { clock } from './words.js';
@@ -20,6 +21,10 @@ export class Past {
   #end = 0;
   /** The moment that is shown, in milliseconds; null: now. */
   #at = null;
+  /** The revision of the version that was clicked, because several may share a time; null: none. */
+  #revision = null;
+  /** The database of the key. */
+  #database = database();
   #isReading = false;
   #readsAgain = false;
 
@@ -37,7 +42,9 @@ export class Past {
     parts.restore.addEventListener('click', () => {
       const shown = this.#shownVersion();
       const moment = shown ? `@${shown.revision}` : this.#at;
-      this.#onRestore(`REWIND ${quoted(this.#key)} TO ${moment}`);
+      const key = quoted(this.#key);
+      // REWIND DB TO means a whole database, so a key of that name is given twice.
+      this.#onRestore(`REWIND ${key.toUpperCase() === 'DB' ? `${key} ${key}` : key} TO ${moment}`);
     });
   }
 
@@ -61,10 +68,22 @@ export class Past {
   }
 
   async open(key) {
+    const opened = database();
+    if (key !== this.#key || opened !== this.#database) {
+      this.#versions = [];
+      this.#revision = null;
+      this.#parts.versions.replaceChildren();
+      this.#parts.fields.replaceChildren();
+      this.#parts.restore.disabled = true;
+    }
     this.#key = key;
+    this.#database = opened;
     this.#parts.slider.disabled = false;
     try {
       const history = await run(['HISTORY', key, 'COUNT', String(MAX_VERSIONS)]);
+      if (key !== this.#key || opened !== this.#database) {
+        return;
+      }
       this.#versions = history.map(([revision, millis, command, type, value]) =>
         ({ revision, millis: Number(millis), text: versionText(command, type, value) }));
     } catch (error) {
@@ -75,13 +94,13 @@ export class Past {
     const oldest = this.#versions.at(-1)?.millis ?? this.#end - DAY_MILLIS;
     this.#begin = oldest - (this.#end - oldest) / 20;   // a little of the time before the key
     this.#drawVersions();
-    this.#show(this.#at !== null && this.#at > this.#begin ? this.#at : null);
+    this.#show(this.#at !== null && this.#at >= this.#begin ? this.#at : null, this.#revision);
   }
 
   #drawVersions() {
     const { ticks, versions, name, begin, hint } = this.#parts;
-    say(hint, `Drag to any moment. Marks show where ${this.#key} changed.`);
-    say(name, `History of ${this.#key}`);
+    say(hint, `Drag to any moment. Marks show where ${quoted(this.#key)} changed.`);
+    say(name, `History of ${quoted(this.#key)}`);
     say(begin, time(this.#begin));
     ticks.replaceChildren(...this.#versions.map(({ millis }) => {
       const tick = html('i');
@@ -89,9 +108,9 @@ export class Past {
       return tick;
     }));
     versions.replaceChildren(...this.#versions.map(version => {
-      const button = html('button', { 'data-millis': version.millis },
+      const button = html('button', { 'data-revision': version.revision },
         html('time', { class: 'quiet' }, clock(version.millis)), html('code', {}, version.text));
-      button.addEventListener('click', () => this.#show(version.millis));
+      button.addEventListener('click', () => this.#show(version.millis, version.revision));
       return html('li', {}, button);
     }));
   }
@@ -100,8 +119,9 @@ export class Past {
     return (millis - this.#begin) / (this.#end - this.#begin);
   }
 
-  #show(at) {
+  #show(at, revision = null) {
     this.#at = at;
+    this.#revision = at === null ? null : revision;
     const { slider, moment, then, versions, fields } = this.#parts;
     slider.value = at === null ? STEPS : this.#partOf(at) * STEPS;
     const words = at === null ? 'now' : time(at);
@@ -111,14 +131,15 @@ export class Past {
     set(fields.parentElement, { class: at === null ? 'values present' : 'values' });
     const shown = this.#shownVersion();
     for (const button of versions.querySelectorAll('button')) {
-      set(button, { 'aria-current': Number(button.dataset.millis) === shown?.millis });
+      set(button, { 'aria-current': button.dataset.revision === String(shown?.revision) });
     }
     this.#read();
   }
 
   /** Undefined: there was none yet. */
   #shownVersion() {
-    return this.#versions.find(({ millis }) => millis <= (this.#at ?? Infinity));
+    return this.#versions.find(({ revision, millis }) =>
+      (this.#revision === null ? millis <= (this.#at ?? Infinity) : revision === this.#revision));
   }
 
   /** One reading at a time; the last moment that was asked for is read in the end. */
@@ -129,8 +150,13 @@ export class Past {
     }
     this.#isReading = true;
     try {
-      const present = await valueOf(this.#key, null);
-      this.#drawValues(this.#at === null ? present : await valueOf(this.#key, String(this.#at)), present);
+      const key = this.#key;
+      const moment = this.#revision === null ? this.#at?.toString() : `@${this.#revision}`;
+      const present = await valueOf(key, null);
+      const old = moment ? await valueOf(key, moment) : present;
+      if (key === this.#key) {
+        this.#drawValues(old, present);
+      }
     } catch (error) {
       this.#parts.fields.replaceChildren();
       say(this.#parts.summary, '');
@@ -148,12 +174,13 @@ export class Past {
     const names = [...new Set([...old.rows.keys(), ...present.rows.keys()])];
     // A row that is missing from a part of a value may be in the rest of it.
     const isKnown = (value, name) => value.isWhole || value.rows.has(name);
-    const cell = (value, name) => html('td', {}, value.rows.get(name) ?? (value.isWhole ? '–' : 'not shown'));
+    const cell = (value, name) => html('td', {},
+      value.rows.has(name) ? readable(value.rows.get(name)) : value.isWhole ? '–' : 'not shown');
     const changed = names.filter(name =>
       isKnown(old, name) && isKnown(present, name) && old.rows.get(name) !== present.rows.get(name));
     fields.replaceChildren(...names.map(name =>
       html('tr', { class: changed.includes(name) ? 'changed' : '' },
-        html('th', { scope: 'row' }, name), cell(old, name), cell(present, name))));
+        html('th', { scope: 'row' }, readable(name)), cell(old, name), cell(present, name))));
     say(summary, old.summary);
     say(heading, (old.exists ? old : present).heading);
     const isSame = changed.length === 0 && old.type === present.type && old.isWhole && present.isWhole;
@@ -173,7 +200,5 @@ function versionText(command, type, value) {
   }
   return `${name}: ${partsOf(type, Number(value))}`;
 }
-
-const quoted = key => (/[\s"']/.test(key) ? JSON.stringify(key) : key);
 
 const time = millis => (Date.now() - millis > DAY_MILLIS ? `${new Date(millis).toLocaleDateString()} ` : '') + clock(millis);

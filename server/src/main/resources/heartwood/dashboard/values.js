@@ -1,20 +1,20 @@
 // The value of a key as the rows of a table, for each type.
 
-import { lineOf, run } from './commands.js';
+import { run } from './commands.js';
 import { count } from './words.js';
 
 const MAX_ROWS = 100;
 
-const pairsOf = flat => flat.flatMap((part, i) => (i % 2 ? [] : [[lineOf(part), lineOf(flat[i + 1])]]));
+const pairsOf = flat => flat.flatMap((part, i) => (i % 2 ? [] : [[String(part), String(flat[i + 1])]]));
 
 /**
  * For each type: its name, the heading of the first column, what its parts are called, the command
- * that counts them, which parts of a large value are shown, and how to read those as [name, text].
+ * that counts them, which parts of a large value are shown, and how to read those as [name, bytes].
  */
 const TYPES = {
   string: {
     name: 'String', heading: '',
-    rows: async ask => [['value', lineOf(await ask('GET'))]]
+    rows: async ask => [['value', await ask('GET') ?? 'nil']]
   },
   hash: {
     name: 'Hash', heading: 'Field', parts: ['field', 'fields'], size: 'HLEN', shown: 'only',
@@ -22,11 +22,11 @@ const TYPES = {
   },
   list: {
     name: 'List', heading: 'Index', parts: ['element', 'elements'], size: 'LLEN', shown: 'the first',
-    rows: async ask => (await ask('LRANGE', 0, MAX_ROWS - 1)).map((element, i) => [String(i), lineOf(element)])
+    rows: async ask => (await ask('LRANGE', 0, MAX_ROWS - 1)).map((element, i) => [String(i), element])
   },
   set: {
     name: 'Set', heading: 'Member', parts: ['member', 'members'], size: 'SCARD', shown: 'only',
-    rows: async ask => (await ask('SSCAN', 0, 'COUNT', MAX_ROWS))[1].map(lineOf).sort().map(member => [member, 'in the set'])
+    rows: async ask => (await ask('SSCAN', 0, 'COUNT', MAX_ROWS))[1].sort().map(member => [member, 'in the set'])
   },
   zset: {
     name: 'Sorted set', heading: 'Member', parts: ['member', 'members'], size: 'ZCARD', shown: 'the lowest',
@@ -42,9 +42,9 @@ const TYPES = {
 /** Such as "3 entries". */
 export const partsOf = (type, size) => `${count(size)} ${TYPES[type].parts[size === 1 ? 0 : 1]}`;
 
-/** What a key held at a moment. Its rows map names to texts; a large value has only some. */
+/** What a key held at a moment. Its rows map names to contents, both as bytes; a large value has only some. */
 export async function valueOf(key, at) {
-  const ask = (command, ...words) => run([command, key, ...words], at);
+  const ask = (command, ...words) => run([command, key, ...words.map(String)], at);
   const type = await ask('TYPE');
   const kind = TYPES[type];
   if (!kind) {

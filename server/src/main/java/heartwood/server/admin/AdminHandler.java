@@ -217,7 +217,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                     context,
                     request,
                     failure == null
-                        ? ok(JSON, CommandRequest.json(reply) + "\n")
+                        ? ok(JSON, wanted.json(reply) + "\n")
                         : response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, noReply(failure))),
             context.executor());
   }

@@ -1,32 +1,42 @@
 package heartwood.server.admin;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request to {@code POST /v1/command}. It is a form: {@code word=GET&word=key}, with optional
- * fields {@code database}, {@code at} (a moment) and {@code password} (the password for Redis
- * clients). Immutable.
+ * fields {@code database}, {@code at} (a moment), {@code password} (the password for Redis clients)
+ * and {@code reply=exact}. Words are bytes, and need not be UTF-8. Immutable.
  *
  * @param commands the commands to run in this order; the reply is that of the last one
+ * @param isExact whether the reply must lose nothing in JavaScript: its strings have one character
+ *     for each byte, and integers that a double cannot hold are strings
  */
-record CommandRequest(List<List<String>> commands) {
+record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
+  /** JavaScript's Number.MAX_SAFE_INTEGER. */
+  private static final long MAX_SAFE_INTEGER = (1L << 53) - 1;
+
+  /** Callers may separate fields with a semicolon. Any other semicolon belongs to a value. */
+  private static final Pattern SEPARATOR = Pattern.compile(";(?=(?:word|database|at|password)=)");
 
   /** Parses a request. Returns null if it is not a form or contains no command. */
   static @Nullable CommandRequest of(FullHttpRequest request) {
-    String form = request.content().toString(StandardCharsets.UTF_8);
+    // ISO 8859-1 maps each byte to one character. The decoder is made for URIs, where # ends all.
+    String body = request.content().toString(ISO_8859_1);
+    String form = SEPARATOR.matcher(body).replaceAll("&").replace(";", "%3B").replace("#", "%23");
     Map<String, List<String>> fields;
     try {
       // The field limit exceeds the form's length, so no word of the command is dropped.
-      fields =
-          new QueryStringDecoder(form, StandardCharsets.UTF_8, false, form.length() + 1)
-              .parameters();
+      fields = new QueryStringDecoder(form, ISO_8859_1, false, form.length() + 1).parameters();
     } catch (IllegalArgumentException e) { // a percent sign without two digits
       return null;
     }
@@ -41,7 +51,13 @@ record CommandRequest(List<List<String>> commands) {
     first(fields, "at").forEach(moment -> command.addAll(List.of("AT", moment)));
     command.addAll(words);
     commands.add(command);
-    return new CommandRequest(commands);
+    return new CommandRequest(
+        commands.stream().map(CommandRequest::bytesOf).toList(),
+        first(fields, "reply").contains("exact"));
+  }
+
+  private static List<byte[]> bytesOf(List<String> words) {
+    return words.stream().map(word -> word.getBytes(ISO_8859_1)).toList();
   }
 
   private static List<String> first(Map<String, List<String>> fields, String name) {
@@ -52,7 +68,7 @@ record CommandRequest(List<List<String>> commands) {
   }
 
   /** A reply as JSON: {@code {"reply": …}} or {@code {"error": …}}. */
-  static String json(Reply reply) {
+  String json(Reply reply) {
     if (reply instanceof Reply.SimpleError error) {
       return JsonText.of(Map.of("error", error.message()));
     }
@@ -63,22 +79,28 @@ record CommandRequest(List<List<String>> commands) {
    * Converts a reply to a JSON value. Maps and sets arrive as lists, as they do for any RESP2
    * client.
    */
-  private static @Nullable Object value(Reply reply) {
+  private @Nullable Object value(Reply reply) {
     if (reply instanceof Reply.Null) {
       return null;
     } else if (reply instanceof Reply.BulkString text) {
-      return text.value().utf8();
+      return string(text.value());
     } else if (reply instanceof Reply.SimpleString text) {
-      return text.text();
+      return string(Bytes.utf8(text.text()));
     } else if (reply instanceof Reply.IntegerReply number) {
-      return number.value();
+      long value = number.value();
+      boolean isSafe = value >= -MAX_SAFE_INTEGER && value <= MAX_SAFE_INTEGER;
+      return isExact && !isSafe ? String.valueOf(value) : (Object) value;
     } else if (reply instanceof Reply.Array array) {
       List<@Nullable Object> values = new ArrayList<>();
       array.elements().forEach(element -> values.add(value(element)));
       return values;
     } else if (reply instanceof Reply.SimpleError error) {
-      return "(error) " + error.message();
+      return string(Bytes.utf8("(error) " + error.message()));
     }
     return reply.toString(); // The command was HELLO 3.
+  }
+
+  private String string(Bytes bytes) {
+    return isExact ? new String(bytes.toArray(), ISO_8859_1) : bytes.utf8();
   }
 }

@@ -55,7 +55,7 @@ public final class ProxyCaller {
    * Sends commands one after the other, and answers with the reply to the last, or with the first
    * error. The result fails if there is no connection, or no reply in time.
    */
-  public CompletableFuture<Reply> call(EventLoopGroup loops, List<List<String>> commands) {
+  public CompletableFuture<Reply> call(EventLoopGroup loops, List<List<byte[]>> commands) {
     CompletableFuture<Reply> result = new CompletableFuture<>();
     if (port.getAsInt() == 0) {
       result.completeExceptionally(new IOException("this node has no proxy-port"));
@@ -87,12 +87,12 @@ public final class ProxyCaller {
 
   /** One connection. Confined to its event loop. */
   private static final class Call extends ByteToMessageDecoder {
-    private final List<List<String>> commands;
+    private final List<List<byte[]>> commands;
     private final CompletableFuture<Reply> result;
     private final ReplyDecoder decoder = new ReplyDecoder(MAX_DEPTH, MAX_REPLY_BYTES);
     private int answeredCount;
 
-    Call(List<List<String>> commands, CompletableFuture<Reply> result) {
+    Call(List<List<byte[]>> commands, CompletableFuture<Reply> result) {
       this.commands = commands;
       this.result = result;
     }
@@ -105,7 +105,7 @@ public final class ProxyCaller {
     /** Sends the next command. Commands are not pipelined, because an error ends the call. */
     private void send(ChannelHandlerContext context) {
       ByteBuf request = context.alloc().buffer();
-      RequestEncoder.encode(request, commands.get(answeredCount).toArray(String[]::new));
+      RequestEncoder.encode(request, commands.get(answeredCount));
       context.writeAndFlush(request);
     }
 

@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import heartwood.tests.process.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import org.json.JSONObject;
  * pair of pipes. Chromium ends when they close, so it does not outlive this JVM.
  */
 final class Browser implements AutoCloseable {
+  private static final Duration BOUND = Duration.ofMinutes(2);
   private static final Duration END = Duration.ofSeconds(10);
 
   /** Chromium reads file 3 and writes file 4; what it prints is not wanted. */
@@ -125,6 +127,14 @@ final class Browser implements AutoCloseable {
   /** The text of the first element that a CSS selector finds; empty if there is none. */
   String text(String selector) {
     return evaluate("document.querySelector('" + selector + "')?.textContent ?? ''");
+  }
+
+  /** Waits until the text of an element contains the given text. */
+  void awaitText(String selector, String text) {
+    Await.until(
+        () -> selector + " says '" + text + "', but: " + text(selector),
+        BOUND,
+        () -> text(selector).contains(text));
   }
 
   /** What the page's scripts threw, and what the browser refused to load or run. */

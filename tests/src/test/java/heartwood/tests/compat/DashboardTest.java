@@ -40,16 +40,16 @@ class DashboardTest {
   void pageOfAFollowerShowsTheNewLeaderAfterTheOldOneWasKilled() {
     int leader = rig.awaitLeader();
     try (Browser browser = openPageOf(rig.follower())) {
-      awaitText(browser, "#title", "n" + leader + " leads");
+      browser.awaitText("#title", "n" + leader + " leads");
       long term = rig.term(leader);
 
       rig.kill(leader);
 
-      awaitText(browser, "#ring [data-node=n" + leader + "]", "stopped");
+      browser.awaitText("#ring [data-node=n" + leader + "]", "stopped");
       int next = rig.awaitLeaderAfter(term);
-      awaitText(browser, "#title", "n" + next + " leads now");
-      awaitText(browser, "#ring [data-node=n" + next + "]", "leader, term " + rig.term(next));
-      awaitText(browser, "#todo", "Start n" + leader + " again");
+      browser.awaitText("#title", "n" + next + " leads now");
+      browser.awaitText("#ring [data-node=n" + next + "]", "leader, term " + rig.term(next));
+      browser.awaitText("#todo", "Start n" + leader + " again");
       assertThat(browser.errors()).isEmpty();
     }
   }
@@ -58,20 +58,20 @@ class DashboardTest {
   void leaderIsCutOffAndReconnectedFromThePage() {
     rig.awaitLeader();
     try (Browser browser = openPageOf(rig.follower())) {
-      awaitText(browser, "#title", "Healthy");
-      awaitText(browser, "#node-faults", "Cut off");
+      browser.awaitText("#title", "Healthy");
+      browser.awaitText("#node-faults", "Cut off");
 
       browser.click("#scenarios button:nth-child(2)");
 
-      awaitText(browser, "#caused", "reaches no other node");
+      browser.awaitText("#caused", "reaches no other node");
       String leader = browser.text("#caused").split(" ", 2)[0];
       String row = "#node-faults li:nth-child(" + leader.substring(1) + ")";
-      awaitText(browser, row, "Reconnect");
-      awaitText(browser, "#title", "go on; " + leader + " is cut off");
+      browser.awaitText(row, "Reconnect");
+      browser.awaitText("#title", "go on; " + leader + " is cut off");
 
       browser.click(row + " [data-fault=reconnect]");
 
-      awaitText(browser, "#title", "Healthy");
+      browser.awaitText("#title", "Healthy");
       assertThat(browser.errors()).isEmpty();
     }
   }
@@ -80,11 +80,11 @@ class DashboardTest {
   void writeTypedIntoThePageAppearsInTheLogsOfAllNodes() {
     int leader = rig.awaitLeader();
     try (Browser browser = openPageOf(leader)) {
-      awaitText(browser, "#title", "Healthy");
+      browser.awaitText("#title", "Healthy");
 
       browser.enter("#line", "SET key value");
 
-      awaitText(browser, "#reply", "OK");
+      browser.awaitText("#reply", "OK");
       String last = "" + rig.lastLogIndex(leader);
       String cells = ".lane .cell:not(.open)[data-last=\"" + last + "\"]";
       Await.until(
@@ -100,26 +100,26 @@ class DashboardTest {
     try (RawConnection client = rig.connect(rig.awaitLeader());
         Browser browser = openPageOf(rig.follower())) {
       client.call("SET", "greeting", "hello");
-      awaitText(browser, "#title", "Healthy");
+      browser.awaitText("#title", "Healthy");
       browser.enter("#find", "greeting");
-      awaitText(browser, "#fields", "hellohello");
+      browser.awaitText("#fields", "hellohello");
       browser.enter("#line", "SET greeting goodbye");
-      awaitText(browser, "#fields", "goodbyegoodbye");
+      browser.awaitText("#fields", "goodbyegoodbye");
 
       browser.click("#versions li:last-child button"); // The slider goes there.
-      awaitText(browser, "#fields", "hellogoodbye");
+      browser.awaitText("#fields", "hellogoodbye");
       moveSlider(browser, "slider.max");
-      awaitText(browser, "#fields", "goodbyegoodbye");
+      browser.awaitText("#fields", "goodbyegoodbye");
       browser.click("#versions li:last-child button");
       moveSlider(browser, "Number(slider.value) + 1");
-      awaitText(browser, "#fields", "hellogoodbye");
+      browser.awaitText("#fields", "hellogoodbye");
 
       browser.click("#restore");
       browser.pressEnter();
-      awaitText(browser, "#reply", "Enter does it");
+      browser.awaitText("#reply", "Enter does it");
       assertThat(client.call("GET", "greeting")).isEqualTo(Reply.BulkString.utf8("goodbye"));
       browser.pressEnter();
-      awaitText(browser, "#reply", "restored");
+      browser.awaitText("#reply", "restored");
       assertThat(client.call("GET", "greeting")).isEqualTo(Reply.BulkString.utf8("hello"));
       assertThat(browser.errors()).isEmpty();
     }
@@ -129,7 +129,7 @@ class DashboardTest {
   void everyTypeIsShownNowAndInThePast() throws IOException {
     try (RawConnection client = rig.connect(rig.awaitLeader());
         Browser browser = openPageOf(rig.follower())) {
-      awaitText(browser, "#title", "Healthy");
+      browser.awaitText("#title", "Healthy");
       rig.awaitVersion();
 
       showChange(client, browser, "HSET hash f old", "HSET hash f new");
@@ -156,7 +156,7 @@ class DashboardTest {
       assertThat(browser.text("#diff")).isEqualTo("1 of 1 differ from now.");
 
       showChange(client, browser, "RPUSH long" + " e".repeat(150), "RPOP long");
-      awaitText(browser, "#value-summary", "List, 150 elements; the first 100 are shown");
+      browser.awaitText("#value-summary", "List, 150 elements; the first 100 are shown");
       assertThat(browser.evaluate("document.querySelector('#restore').disabled"))
           .isEqualTo("false");
       assertThat(browser.errors()).isEmpty();
@@ -169,7 +169,7 @@ class DashboardTest {
     String[] words = write.split(" ", -1);
     assertThat(client.call(words)).isNotInstanceOf(Reply.SimpleError.class);
     browser.enter("#find", words[1]);
-    awaitText(browser, "#versions-name", "History of " + words[1]);
+    browser.awaitText("#versions-name", "History of " + words[1]);
     String before = browser.text("#versions");
     browser.enter("#line", change);
     Await.until("a new version", BOUND, () -> !browser.text("#versions").equals(before));
@@ -195,12 +195,5 @@ class DashboardTest {
 
   private Browser openPageOf(int node) {
     return Browser.open("http://127.0.0.1:" + rig.address(node).adminPort() + "/");
-  }
-
-  private static void awaitText(Browser browser, String selector, String text) {
-    Await.until(
-        () -> selector + " says '" + text + "', but: " + browser.text(selector),
-        BOUND,
-        () -> browser.text(selector).contains(text));
   }
 }

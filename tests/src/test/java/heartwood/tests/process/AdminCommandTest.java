@@ -45,6 +45,27 @@ class AdminCommandTest {
   }
 
   @Test
+  void wordsKeepEveryByte() throws Exception {
+    cluster = LocalCluster.of(1, "--admin-port", "" + port);
+
+    post("word=SET&word=binary&word=%FF%00%C3%A9");
+    post("word=SET&word=semicolon&word=a;b");
+    post("word=SET&word=hash&word=a#b&word=EX&word=100");
+    post("word=SET&word=text&word=é%C3%A9");
+    post("word=SET&word=large&word=9007199254740992");
+
+    assertThat(post("word=STRLEN&word=binary").body()).isEqualTo("{\"reply\":4}\n");
+    assertThat(post("word=MGET&word=semicolon&word=hash&word=text").body())
+        .isEqualTo("{\"reply\":[\"a;b\",\"a#b\",\"éé\"]}\n");
+    assertThat(post("word=PERSIST&word=hash").body()).isEqualTo("{\"reply\":1}\n");
+    assertThat(post("word=GET;word=hash").body()).isEqualTo("{\"reply\":\"a#b\"}\n");
+    assertThat(post("word=GET&word=binary&reply=exact").body())
+        .isEqualTo("{\"reply\":\"ÿ\\u0000Ã©\"}\n");
+    assertThat(post("word=INCR&word=large&reply=exact").body())
+        .isEqualTo("{\"reply\":\"9007199254740993\"}\n");
+  }
+
+  @Test
   void longCommandIsSentWhole() throws Exception {
     cluster = LocalCluster.of(1, "--admin-port", "" + port);
 

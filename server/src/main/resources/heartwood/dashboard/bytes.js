@@ -1,0 +1,86 @@
+// Keys, values and the words of commands are bytes. The page holds them as strings with one
+// character for each byte, and decodes them only to show them.
+
+const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** The characters that redis-cli writes as a backslash and a letter, by that letter. */
+const ESCAPES = new Map([['n', '\n'], ['r', '\r'], ['t', '\t'], ['b', '\b'], ['a', '\x07'], ['"', '"'], ['\\', '\\']]);
+
+/** A word after blanks: in double quotes, in single quotes, or plain. A blank or the end follows it. */
+const WORD = /[ \t]*(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|[^'])*)'|([^ \t"'][^ \t]*))(?:[ \t]+|$)/gy;
+
+/**
+ * The UTF-8 bytes of a text.
+ *
+ * @param {string} text
+ */
+export const bytesOf = text => Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join('');
+
+/**
+ * The text that bytes encode; null if they are not UTF-8.
+ *
+ * @param {string} bytes
+ */
+function textOf(bytes) {
+  try {
+    return UTF8.decode(Uint8Array.from(bytes, byte => byte.charCodeAt(0)));
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * A byte as two hexadecimal digits.
+ *
+ * @param {string} byte
+ */
+export const hexOf = byte => byte.charCodeAt(0).toString(16).padStart(2, '0');
+
+/**
+ * Bytes as a word that wordsOf turns into the same bytes. Quotes are added only where needed.
+ *
+ * @param {string} bytes
+ */
+export function quoted(bytes) {
+  const text = textOf(bytes);
+  if (text === null) {
+    return `"${bytes.replace(/[^ -~]|["\\]/g, escaped)}"`;
+  }
+  return /^[^\p{C}\p{Z}"'\\]+$/u.test(text) ? text
+    : `"${text.replace(/(?! )[\p{C}\p{Z}"\\]/gu, letter => Array.from(bytesOf(letter), escaped).join(''))}"`;
+}
+
+/** @param {string} byte */
+function escaped(byte) {
+  const [letter] = [...ESCAPES].find(([, meant]) => meant === byte) ?? [`x${hexOf(byte)}`];
+  return `\\${letter}`;
+}
+
+/**
+ * A value for display: as it is if it is text, otherwise with quotes and escapes.
+ *
+ * @param {string} bytes
+ */
+export function readable(bytes) {
+  const text = textOf(bytes);
+  return text === null || /(?![\t\n\r])\p{Cc}/u.test(text) ? quoted(bytes) : text;
+}
+
+/**
+ * The words of a line as bytes, with the quotes and escapes of redis-cli. Null if a quote is not
+ * closed, or if no blank follows it.
+ *
+ * @param {string} line
+ */
+export function wordsOf(line) {
+  const bytes = bytesOf(line).replace(/^[ \t]+$/, '');
+  const matches = [...bytes.matchAll(WORD)];
+  if (matches.map(([whole]) => whole).join('') !== bytes) {
+    return null;
+  }
+  return matches.map(([, double, single, plain]) =>
+    double?.replace(/\\(x[0-9a-fA-F]{2}|.)/g, (_, code) => unescaped(code)) ?? single?.replace(/\\'/g, "'") ?? plain);
+}
+
+/** @param {string} code what follows a backslash */
+const unescaped = code => (code.length > 1 ? String.fromCharCode(parseInt(code.slice(1), 16)) : ESCAPES.get(code) ?? code);
