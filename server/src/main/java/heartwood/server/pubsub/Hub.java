@@ -3,9 +3,11 @@ package heartwood.server.pubsub;
 import heartwood.server.keyspace.GlobPattern;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class Hub {
   /** How the channels of all keyspace notifications begin. */
   private static final String NOTIFICATION_PREFIX = "__key";
+
+  /** Subscriptions may use the heap size divided by this number. */
+  private static final int HEAP_SHARE = 4;
+
+  /** The approximate memory of a subscription, without its name. */
+  private static final int SUBSCRIPTION_BYTES = 400;
 
   /** The subscribers of one name. Invariant: not empty while it is in the map. */
   private static final class Audience {
@@ -29,7 +37,20 @@ public final class Hub {
   private final Map<ChannelKind, ConcurrentHashMap<ByteBuffer, Audience>> audiences =
       new EnumMap<>(ChannelKind.class);
 
+  private final long maxBytes;
+
+  /** The approximate memory of all subscriptions. */
+  private final AtomicLong bytes = new AtomicLong();
+
   public Hub() {
+    this(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+  }
+
+  /**
+   * @param maxBytes the memory that all subscriptions together may take
+   */
+  public Hub(long maxBytes) {
+    this.maxBytes = maxBytes;
     for (ChannelKind kind : ChannelKind.values()) {
       audiences.put(kind, new ConcurrentHashMap<>());
     }
@@ -43,10 +64,20 @@ public final class Hub {
     return found;
   }
 
+  /** Whether a client may subscribe to these names. Those that it has already take no memory. */
+  public boolean hasRoom(Subscriptions client, ChannelKind kind, List<byte[]> names) {
+    long wanted = 0;
+    for (byte[] name : names) {
+      wanted += client.has(kind, ByteBuffer.wrap(name)) ? 0 : SUBSCRIPTION_BYTES + name.length;
+    }
+    return wanted == 0 || bytes.get() + wanted <= maxBytes;
+  }
+
   /** Subscribes a client. On the client's event loop. */
   public void subscribe(Subscriptions client, ChannelKind kind, byte[] name) {
     ByteBuffer key = ByteBuffer.wrap(name);
     if (client.add(kind, key)) {
+      bytes.addAndGet(SUBSCRIPTION_BYTES + name.length);
       of(kind)
           .compute(
               key,
@@ -61,6 +92,7 @@ public final class Hub {
   /** Ends a subscription, if there is one. On the client's event loop. */
   public void unsubscribe(Subscriptions client, ChannelKind kind, ByteBuffer name) {
     if (client.remove(kind, name)) {
+      bytes.addAndGet(-(SUBSCRIPTION_BYTES + name.remaining()));
       of(kind)
           .computeIfPresent(
               name,

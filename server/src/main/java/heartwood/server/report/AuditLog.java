@@ -34,7 +34,7 @@ public final class AuditLog {
         "{} from {} {}{}",
         line,
         caller.address(),
-        caller.name(),
+        SlowLog.shortenedName(caller),
         error == null ? "" : ": " + error);
   }
 

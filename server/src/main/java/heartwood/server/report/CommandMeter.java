@@ -35,7 +35,7 @@ public final class CommandMeter {
   private final @Nullable Meter[] meters = new Meter[MAX_ID];
 
   private final Map<String, Meter> byName = new ConcurrentHashMap<>();
-  private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
+  private final ErrorCounts errors = new ErrorCounts();
 
   private static final class Meter {
     final String name;
@@ -107,22 +107,25 @@ public final class CommandMeter {
     meter.buckets.incrementAndGet(bucket(nanos / 1000));
     if (error != null) {
       meter.failed.increment();
-      count(error);
+      errors.count(error);
     }
     slowLog.ran(command, args, caller, nanos);
     AuditLog.ran(command, args, caller, error);
   }
 
-  /** The first word of an error reply; null for any other reply. */
+  /** The word under which {@link ErrorCounts} counts an error reply; null for any other reply. */
   public static @Nullable String errorWord(byte[] bytes, int offset, int end) {
     if (offset == end || bytes[offset] != '-') {
       return null;
     }
-    int wordEnd = offset + 1;
-    while (wordEnd < end && bytes[wordEnd] != ' ' && bytes[wordEnd] != '\r') {
-      wordEnd++;
+    int start = offset + 1;
+    int limit = Math.min(end, start + ErrorCounts.MAX_WORD_LENGTH + 1);
+    int headEnd = start;
+    while (headEnd < limit && bytes[headEnd] != '\r') {
+      headEnd++;
     }
-    return new String(bytes, offset + 1, wordEnd - offset - 1, StandardCharsets.ISO_8859_1);
+    return ErrorCounts.wordOf(
+        new String(bytes, start, headEnd - start, StandardCharsets.ISO_8859_1));
   }
 
   /** Called when a command was refused before it ran. */
@@ -132,12 +135,7 @@ public final class CommandMeter {
 
   /** Counts an error reply that did not come from a command, by its first word. */
   public void error(String message) {
-    int space = message.indexOf(' ');
-    count(space < 0 ? message : message.substring(0, space));
-  }
-
-  private void count(String word) {
-    errors.computeIfAbsent(word, key -> new LongAdder()).increment();
+    errors.count(ErrorCounts.wordOf(message));
   }
 
   public List<CommandStatistics> statistics() {
@@ -151,15 +149,13 @@ public final class CommandMeter {
   }
 
   public Map<String, Long> errors() {
-    Map<String, Long> counts = new TreeMap<>();
-    errors.forEach((word, count) -> counts.put(word, count.sum()));
-    return counts;
+    return errors.byWord();
   }
 
   public void reset() {
     Arrays.fill(meters, null);
     byName.clear();
-    errors.clear();
+    errors.reset();
   }
 
   private static CommandStatistics statistics(Meter meter) {

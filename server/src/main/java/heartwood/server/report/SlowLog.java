@@ -66,7 +66,7 @@ public final class SlowLog {
               TimeUnit.NANOSECONDS.toMicros(nanos),
               arguments,
               caller.address(),
-              caller.name()));
+              shortenedName(caller)));
       while (newestFirst.size() > maxEntries) {
         newestFirst.removeLast();
       }
@@ -109,9 +109,20 @@ public final class SlowLog {
     return arguments;
   }
 
+  /** The client's name, truncated like an argument. Names are ASCII. */
+  static String shortenedName(Caller caller) {
+    String name = caller.name();
+    return name.length() <= MAX_ARGUMENT_BYTES
+        ? name
+        : name.substring(0, MAX_ARGUMENT_BYTES) + restNote(name.length());
+  }
+
+  private static String restNote(int wholeBytes) {
+    return "... (" + (wholeBytes - MAX_ARGUMENT_BYTES) + " more bytes)";
+  }
+
   private static byte[] cut(Arguments args, int argument) {
-    int rest = args.length(argument) - MAX_ARGUMENT_BYTES;
-    byte[] note = Texts.ascii("... (" + rest + " more bytes)");
+    byte[] note = Texts.ascii(restNote(args.length(argument)));
     byte[] text = new byte[MAX_ARGUMENT_BYTES + note.length];
     System.arraycopy(args.array(), args.offset(argument), text, 0, MAX_ARGUMENT_BYTES);
     System.arraycopy(note, 0, text, MAX_ARGUMENT_BYTES, note.length);

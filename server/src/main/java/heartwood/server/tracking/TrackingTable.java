@@ -45,7 +45,11 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    */
   private static final int MANY_READERS = 8;
 
+  /** The approximate memory overhead of a client's prefix. */
+  private static final int PREFIX_BYTES = 320;
+
   private final LongSupplier maxKeys;
+  private final long maxPrefixBytes;
   private final Set<Tracking> clients = ConcurrentHashMap.newKeySet();
 
   /**
@@ -65,6 +69,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   private final ConcurrentHashMap<ByteBuffer, Readers> readers = new ConcurrentHashMap<>();
 
   private final ConcurrentHashMap<ByteBuffer, Set<Tracking>> prefixes = new ConcurrentHashMap<>();
+  private final AtomicLong prefixBytes = new AtomicLong();
   private final AtomicLong keyBytes = new AtomicLong();
   private final AtomicLong readerCount = new AtomicLong();
 
@@ -75,13 +80,34 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    * @param maxKeys the most keys in the table, or 0 if only the memory limit applies
    */
   public TrackingTable(LongSupplier maxKeys) {
+    this(maxKeys, MAX_BYTES);
+  }
+
+  /**
+   * @param maxPrefixBytes the memory that the prefixes of all clients together may take
+   */
+  public TrackingTable(LongSupplier maxKeys, long maxPrefixBytes) {
     this.maxKeys = maxKeys;
+    this.maxPrefixBytes = maxPrefixBytes;
   }
 
   // ---- Clients, on their event loops ----
 
+  /** Whether the prefixes that these options add to a client fit into their memory limit. */
+  public boolean hasRoom(Tracking client, TrackingOptions options) {
+    long added = bytesOf(options) - bytesOf(client.options());
+    return added <= 0 || prefixBytes.get() + added <= maxPrefixBytes;
+  }
+
+  private static long bytesOf(@Nullable TrackingOptions options) {
+    return options == null
+        ? 0
+        : options.prefixes().stream().mapToLong(each -> PREFIX_BYTES + each.remaining()).sum();
+  }
+
   /** Turns tracking on for a client, or changes its options. */
   public void start(Tracking client, TrackingOptions options) {
+    prefixBytes.addAndGet(bytesOf(options) - bytesOf(client.options()));
     client.options(options);
     clients.add(client);
     for (ByteBuffer prefix : options.prefixes()) {
@@ -101,6 +127,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     if (options == null) {
       return;
     }
+    prefixBytes.addAndGet(-bytesOf(options));
     client.options(null);
     clients.remove(client);
     for (ByteBuffer prefix : options.prefixes()) {

@@ -1,6 +1,7 @@
 package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import heartwood.resp.Reply;
 import heartwood.tests.rig.LocalCluster;
@@ -52,7 +53,7 @@ class StatisticsTest {
       Await.until(
           () -> "avg_ttl: " + cluster.info(1, "keyspace"),
           BOUND,
-          () -> cluster.info(1, "keyspace").get("db0").matches(".*,avg_ttl=\\d{5,6}"));
+          () -> cluster.info(1, "keyspace").getOrDefault("db0", "").matches(".*,avg_ttl=\\d{5,6}"));
     }
   }
 
@@ -74,7 +75,7 @@ class StatisticsTest {
   }
 
   private String expiredKeys() {
-    return cluster.info(1, "stats").get("expired_keys");
+    return cluster.info(1, "stats").getOrDefault("expired_keys", "");
   }
 
   @Test
@@ -97,6 +98,65 @@ class StatisticsTest {
       assertThat(cluster.info(1, "errorstats"))
           .containsEntry("errorstat_WRONGTYPE", "count=1")
           .containsEntry("errorstat_ERR", "count=3");
+    }
+  }
+
+  @Test
+  void errorWordsOfScriptsAreCleanedAndLimitedAsInRedis() throws IOException {
+    cluster.awaitVersion();
+    try (RawConnection connection = cluster.connect(1)) {
+      connection.call("CONFIG", "RESETSTAT");
+
+      failWith(connection, "locked:user7@example.test");
+      failWith(connection, "x".repeat(31) + " is one byte too long");
+      failWith(connection, "x".repeat(30) + " fits");
+      failWith(connection, "a:b#c is cleaned");
+      assertThat(cluster.info(1, "errorstats"))
+          .containsOnly(
+              entry("errorstat_ERR", "count=2"),
+              entry("errorstat_" + "x".repeat(30), "count=1"),
+              entry("errorstat_a_b_c", "count=1"));
+
+      for (int i = 3; i < 128; i++) {
+        failWith(connection, "E" + i + " failed");
+      }
+      assertThat(cluster.info(1, "errorstats")).hasSize(128);
+      failWith(connection, "E128 failed");
+      failWith(connection, "E129 failed");
+      assertThat(cluster.info(1, "errorstats"))
+          .containsOnly(entry("errorstat_ERRORSTATS_DISABLED", "count=1"));
+      assertThat(cluster.info(1, "stats")).containsEntry("total_error_replies", "131");
+
+      connection.call("CONFIG", "RESETSTAT");
+      failWith(connection, "E129 failed");
+      assertThat(cluster.info(1, "errorstats")).containsOnly(entry("errorstat_E129", "count=1"));
+    }
+  }
+
+  private static void failWith(RawConnection connection, String error) throws IOException {
+    connection.call("EVAL_RO", "return {err=ARGV[1]}", "0", error);
+  }
+
+  @Test
+  void aLineBreakInASettingAddsNoLineToInfo() {
+    cluster.awaitVersion();
+    cluster.call(1, "CONFIG", "SET", "history-exclude-pattern", "a\r\nrole:x");
+
+    assertThat(cluster.info(1, "history"))
+        .doesNotContainKey("role")
+        .containsEntry("history_exclude_pattern", "a\\x0d\\x0arole:x");
+  }
+
+  @Test
+  void theSlowLogTruncatesALongClientName() throws IOException {
+    try (RawConnection connection = cluster.connect(1)) {
+      connection.call("CLIENT", "SETNAME", "n".repeat(1128));
+      connection.call("CONFIG", "SET", "slowlog-log-slower-than", "0");
+
+      connection.call("PING");
+
+      assertThat(connection.call("SLOWLOG", "GET", "1").toString())
+          .contains("n... (1000 more bytes)");
     }
   }
 

@@ -1,6 +1,7 @@
 package heartwood.server.command.node;
 
 import heartwood.server.command.Texts;
+import java.util.HexFormat;
 
 /** The lines of a section of INFO, each ended by CR LF. Confined to one thread. */
 final class InfoLines {
@@ -11,7 +12,22 @@ final class InfoLines {
   }
 
   void put(String name, Object value) {
-    text.append(name).append(':').append(value).append("\r\n");
+    appendEscaped(name);
+    text.append(':');
+    appendEscaped(String.valueOf(value));
+    text.append("\r\n");
+  }
+
+  /** Writes control characters like \x0d, so that a user's text cannot start a line. */
+  private void appendEscaped(String part) {
+    for (int i = 0; i < part.length(); i++) {
+      char letter = part.charAt(i);
+      if (letter < ' ') {
+        text.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));
+      } else {
+        text.append(letter);
+      }
+    }
   }
 
   void put(String name, boolean value) {

@@ -4,6 +4,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.Texts;
 import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.Cpu;
@@ -208,10 +209,12 @@ final class StatisticsSections {
     }
   }
 
+  /** Like Redis 8, shows a single line once there were too many different errors. */
   void errors(Connection connection, InfoLines lines) {
-    statistics
-        .errors()
-        .forEach((prefix, count) -> lines.put("errorstat_" + prefix, "count=" + count));
+    Map<String, Long> errors = statistics.errors();
+    Map<String, Long> shown =
+        errors.containsKey(ErrorCounts.OVERFLOW) ? Map.of(ErrorCounts.OVERFLOW, 1L) : errors;
+    shown.forEach((word, count) -> lines.put("errorstat_" + word, "count=" + count));
   }
 
   void latencies(Connection connection, InfoLines lines) {

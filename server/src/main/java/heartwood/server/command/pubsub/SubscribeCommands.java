@@ -9,6 +9,7 @@ import heartwood.server.pubsub.Hub;
 import heartwood.server.pubsub.Subscriptions;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,12 @@ final class SubscribeCommands {
   /** SUBSCRIBE channel [channel ...]. */
   private void add(ChannelKind kind, Arguments args, Connection connection, ReplySink reply) {
     Subscriptions client = connection.state().subscriptions();
-    for (int i = 1; i < args.count(); i++) {
-      byte[] name = args.bytes(i);
+    List<byte[]> names = IntStream.range(1, args.count()).mapToObj(args::bytes).toList();
+    if (!hub.hasRoom(client, kind, names)) {
+      reply.error("OOM command not allowed when subscriptions use a quarter of this node's memory");
+      return;
+    }
+    for (byte[] name : names) {
       hub.subscribe(client, kind, name);
       tell(kind.subscribeWord(), ByteBuffer.wrap(name), client.toldCount(kind), reply);
     }

@@ -54,7 +54,12 @@ public final class TrackingCommands {
     Wish wish = new Wish(args);
     Tracking client = connection.state().tracking();
     if (args.is(2, "on")) {
-      copies.start(client, wish.options(client.options()));
+      TrackingOptions options = wish.options(client.options());
+      if (!copies.hasRoom(client, options)) {
+        throw new CommandException(
+            "OOM command not allowed when tracked prefixes use a sixteenth of this node's memory");
+      }
+      copies.start(client, options);
     } else if (args.is(2, "off")) {
       copies.stop(client);
     } else {

@@ -47,6 +47,7 @@ public final class FakeNode
   static final String SECOND = "2".repeat(40);
   static final String THIRD = "3".repeat(40);
   static final String SHARD = "a".repeat(40);
+  static final int MAX_LISTENER_BYTES = 100_000;
   static final long NOW_MILLIS = 1_700_000_000_123L;
 
   public final LiveConfig config;
@@ -72,8 +73,8 @@ public final class FakeNode
         new NodeIdentity(FIRST, SHARD, "c".repeat(40), "0.1.0", NOW_MILLIS - 90_000_000);
     DataCommands.register(table);
     ports = new NodePorts(identity, this, this, this, config, slowLog, this, clock);
-    PubSubCommands.register(table, new Hub());
-    TrackingCommands.register(table, new TrackingTable(() -> 0), this);
+    PubSubCommands.register(table, new Hub(MAX_LISTENER_BYTES));
+    TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new Hub());
     NodeCommands.registerAtSentinel(sentinelTable, ports, this);
