@@ -2,6 +2,19 @@
 groups:
   - name: heartwood
     rules:
+      # A node that is down has no metrics, so its cluster's name comes from the last day. The alert
+      # has no cluster label if no name is known, or if the job has no targets.
+      - alert: HeartwoodClusterDown
+        expr: >-
+          max by (cluster) (max by (cluster, instance) (last_over_time(heartwood_build_info[1d]))
+            * on (instance) group_left () max by (instance) (up{job="heartwood"})) == 0
+          or on () max(up{job="heartwood"}) == 0
+          or on () absent(up{job="heartwood"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of {{ or $labels.cluster \"any cluster\" }} answers."
+          action: "Start the nodes. If they are running, check the network and the admin-token that Prometheus uses."
       - alert: HeartwoodNoLeader
         expr: max by (cluster) (heartwood_raft_has_leader * on (instance) group_left (cluster) heartwood_build_info) == 0
         for: 1m
@@ -44,6 +57,27 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has not done a write for {{ $value }} s."
           action: "Look at the disk; the node leads no more until it works."
+      - alert: HeartwoodDiskFull
+        expr: heartwood_disk_low == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is below disk-min-free: as leader it refuses writes with MISCONF."
+          action: "Free disk space or enlarge the disk. Deleted keys free space after history-retention or TIMELINE PURGE."
+      - alert: HeartwoodDiskSpaceLow
+        expr: heartwood_disk_headroom_bytes < 0.1 * (heartwood_disk_free_bytes + heartwood_state_bytes + heartwood_raft_log_bytes)
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has less than a tenth of its disk space left."
+          action: "Enlarge the disk, delete keys, or lower history-max-bytes."
+      - alert: HeartwoodDiskFillingUp
+        expr: predict_linear(heartwood_disk_headroom_bytes[1h], 6 * 3600) < 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "At this rate, {{ $labels.instance }} runs out of disk space within six hours."
+          action: "Find what is writing: INFO history lists the busiest keys. Enlarge the disk if the growth is wanted."
       - alert: HeartwoodFollowerBehind
         expr: heartwood_raft_peer_lag_entries > 10000
         for: 10m
@@ -65,9 +99,13 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is {{ $value }} s off."
           action: "Let the machines take their time from one source (NTP)."
+      # Damage is visible only briefly: an entry is repaired, and a damaged row stops the node, which
+      # then starts without its state. So one sample is enough, and the alert lasts an hour.
       - alert: HeartwoodDamage
-        expr: heartwood_raft_log_damaged_entries > 0 or heartwood_scrub_damaged_rows > 0
-        for: 5m
+        expr: >-
+          max_over_time(heartwood_raft_log_damaged_entries[1h]) > 0
+          or max_over_time(heartwood_scrub_damaged_rows[1h]) > 0
+          or (heartwood_started_without_state == 1 and time() - process_start_time_seconds < 3600)
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has found damaged data on its disk."

@@ -327,6 +327,7 @@ public final class ServerNode implements AutoCloseable {
             () -> ListenerCounts.of(network.clients(), engine.exchange().hub(), engine.copies()),
             engine.longReads(),
             data::stateBytes,
+            diskSpace::disk,
             scrub::present,
             () -> node.status().isStateLost() && node.status().leader() == null);
     network.prepare(

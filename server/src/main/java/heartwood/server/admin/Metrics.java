@@ -209,6 +209,20 @@ final class Metrics {
     NodeStatistics.Storage storage = statistics.storage();
     NodeStatistics.History history = statistics.history();
     text.gauge("state_bytes", "The size of the state on disk", storage.stateBytes());
+    NodeStatistics.Disk disk = statistics.disk();
+    text.gauge("disk_free_bytes", "Free space on the data directory's disk", disk.freeBytes());
+    text.gauge(
+        "disk_headroom_bytes",
+        "Bytes that can be written before disk-min-free is reached; free pages of the state count",
+        disk.headroomBytes());
+    text.gauge(
+        "disk_low",
+        "1 while the node, as leader, refuses commands that add data (MISCONF)",
+        disk.isLow() ? 1 : 0);
+    text.gauge(
+        "started_without_state",
+        "1 if this process found its state damaged or missing",
+        statistics.startedWithoutState() ? 1 : 0);
     text.gauge("revision", "The newest revision", storage.revision());
     text.gauge(
         "overlay_bytes",

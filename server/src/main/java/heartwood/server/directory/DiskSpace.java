@@ -1,6 +1,7 @@
 package heartwood.server.directory;
 
 import heartwood.server.config.MemoryBounds;
+import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ public final class DiskSpace implements AutoCloseable {
   private final ScheduledExecutorService thread;
   private volatile @Nullable String whyLow;
   private volatile boolean isTight;
+  private volatile Disk disk = new Disk(0, 0, false);
 
   /** The free bytes at the last check. Confined to the thread. */
   private long lastFreeBytes = Long.MAX_VALUE;
@@ -147,10 +149,12 @@ public final class DiskSpace implements AutoCloseable {
     if (isLow && steadyLooks >= STEADY_LOOKS && roomBytes >= mark / RESERVE) {
       freePages.run(); // With less room than required above, the checkpoint itself might not fit.
     }
+    long spareBytes = Math.min(roomBytes - mark, freeBytes - reserve(mark));
+    disk = new Disk(freeDiskBytes, Math.max(0, spareBytes), isLow);
     if (isLow != wasLow) {
       tellOfChange(freeDiskBytes, state.reusableBytes());
     }
-    return mark > 0 ? Math.min(roomBytes - mark, freeBytes - reserve(mark)) : Long.MAX_VALUE;
+    return mark > 0 ? spareBytes : Long.MAX_VALUE;
   }
 
   /**
@@ -193,6 +197,11 @@ public final class DiskSpace implements AutoCloseable {
         + ", of which "
         + reserve(mark)
         + " must be free outside that file)";
+  }
+
+  /** The result of the last check. */
+  public Disk disk() {
+    return disk;
   }
 
   public boolean isLow() {

@@ -15,6 +15,11 @@ public interface NodeStatistics {
 
   Storage storage();
 
+  Disk disk();
+
+  /** Whether this process found its state damaged or missing, and so began without one. */
+  boolean startedWithoutState();
+
   History history();
 
   Scrub scrub();
@@ -111,6 +116,15 @@ public interface NodeStatistics {
       long checkpoints,
       long stateBytes,
       long revision) {}
+
+  /**
+   * The space for the node's data, as of the last check.
+   *
+   * @param freeBytes the free space of the data directory's file system
+   * @param headroomBytes how much can still be written before {@code disk-min-free} is reached
+   * @param isLow whether the node would refuse commands that add data, as a leader
+   */
+  record Disk(long freeBytes, long headroomBytes, boolean isLow) {}
 
   /**
    * The history on this node. The counts differ between nodes, the horizon does not.

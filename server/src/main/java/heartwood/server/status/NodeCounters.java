@@ -47,6 +47,8 @@ public final class NodeCounters implements NodeStatistics {
   private final Supplier<Listeners> listeners;
   private final LongReads longReads;
   private final LongSupplier stateBytes;
+  private final Supplier<Disk> disk;
+  private final boolean startedWithoutState;
   private final Supplier<Scrub> scrub;
   private final BooleanSupplier isLoading;
   private final AtomicLong peakBytes = new AtomicLong();
@@ -72,9 +74,12 @@ public final class NodeCounters implements NodeStatistics {
       Supplier<Listeners> listeners,
       LongReads longReads,
       LongSupplier stateBytes,
+      Supplier<Disk> disk,
       Supplier<Scrub> scrub,
       BooleanSupplier isLoading) {
     this.isLoading = isLoading;
+    this.disk = disk;
+    this.startedWithoutState = store.get().applied().isLost();
     this.scrub = scrub;
     this.longReads = longReads;
     this.traffic = traffic;
@@ -183,6 +188,16 @@ public final class NodeCounters implements NodeStatistics {
         present.checkpointCount(),
         stateBytes.getAsLong(),
         present.applied().revision());
+  }
+
+  @Override
+  public Disk disk() {
+    return disk.get();
+  }
+
+  @Override
+  public boolean startedWithoutState() {
+    return startedWithoutState;
   }
 
   @Override

@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -52,6 +53,16 @@ class DiskSpaceTest {
 
     assertThat(space.refusal()).isNull();
     assertThat(changes).isEqualTo(2);
+  }
+
+  @Test
+  void headroomCountsFreePagesAndEndsAtTheMark() {
+    state = new FileRoom(100, PLENTY);
+
+    space.look(MARK + 50);
+    assertThat(space.disk()).isEqualTo(new Disk(MARK + 50, 150, false));
+    space.look(MARK - 101);
+    assertThat(space.disk()).isEqualTo(new Disk(MARK - 101, 0, true));
   }
 
   @Test

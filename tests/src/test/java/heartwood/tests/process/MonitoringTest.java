@@ -57,7 +57,7 @@ class MonitoringTest {
   void everyMetricOfTheAlertsExists() throws IOException {
     String alerts = Files.readString(DocPages.root().resolve("ops/alerts.yml"));
     Set<String> named = new TreeSet<>();
-    alerts.lines().filter(line -> line.contains("expr: ")).forEach(line -> addMetrics(named, line));
+    addMetrics(named, alerts);
 
     assertThat(named).hasSizeGreaterThan(10);
     assertThat(families.keySet()).containsAll(named);

@@ -251,6 +251,16 @@ public final class FakeNode
   }
 
   @Override
+  public Disk disk() {
+    return new Disk(1 << 30, 1 << 29, false);
+  }
+
+  @Override
+  public boolean startedWithoutState() {
+    return false;
+  }
+
+  @Override
   public History history() {
     return new History(
         12,
