@@ -43,6 +43,10 @@ public final class Coverage {
           "pause",
           "read: at a follower",
           "read: by a lease",
+          "rewind: abandoned job swept",
+          "rewind: job in an opened state",
+          "rewind: restored",
+          "rewind: unchanged",
           "snapshot installed",
           "state lost and given anew",
           "write failure");

@@ -443,6 +443,10 @@ public final class Simulation {
     return plan;
   }
 
+  public long seed() {
+    return seed;
+  }
+
   public SimRandom random() {
     return random;
   }

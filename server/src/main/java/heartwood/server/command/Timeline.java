@@ -150,7 +150,7 @@ public final class Timeline {
   }
 
   /** The error for a moment that is older than the remaining history of a key. */
-  static String belowFloor(BelowFloorException e) {
+  public static String belowFloor(BelowFloorException e) {
     String floor = "@" + e.revision() + " (" + iso(e.stampMillis()) + ") ";
     return switch (e.reason()) {
       // Keep this text the same in every release: programs compare replies about purged data.

@@ -8,12 +8,15 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.keyspace.JobLimits;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.pubsub.Exchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.LongReads;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
+import heartwood.server.replication.SliceQueue;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.version.VersionedStore;
@@ -55,6 +58,8 @@ public final class CommandEngine {
   private CommandWays ways;
   private TimeWish timeWish;
   private ClusterUpgrade upgrade;
+
+  private volatile JobLimits jobLimits = JobLimits.DEFAULT;
 
   private int ticks;
   private boolean wasLeaderKnown;
@@ -174,9 +179,18 @@ public final class CommandEngine {
                 newNode, clock, raftLoop, apply, ends, settings.maxStalenessMillis()),
             new WaitingClients(newNode, self, clock, raftLoop, apply, ends),
             blocked,
+            new SliceQueue(
+                table.requireId(SlicedRewind.SLICE),
+                step -> raftLoop.execute(() -> writes.submit(step)),
+                room.refusal()),
             new MembershipDesk(newNode, self, apply, ends),
             ends,
             state.applied());
+  }
+
+  /** Sets the limits of the jobs that this node begins as the leader. Any thread. */
+  public void limitJobs(JobLimits limits) {
+    jobLimits = limits;
   }
 
   /** Makes the dispatcher for an event loop. */
@@ -363,6 +377,10 @@ public final class CommandEngine {
 
   DispatchSettings settings() {
     return settings;
+  }
+
+  JobLimits jobLimits() {
+    return jobLimits;
   }
 
   LeaderWait leaderWait() {

@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.SliceQueue;
 
 /**
  * Where a node's commands can go. All its event loops share these.
@@ -10,6 +11,7 @@ import heartwood.server.replication.AppliedView;
  * @param staleReads takes reads after READONLY
  * @param waits takes WAIT and WAITAOF
  * @param blocked takes blocking commands such as BLPOP
+ * @param slices takes the later steps of REWIND
  * @param membership takes requests to change the membership
  * @param ends answers commands that are not applied
  * @param applied reports how far this node has applied the log
@@ -20,6 +22,7 @@ record CommandWays(
     BoundedStaleness staleReads,
     WaitingClients waits,
     BlockedClients blocked,
+    SliceQueue slices,
     MembershipDesk membership,
     OperationEnds ends,
     AppliedView applied) {}

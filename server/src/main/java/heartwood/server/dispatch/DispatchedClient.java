@@ -40,7 +40,7 @@ public abstract class DispatchedClient implements Client {
     BOUNDED,
     /** To the leader, over a peer link. */
     FORWARD,
-    /** A single command that waits on this leader, such as WAIT or BLPOP. */
+    /** A single command that waits on this leader, such as WAIT, BLPOP or REWIND. */
     WAIT
   }
 

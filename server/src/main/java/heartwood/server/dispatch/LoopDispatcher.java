@@ -75,6 +75,7 @@ public final class LoopDispatcher {
   private final TrackingPath tracking;
   private final TransactionPath transactions;
   private final BlockingPath blocking;
+  private final SlicedPath sliced;
 
   private final Arguments arguments = new Arguments();
   private byte[] argumentBytes = new byte[512];
@@ -105,6 +106,7 @@ public final class LoopDispatcher {
     past = new PastPath(engine, slots, answers, gathering, held, forwarding, backlog);
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
+    sliced = new SlicedPath(engine, threads, backlog);
     transactions =
         new TransactionPath(
             table, ways, leadership, slots, answers, held, tracking, backlog, this::route);
@@ -321,6 +323,9 @@ public final class LoopDispatcher {
     }
     if (BlockingPath.mayWait(spec, request)) {
       return blocking.take(client, spec, request, true);
+    }
+    if (sliced.takes(spec)) {
+      return sliced.take(client, spec, request);
     }
     if (!enterPaced(client, Lane.LOG, spec, request)) {
       return Outcome.HELD;

@@ -11,6 +11,8 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
+import heartwood.server.replication.SlicedWrite;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +71,8 @@ final class OperationEnds {
    * dispatch them again. A node that forwarded a command gets "not executed", and sends the command
    * to the next leader itself.
    */
-  void giveBack(List<CommandBatch> batches) {
+  void giveBack(List<CommandBatch> failed) {
+    List<CommandBatch> batches = ofClients(failed, false);
     for (CommandBatch batch : batches) {
       for (int i = 0; i < batch.count(); i++) {
         if (((DispatchedClient) batch.client(i)).isForwarded()) {
@@ -97,7 +100,7 @@ final class OperationEnds {
 
   /** No operation of the entry was executed or ever will be. */
   void notExecuted(List<CommandBatch> batches) {
-    batches.forEach(batch -> answer(batch, 0, false, ErrorReplies.NOT_EXECUTED));
+    ofClients(batches, false).forEach(batch -> answer(batch, 0, false, ErrorReplies.NOT_EXECUTED));
     replies.flush();
   }
 
@@ -106,8 +109,35 @@ final class OperationEnds {
    * were not run.
    */
   void unknown(List<CommandBatch> batches) {
-    batches.forEach(batch -> answer(batch, 0, true, ErrorReplies.NOT_EXECUTED));
+    ofClients(batches, true).forEach(batch -> answer(batch, 0, true, ErrorReplies.NOT_EXECUTED));
     replies.flush();
+  }
+
+  /**
+   * Replaces the failed steps of sliced writes by the commands of their clients. A write that is
+   * interrupted after its first step is answered here and never sent again: a moment such as {@code
+   * -1m} would mean another time by now.
+   */
+  private List<CommandBatch> ofClients(List<CommandBatch> failed, boolean isUnknown) {
+    List<CommandBatch> batches = new ArrayList<>(failed.size());
+    for (CommandBatch batch : failed) {
+      SlicedWrite sliced = batch.sliced();
+      if (sliced == null) {
+        batches.add(batch);
+        continue;
+      }
+      sliced.onFailed();
+      CommandBatch request = sliced.request();
+      if (isUnknown || !sliced.hasBegun()) {
+        batches.add(request);
+      } else if (request.isSilent(0)) {
+        replies.none(request.client(0));
+      } else {
+        replies.begin(request.client(0), request.version(0)).error(ErrorReplies.INTERRUPTED);
+        replies.end();
+      }
+    }
+    return batches;
   }
 
   /** Fails the reads that wait for log time, because no entry could advance it. */

@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.SlicedRewind;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.EntryProposal;
@@ -217,7 +218,7 @@ final class WritePath {
     long bytes = 0;
     long payloadBytes = EntryFormat.HEADER_BYTES;
     for (CommandBatch batch : open) {
-      if (isOver(batch) || (count > 0 && bytes + batch.bytes() > MAX_ENTRY_BYTES)) {
+      if (isOver(batch) || (count > 0 && mustBeginEntry(batch, bytes))) {
         break;
       }
       bytes += batch.bytes();
@@ -225,6 +226,15 @@ final class WritePath {
       count++;
     }
     return nextEntryHasRoomFor(payloadBytes) ? count : 0;
+  }
+
+  /**
+   * A slice comes first in its entry. After large commands it could fail for lack of budget, and
+   * all earlier slices of its job would be wasted.
+   */
+  private static boolean mustBeginEntry(CommandBatch batch, long entryBytes) {
+    return entryBytes + batch.bytes() > MAX_ENTRY_BYTES
+        || (batch.sliced() != null && batch.spec(0).id() == SlicedRewind.SLICE);
   }
 
   /** Whether the log has room for this many bytes plus the retries of blocked clients. */

@@ -50,6 +50,7 @@
  *   WaitingClients clients in WAIT
  *   BlockingPath   the way of a blocking command to the leader, and to the next one
  *   BlockedClients clients in BLPOP and other commands that wait for elements
+ *   SlicedPath     the way of REWIND, which may take many entries
  *   MembershipDesk requests for other members
  * </pre>
  */

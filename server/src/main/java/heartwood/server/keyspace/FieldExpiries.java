@@ -1,7 +1,6 @@
 package heartwood.server.keyspace;
 
 import heartwood.storage.Cursor;
-import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,11 +66,6 @@ final class FieldExpiries {
 
   /** Counts the fields that have expired at the stamp. Reads rows only if there are some. */
   long countDue() {
-    return countDue(keyspace.reads());
-  }
-
-  /** Like {@link #countDue()}, but reads the elements from the given transaction. */
-  long countDue(ReadTxn elements) {
     long first = entry.firstElementExpiry();
     if (first == KeyEntry.NO_EXPIRY) {
       return 0;
@@ -83,7 +77,7 @@ final class FieldExpiries {
     }
     long count = 0;
     byte[] from = begin();
-    try (Cursor cursor = elements.scan(from, end())) {
+    try (Cursor cursor = keyspace.reads().scan(from, end())) {
       while (cursor.next()) {
         long expiry = expiryOf(cursor);
         if (expiry > stampMillis) {

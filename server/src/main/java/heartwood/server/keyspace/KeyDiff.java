@@ -29,12 +29,22 @@ import org.jspecify.annotations.Nullable;
  * milliseconds from the first moment to the second for expired keys, then the milliseconds from 0
  * on for hashes by their first expiry. A page ends only between different positions, so each key is
  * visited exactly once, even if another node serves the next page.
+ *
+ * <p>One revision may change more keys than another can restore. So from cluster version 3 on, a
+ * page of REWIND also ends inside a revision when its visitor asks for that. The position is then:
+ *
+ * <pre>
+ *   bit 61: 1 │ bits 60..38: changes of the revision to skip │ bits 37..0: revision - first revision
+ * </pre>
  */
 public final class KeyDiff {
   /** The most changes that {@link #firstChange} reads. */
   public static final int MAX_CHANGES = 100_000;
 
   public static final long UNKNOWN = -1;
+
+  private static final long INSIDE_REVISION = 1L << 61;
+  private static final int REVISION_BITS = 38;
 
   /** How a key differs. */
   public enum Change {
@@ -70,6 +80,8 @@ public final class KeyDiff {
   /** Whether to skip keys and fields that have expired but were not written. */
   private final boolean skipsUntouched;
 
+  private final boolean endsInsideRevisions;
+
   private Visitor visitor = (key, change, type, from, to) -> true;
   private boolean hasRoom;
   private long visitedRows;
@@ -93,6 +105,7 @@ public final class KeyDiff {
     this.secondRevision = secondRevision;
     this.isOneNamespace = namespaceOf(first) == namespaceOf(second);
     this.skipsUntouched = skipsUntouched;
+    this.endsInsideRevisions = skipsUntouched && present.rules() >= 3;
     long betweenMillis = second.context().stampMillis() - first.context().stampMillis();
     this.firstHashPosition = secondRevision + 1 + betweenMillis + 1;
   }
@@ -140,8 +153,15 @@ public final class KeyDiff {
       return next < 0 ? 0 : next << 1 | 1;
     }
     long next = position;
-    if (next <= secondRevision) {
-      next = changesPage(next, count);
+    if (isInsideRevision(next)) {
+      long revision = firstRevision + (next & ((1L << REVISION_BITS) - 1));
+      long skipped = (next - INSIDE_REVISION) >>> REVISION_BITS;
+      next = revision <= secondRevision ? changesPage(revision, skipped, count) : revision;
+    } else if (next <= secondRevision) {
+      next = changesPage(next, 0, count);
+    }
+    if (isInsideRevision(next)) {
+      return next << 1;
     }
     if (next > secondRevision && skipsUntouched) {
       return 0;
@@ -163,16 +183,32 @@ public final class KeyDiff {
     return visitedRows >= count || !hasRoom;
   }
 
-  /** Returns the next revision to visit. At the end, this is a revision after the second moment. */
-  private long changesPage(long position, long count) {
-    long after = Math.max(firstRevision, position - 1);
+  private boolean isInsideRevision(long position) {
+    return endsInsideRevisions && position >= INSIDE_REVISION;
+  }
+
+  /**
+   * Returns the next position to visit. At the end, this is a revision after the second moment.
+   *
+   * @param skipped how many changes of the revision {@code from} earlier pages have visited
+   */
+  private long changesPage(long from, long skipped, long count) {
+    long after = Math.max(firstRevision, from - 1);
     long last = after;
+    long ofLast = 0;
     try (Past.Changes changes = past.changes(after, secondRevision)) {
       while (changes.next()) {
         if (changes.revision() != last && isFull(count)) {
           return changes.revision();
         }
+        ofLast = changes.revision() == last ? ofLast + 1 : 0;
         last = changes.revision();
+        if (last == from && ofLast < skipped) {
+          continue;
+        }
+        if (!hasRoom && endsInsideRevisions && fitsPosition(last, ofLast)) {
+          return INSIDE_REVISION | ofLast << REVISION_BITS | (last - firstRevision);
+        }
         visitedRows++;
         if (isOf(namespaceOf(second), changes.key())) {
           byte[] rawKey = KeyLayout.bytes(changes.key());
@@ -183,6 +219,11 @@ public final class KeyDiff {
       }
     }
     return secondRevision + 1;
+  }
+
+  private boolean fitsPosition(long revision, long skipped) {
+    return revision - firstRevision < 1L << REVISION_BITS
+        && skipped < INSIDE_REVISION >>> REVISION_BITS;
   }
 
   /** Whether one of the moments must hide a key. The comparison then leaves it out. */

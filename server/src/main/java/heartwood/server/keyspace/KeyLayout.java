@@ -54,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → SHA-1 20
  *              44 │ 03                                         → next place 4
+ *   JOB        45 │ 01 │ id 8                                  → see Job
+ *              45 │ 02 │ id 8 │ part 4
  * </pre>
  *
  * <p>EXPIRY lists a key under the time at which it will be gone. This is its own expiry or, with
@@ -84,6 +86,7 @@ final class KeyLayout {
   static final byte COUNTER = 0x42;
   static final byte FLOOR = 0x43;
   static final byte SCRIPT = 0x44;
+  static final byte JOB = 0x45;
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
@@ -117,6 +120,9 @@ final class KeyLayout {
   static final byte SCRIPT_BODY = 1;
   static final byte SCRIPT_PLACE = 2;
   static final byte SCRIPT_NEXT_PLACE = 3;
+
+  static final byte JOB_HEAD = 1;
+  static final byte JOB_PART = 2;
 
   static final byte DEAD_OBJECT = 1;
   static final byte DEAD_NAMESPACE = 2;
@@ -433,6 +439,14 @@ final class KeyLayout {
     raw[1] = SCRIPT_PLACE;
     putInt(raw, 2, place);
     return raw;
+  }
+
+  static byte[] jobKey(long id) {
+    return ByteBuffer.allocate(10).put(JOB).put(JOB_HEAD).putLong(id).array();
+  }
+
+  static byte[] jobKey(long id, int part) {
+    return ByteBuffer.allocate(14).put(JOB).put(JOB_PART).putLong(id).putInt(part).array();
   }
 
   static byte[] metaKey(byte kind, int number) {

@@ -193,6 +193,14 @@ public final class KeyWriter {
     new KeyCopy(keyspace, elements).copy(from, to);
   }
 
+  /** Like {@link #copy}, for a key whose elements a job has already copied to a new object. */
+  void adopt(KeyEntry from, long objectId, long leftOutFields, KeyEntry to) {
+    announce(to, true, true);
+    to.takeValueOf(from);
+    to.setObjectId(objectId);
+    KeyCopy.save(keyspace, to, leftOutFields);
+  }
+
   /**
    * Writes an entry's changes to the store: its row, the expiry indexes, the counts and the dead
    * queue.

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The expiry index has exactly one row for each directory row of a key that will expire. The
  *       index of field expiries has exactly one for each directory row of a hash with fields that
  *       expire. Neither has other rows.
- *   <li>Each object id is in exactly one directory row or one row of the dead queue, or it has no
- *       elements.
+ *   <li>Each object id is in exactly one directory row, one row of the dead queue or one part of a
+ *       {@link Job}, or it has no elements.
  *   <li>The counts of a namespace are those of its directory rows, expired ones included.
  *   <li>A command throws only before its first write, unless the server has a bug.
  * </ol>

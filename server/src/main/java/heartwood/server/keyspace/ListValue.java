@@ -143,20 +143,9 @@ public final class ListValue {
     return found[0];
   }
 
-  boolean hasSameElements(ListValue other) {
-    if (size() != other.size()) {
-      return false;
-    }
-    ListWalk walk = new ListWalk(tree);
-    ListWalk otherWalk = new ListWalk(other.tree);
-    for (long i = 0; i < size(); i++) {
-      walk.moveTo(i);
-      otherWalk.moveTo(i);
-      if (!walk.get(i).equals(otherWalk.get(i))) {
-        return false;
-      }
-    }
-    return true;
+  /** A walk that finds elements by their index. */
+  ListWalk walk() {
+    return new ListWalk(tree);
   }
 
   /** The encoding that Redis would use for a list of this size. */

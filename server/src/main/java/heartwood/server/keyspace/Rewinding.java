@@ -1,13 +1,13 @@
 package heartwood.server.keyspace;
 
-import heartwood.storage.Cursor;
-import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restores keys of the selected database to their values at a moment. It writes the old values
- * again as a new revision, so the history stays and a rewind can be undone. Confined to the thread
- * of its keyspace, valid within one command.
+ * again as a new revision, so the history stays and a rewind can be undone. {@link RewindJob} does
+ * the same in slices. Confined to the thread of its keyspace, valid within one command.
  */
 public final class Rewinding {
   /** The result for one key. */
@@ -26,6 +26,15 @@ public final class Rewinding {
    * @param origin the revision that had written the old value; 0 if there was none
    */
   public record Result(Outcome outcome, long origin) {}
+
+  /**
+   * The most that a rewind writes for a key in addition to its name and payload: its directory row,
+   * two rows in each expiry index, and rows in the dead queue and the job.
+   */
+  private static final int KEY_BYTES = 1280;
+
+  /** The number of rows that may hold a key's name. */
+  private static final int NAME_ROWS = 6;
 
   private final Keyspace keyspace;
   private final boolean isDryRun;
@@ -51,6 +60,23 @@ public final class Rewinding {
    * @param then the moment, from {@link Keyspace#at}
    */
   public Result rewind(byte[] key, Keyspace then) {
+    return rewind(
+        key,
+        then,
+        (is, was) -> new ValueComparison(keyspace, is, then, was).isSame(),
+        (is, was) -> keyspace.writer().copy(was, then.reads(), is));
+  }
+
+  /**
+   * Rewinds one key. Both functions get its current entry and its old one.
+   *
+   * @param restore writes the old value
+   */
+  Result rewind(
+      byte[] key,
+      Keyspace then,
+      BiPredicate<KeyEntry, KeyEntry> isSame,
+      BiConsumer<KeyEntry, KeyEntry> restore) {
     KeyEntry is = keyspace.find(key);
     KeyEntry was = then.find(key);
     if (!was.exists()) {
@@ -67,88 +93,28 @@ public final class Rewinding {
     if (isOver(key, then)) {
       return new Result(Outcome.EXPIRED, origin);
     }
-    if (isSame(is, was, then)) {
+    if (isSame.test(is, was)) {
       return new Result(Outcome.UNCHANGED, origin);
     }
     if (!isDryRun) {
-      keyspace.writer().copy(was, then.reads(), is);
+      restore.accept(is, was);
       keyspace.events().ofKey(KeyEventClass.GENERIC, "restore", is);
     }
     return new Result(Outcome.RESTORED, origin);
   }
 
+  /** About the most bytes that rewinding a key writes, not counting its elements. */
+  public static long keyBytes(KeyEntry was) {
+    return KEY_BYTES + (long) NAME_ROWS * was.key.length + was.payloadLength();
+  }
+
   /** Whether the old value has expired since. */
-  private boolean isOver(byte[] key, Keyspace then) {
+  boolean isOver(byte[] key, Keyspace then) {
     if (lastThen != then) {
       long revision = then.context().revision();
       lastThenByNow = keyspace.at(revision, keyspace.context().stampMillis());
       lastThen = then;
     }
     return !lastThenByNow.find(key).exists();
-  }
-
-  private boolean isSame(KeyEntry is, KeyEntry was, Keyspace then) {
-    if (is.type() != was.type()
-        || is.expiry() != was.expiry()
-        || is.hasObject() != was.hasObject()) {
-      return false;
-    }
-    if (!is.hasObject()) {
-      return is.payload().equals(was.payload());
-    }
-    if (is.objectId() == was.objectId() && is.version() == was.version()) {
-      return true; // The key was not written since, so it can only lack expired fields.
-    }
-    if (is.type() == KeyType.LIST) { // The same elements may be in other rows.
-      return keyspace.list(is).hasSameElements(then.list(was));
-    }
-    if (is.type() == KeyType.STREAM && !is.payload().equals(was.payload())) {
-      return false; // It has other ids, even if it has the same entries.
-    }
-    boolean mayElementsBeDue = is.mayElementsExpire() || was.mayElementsExpire();
-    return (mayElementsBeDue || is.size() == was.size()) && haveSameElements(is, was, then);
-  }
-
-  private boolean haveSameElements(KeyEntry is, KeyEntry was, Keyspace then) {
-    try (Cursor left = elements(keyspace, is);
-        Cursor right = elements(then, was)) {
-      while (nextLasting(left)) {
-        if (!nextLasting(right)
-            || !tail(left.key()).equals(tail(right.key()))
-            || !left.value().equals(right.value())) {
-          return false;
-        }
-      }
-      return !nextLasting(right);
-    }
-  }
-
-  /** Moves to the next element that has not expired since. */
-  private boolean nextLasting(Cursor elements) {
-    long stampMillis = keyspace.context().stampMillis();
-    while (elements.next()) {
-      if (!FieldExpiries.isDue(elements.key(), elements.value(), stampMillis)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * The rows that make up a value. A sorted set's tree rows are left out, because they are derived
-   * from its member rows.
-   */
-  private static Cursor elements(Keyspace keyspace, KeyEntry entry) {
-    byte[] from =
-        entry.type() == KeyType.SORTED_SET
-            ? KeyLayout.elementPosition(entry.objectId(), KeyLayout.SORTED_SET_MEMBER)
-            : KeyLayout.objectPosition(entry.objectId());
-    return keyspace.reads().scan(from, KeyLayout.after(from));
-  }
-
-  /** The part of a raw key after the object id. */
-  private static ByteBuffer tail(ByteBuffer rawKey) {
-    int from = rawKey.position() + 9;
-    return rawKey.slice(from, rawKey.limit() - from);
   }
 }

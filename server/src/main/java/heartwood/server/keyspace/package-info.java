@@ -57,6 +57,8 @@
  *   <li>The keyspace of the present has a past: {@code Keyspace.at} opens a moment as if it were
  *       now, {@code KeyHistory} and {@code FieldHistory} list the versions of one name, {@code
  *       KeyDiff} compares two moments, and {@code Rewinding} writes old values again.
+ *   <li>Work that is too large for one revision is a {@code Job}: it builds objects in slices, and
+ *       gives them to their keys in its last revision. {@code RewindJob} is one.
  *   <li>A purged key has a floor, and so has each object that it held ({@code Floor}). {@code
  *       Purging} raises a floor. Rows below it are never read again, because some nodes may have
  *       removed them already. So every read of the past first checks {@code MomentGuard}, which

@@ -22,6 +22,11 @@ final class BatchReplies {
     return replies.begin(batch.client(operation), batch.version(operation));
   }
 
+  /** Whether the reply that was written since {@link #begin} is an error. */
+  boolean isError() {
+    return replies.error() != null;
+  }
+
   /** Drops the reply, because the operation will run again, here or on another thread. */
   void cancel() {
     replies.cancel();

@@ -78,6 +78,9 @@ public final class CommandBatch {
   /** The term in which the writes may be executed, or 0 for any term. */
   private long term;
 
+  /** The write of a client for which this batch has one step; null for an ordinary batch. */
+  private @Nullable SlicedWrite sliced;
+
   /** The term in which the writes may be executed. A later leader rejects them. */
   public long term() {
     return term;
@@ -126,16 +129,38 @@ public final class CommandBatch {
    * Returns a new batch that contains only this batch's first read, with its arguments replaced.
    */
   public CommandBatch withRead(Request request) {
-    CommandBatch changed = new CommandBatch();
-    changed.term = term;
-    changed.clients[0] = clients[0];
-    changed.kinds[0] = kinds[0];
-    changed.specs[0] = specs[0];
-    changed.count = 1;
+    CommandBatch changed = withOnly(spec(0));
     changed.sideBytes = withRoom(changed.sideBytes, 0, commandBytes(request));
     int database = EntryFormat.database(sideBytes, offsets[0]);
     changed.sideLength = encode(spec(0), database, request, changed.sideBytes, 0);
     return changed;
+  }
+
+  /** Returns a new batch with one step of a sliced write, which is this batch's only operation. */
+  CommandBatch withStep(SlicedWrite write, CommandSpec spec, Request request) {
+    CommandBatch step = withOnly(spec);
+    step.sliced = write;
+    step.offsets[0] = FIRST_WRITE;
+    step.writeBytes = withRoom(step.writeBytes, FIRST_WRITE, commandBytes(request));
+    int database = EntryFormat.database(writeBytes, offsets[0]);
+    step.writeEnd = encode(spec, database, request, step.writeBytes, FIRST_WRITE);
+    step.writeCount = 1;
+    return step;
+  }
+
+  private CommandBatch withOnly(CommandSpec spec) {
+    CommandBatch changed = new CommandBatch();
+    changed.term = term;
+    changed.clients[0] = clients[0];
+    changed.kinds[0] = kinds[0];
+    changed.specs[0] = spec;
+    changed.count = 1;
+    return changed;
+  }
+
+  /** The write for which this batch has one step; null for an ordinary batch. */
+  public @Nullable SlicedWrite sliced() {
+    return sliced;
   }
 
   /** The array that contains the command of a write or a read. */

@@ -20,6 +20,7 @@ import heartwood.server.command.Operations;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceChanges;
@@ -496,6 +497,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
     // Counts and cleaning at the end of an entry get a revision of their own.
     WriteTxn txn = state.store().write(state.nextRevision());
+    if (isSweep) {
+      Jobs.sweep(txn, stampMillis);
+    }
     keyspace.endEntry(txn, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS, forgotten());
     txn.commit();
     txn.close();
@@ -566,14 +570,15 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /**
    * Whether an entry would have something to sweep: rows of deleted values that the horizon has
-   * passed, keys or fields that have expired by the clock, or versions that are older than the
-   * retention.
+   * passed, keys or fields that have expired by the clock, abandoned jobs, or versions that are
+   * older than the retention.
    */
   public boolean wantsSweep() {
     long now = clockMillis.getAsLong();
     return state.isInitialized()
         && (hasDead()
             || state.reading().databases().nextExpiry() <= now
+            || Jobs.hasAbandoned(state.store().read(), now)
             || retention.wantsEntry(now));
   }
 
@@ -606,7 +611,12 @@ public final class ReplicatedKeyspace implements StateMachine {
         long begin = System.nanoTime();
         ReplySink reply = replies.begin(batch, i);
         offset = write(payload, offset, seed, reply);
-        replies.end(batch, i, arguments, begin);
+        SlicedWrite sliced = batch.sliced();
+        if (sliced == null) {
+          replies.end(batch, i, arguments, begin);
+        } else {
+          sliced.onApplied(state, replies, begin);
+        }
         writeCount++;
         offset = tryBlocked(proposal, payload, offset, seed);
       }

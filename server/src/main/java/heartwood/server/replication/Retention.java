@@ -1,14 +1,15 @@
 package heartwood.server.replication;
 
 import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Pins;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 
 /**
  * Moves the horizon forward. The horizon is the oldest revision that can be read. It depends only
- * on the settings, the pins and the stamp of an entry, so it is the same on every node. Confined to
- * the apply thread.
+ * on the settings, the pins, the jobs and the stamp of an entry, so it is the same on every node.
+ * Confined to the apply thread.
  */
 final class Retention {
   /**
@@ -45,7 +46,11 @@ final class Retention {
     if (settings.maxBytes() > 0) {
       horizon = Math.max(horizon, past.revisionKeeping(settings.maxBytes()));
     }
-    return Math.min(horizon, endOfEntry(past, Pins.lowestPinned(store.read(), stampMillis)));
+    long pinned =
+        Math.min(
+            Pins.lowestPinned(store.read(), stampMillis),
+            Jobs.lowestPinned(store.read(), stampMillis));
+    return Math.min(horizon, endOfEntry(past, pinned));
   }
 
   /**

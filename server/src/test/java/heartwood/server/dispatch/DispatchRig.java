@@ -277,6 +277,13 @@ final class DispatchRig implements NodeListener {
     isLoopStuck = false;
   }
 
+  /** Applies what is committed by now. Later entries wait, because the apply thread stays stuck. */
+  void applyOnce() {
+    isApplyStuck = true;
+    settle();
+    runAll(apply);
+  }
+
   private static boolean runAll(ArrayDeque<Runnable> work) {
     boolean ran = !work.isEmpty();
     while (!work.isEmpty()) {

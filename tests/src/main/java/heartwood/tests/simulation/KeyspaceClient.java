@@ -247,8 +247,12 @@ final class KeyspaceClient extends SimClient {
       fail(sent, Outcome.UNKNOWN);
       return;
     }
+    boolean isUnfinished = sent.request().isRewind() && RewindRequests.isUnfinished(text);
+    if (isUnfinished) {
+      simulation.coverage().hit("rewind: ended halfway");
+    }
     require(
-        workload.isRefusal(word),
+        isUnfinished || workload.isRefusal(word),
         () -> sent + " is answered by what no client can understand: " + text);
     fail(sent, Outcome.NOT_EXECUTED);
     if (word.equals("MOVED")) {

@@ -105,6 +105,7 @@ final class KeyspaceProcess {
             failure -> {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
+    engine.limitJobs(RewindRequests.LIMITS);
   }
 
   /** Runs a task and crashes the node if its storage fails, as the real server would stop. */

@@ -45,7 +45,13 @@ record KeyspaceRequest(
     /** An element, or nothing. */
     MOVED,
     /** Any number of elements. */
-    ELEMENTS
+    ELEMENTS,
+    /** All fields of a hash of {@link RewindRequests}, or none. */
+    LARGE,
+    /** REWIND has restored its one key. */
+    RESTORED,
+    /** A dry run of REWIND says whether its key has the value of the request. */
+    COMPARED
   }
 
   private static final String NIL = "$-1";
@@ -106,6 +112,11 @@ record KeyspaceRequest(
     return words.get(0).startsWith("EVAL");
   }
 
+  /** Whether it is a REWIND. Its value is the old one, which another command has written. */
+  boolean isRewind() {
+    return words.get(0).equals("REWIND");
+  }
+
   /** Whether it only prepares a transaction. */
   boolean isStep() {
     return form == Form.QUEUED || words.get(0).equals("MULTI");
@@ -133,7 +144,8 @@ record KeyspaceRequest(
     switch (form) {
       case POPPED, MOVED, ELEMENTS -> throw new IllegalStateException("only for queues");
       case QUEUED, PAIR_SET, PAIR -> throw new IllegalStateException("only for ExpiryWatch");
-      case OK -> told.add(done(client, kind, key, value, null, invokeNanos, completeNanos));
+      case OK, RESTORED ->
+          told.add(done(client, kind, key, value, null, invokeNanos, completeNanos));
       case INTEGER ->
           told.add(done(client, kind, key, value, reply.substring(1), invokeNanos, completeNanos));
       case BULK -> {
@@ -146,6 +158,15 @@ record KeyspaceRequest(
         String revision = "@" + lines[1].substring(1);
         told.add(done(client, Kind.GET, key, null, result, invokeNanos, completeNanos));
         told.add(done(client, Kind.PAST, key, revision, result, invokeNanos, completeNanos));
+      }
+      case LARGE -> {
+        String result = RewindRequests.valueOf(reply);
+        told.add(done(client, kind, key, null, result, invokeNanos, completeNanos));
+      }
+      case COMPARED -> {
+        if (reply.contains("unchanged")) {
+          told.add(done(client, kind, key, null, value, invokeNanos, completeNanos));
+        }
       }
       case HASH -> {
         List<String> lines = List.of(reply.split(" ", -1)); // *4 $2 f0 $5 value …

@@ -13,6 +13,7 @@ import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.ClusterVersion;
+import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.simulation.FaultPlan;
@@ -126,8 +127,13 @@ final class KeyspaceServer implements SimServer {
   }
 
   private VersionedStore openStore() {
-    return VersionedStore.openStepped(
-        tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> node.disk().lastIndex());
+    VersionedStore store =
+        VersionedStore.openStepped(
+            tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> node.disk().lastIndex());
+    if (Jobs.lowestPinned(store.read(), store.applied().stamp()) != Long.MAX_VALUE) {
+      simulation.coverage().hit("rewind: job in an opened state");
+    }
+    return store;
   }
 
   // ---- The process ----
@@ -299,8 +305,16 @@ final class KeyspaceServer implements SimServer {
         entry.index() == appliedIndex() + 1,
         () -> node.id() + " applies " + entry + " after " + appliedIndex());
     history.onBegun(entry);
+    boolean hadAbandoned = hasAbandonedJob();
     state().apply(entry, proposal);
+    if (hadAbandoned && !hasAbandonedJob()) {
+      simulation.coverage().hit("rewind: abandoned job swept");
+    }
     history.onApplied(node, entry, state());
+  }
+
+  private boolean hasAbandonedJob() {
+    return Jobs.hasAbandoned(state().store().read(), state().stampMillis());
   }
 
   // ---- The checkpoint thread ----

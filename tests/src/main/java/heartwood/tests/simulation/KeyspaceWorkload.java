@@ -4,6 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.SlicedRewind;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.SimServer;
@@ -45,6 +46,7 @@ final class KeyspaceWorkload implements Workload {
 
   private static final double TRANSACTION_CHANCE = 0.1;
   private static final double SCRIPT_CHANCE = 0.1;
+  private static final double REWIND_CHANCE = 0.2;
   private static final String PAIR = "{p}a";
   private static final String OTHER_OF_PAIR = "{p}b";
 
@@ -62,6 +64,11 @@ final class KeyspaceWorkload implements Workload {
   private final ExpiryWatch expiries = new ExpiryWatch();
   private final ReplyFit replyFit = new ReplyFit();
   private final QueueRequests queues;
+
+  private final RewindRequests rewinds;
+
+  /** Whether clients rewind large hashes. They do with every odd seed. */
+  private final boolean hasRewinds;
 
   /** The share of commands that use queues. In some runs nearly all of them do. */
   private final double queueChance;
@@ -83,6 +90,8 @@ final class KeyspaceWorkload implements Workload {
     this.simulation = simulation;
     this.random = random;
     this.queues = new QueueRequests(random, this::newValue);
+    this.rewinds = new RewindRequests(random, this::newValue);
+    this.hasRewinds = (simulation.seed() & 1) == 1;
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
 
@@ -164,7 +173,11 @@ final class KeyspaceWorkload implements Workload {
   List<KeyspaceRequest> someRequests(double readChance, int clusterVersion) {
     boolean hasScripts = clusterVersion >= VERSION_WITH_SCRIPTS;
     List<KeyspaceRequest> requests;
-    if (hasScripts && random.chance(TRANSACTION_CHANCE)) {
+    if (hasRewinds
+        && clusterVersion >= SlicedRewind.CLUSTER_VERSION
+        && random.chance(REWIND_CHANCE)) {
+      requests = rewinds.some();
+    } else if (hasScripts && random.chance(TRANSACTION_CHANCE)) {
       requests = somePair(random.chance(readChance));
     } else {
       boolean isForQueues = clusterVersion >= VERSION_WITH_QUEUES && random.chance(queueChance);
@@ -333,6 +346,12 @@ final class KeyspaceWorkload implements Workload {
     if (request.queue() != null) {
       hitQueues(request, reply);
     }
+    rewinds.onDone(request, reply);
+    if (request.isRewind()) {
+      simulation
+          .coverage()
+          .hit(reply.contains("unchanged") ? "rewind: unchanged" : "rewind: restored");
+    }
     if (request.isScript()) {
       simulation.coverage().hit("command called by a script");
     }
@@ -364,7 +383,9 @@ final class KeyspaceWorkload implements Workload {
     long now = simulation.events().nowMicros();
     operations.addAll(request.failed(client, outcome, sentMicros * 1000, now * 1000));
     String value = request.value();
-    if (value != null && outcome == Outcome.NOT_EXECUTED) {
+    if (request.isRewind() && outcome == Outcome.NOT_EXECUTED) {
+      rewinds.onNotExecuted(request);
+    } else if (value != null && outcome == Outcome.NOT_EXECUTED) {
       history.onNotExecuted(value);
     }
   }

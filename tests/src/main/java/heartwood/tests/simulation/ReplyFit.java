@@ -55,7 +55,9 @@ final class ReplyFit {
       case WITH_REVISION -> reply.startsWith("*3 :");
       case POPPED -> reply.equals("*-1") || reply.matches("(\\*1 )?\\*[23] \\$4 \\{q}.*");
       case MOVED -> reply.equals("*-1") || reply.startsWith("$");
-      case ELEMENTS -> reply.equals("*0") || reply.matches("\\*\\d+ \\$.*");
+      case RESTORED -> reply.matches("\\*1 \\*3 .* restored :\\d+|\\*3 :1 \\$1 0 :\\d+");
+      case COMPARED -> reply.matches("\\*1 \\*3 .* (restored|unchanged) :\\d+");
+      case ELEMENTS, LARGE -> reply.equals("*0") || reply.matches("\\*\\d+ \\$.*");
     };
   }
 

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -121,6 +122,36 @@ class HugeValuesTest {
       assertThat(Replied.text(connection.call("HGET", key, otherField))).isEqualTo("2");
       assertThat(Replied.text(connection.call("HGET", other, field))).isEqualTo("3");
     }
+  }
+
+  /** {@code -Dhuge.members=1800000} for a set that is larger than the command budget. */
+  @Test
+  void aHugeSetIsRewoundThroughAFollower() throws IOException {
+    int members = Integer.getInteger("huge.members", 20_000);
+    cluster.rig().awaitVersion();
+    try (RawConnection connection = cluster.rig().connectProxy(cluster.rig().follower())) {
+      for (int first = 0; first < members; first += 1000) {
+        List<String> words = new ArrayList<>(List.of("SADD", "members"));
+        IntStream.range(first, first + 1000).forEach(i -> words.add("m" + i));
+        connection.call(words.toArray(String[]::new));
+      }
+      long before = Replied.lastRevision(connection);
+
+      List<Reply> replies =
+          Replied.pipelined(
+              connection,
+              List.of(
+                  new String[] {"DEL", "members"},
+                  new String[] {"REWIND", "MATCH", "mem*", "TO", "@" + before},
+                  new String[] {"SREM", "members", "m0"},
+                  new String[] {"SCARD", "members"}));
+
+      List<Reply> page = Replied.elements(replies.get(1));
+      assertThat(Replied.number(page.get(0))).isEqualTo(1);
+      assertThat(Replied.number(page.get(2))).as("one revision a slice").isGreaterThan(before + 10);
+      assertThat(Replied.number(replies.get(3))).isEqualTo(members - 1);
+    }
+    cluster.rig().requireEqualDigests();
   }
 
   private static List<String> values(Reply history) {

@@ -16,11 +16,16 @@ import heartwood.server.keyspace.KeyEvent;
 import heartwood.server.keyspace.KeyHistory;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.RewindJob;
+import heartwood.server.keyspace.RewindJob.Plan;
 import heartwood.server.keyspace.Rewinding;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,10 @@ final class RewindCommand {
   /** A page ends once it has this many rows to copy. */
   private static final long MAX_PAGE_ROWS = 10_000;
 
+  /** A page also ends once its keys, without their elements, take this part of the budget. */
+  private static final int PAGES_IN_BUDGET = 4;
+
+  /** The most rows that one revision writes for several named keys. */
   private static final long MAX_ROWS_OF_KEYS = 100_000;
 
   private static final int CHUNK_BYTES = 4096;
@@ -42,23 +51,69 @@ final class RewindCommand {
 
   static void register(CommandTable table) {
     table.write("rewind", RewindCommand::rewind);
+    RewindSlices.register(table);
   }
 
+  /** Rewinds in one revision, as leaders log it before cluster version 3. */
   private static void rewind(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (args.count() >= 5 && args.is(1, "match") && args.is(3, "to")) {
-      rewindMatching(args, keyspace, reply);
-    } else if (args.is(1, "db") && args.is(2, "to")) {
-      rewindDatabase(args, keyspace, reply);
-    } else {
-      rewindKeys(args, keyspace, reply);
+    Plan plan = plan(args, keyspace, false);
+    Rewinding rewinding = new Rewinding(keyspace, plan.isDryRun());
+    List<Rewinding.Result> results = new ArrayList<>();
+    for (int i = 0; i < plan.keys().size(); i++) {
+      results.add(rewinding.rewind(plan.keys().get(i), plan.moments().get(i)));
     }
+    reply(results, plan.keys()::get, plan.cursor(), keyspace, reply);
   }
 
   /**
-   * REWIND key [key ...] TO time [DRYRUN]: replies for each key with its name, the result, and the
-   * revision that wrote the old value. TO ~n goes back n versions of each key.
+   * Finds the keys that a command rewinds and their moments, and checks that each old value can be
+   * read. Writes nothing.
+   *
+   * @param isSliced whether a {@link RewindJob} copies the elements
    */
-  private static void rewindKeys(Arguments args, Keyspace keyspace, ReplySink reply) {
+  static Plan plan(Arguments args, Keyspace keyspace, boolean isSliced) {
+    if (args.count() >= 5 && args.is(1, "match") && args.is(3, "to")) {
+      return planMatching(args, keyspace);
+    } else if (args.is(1, "db") && args.is(2, "to")) {
+      return planDatabase(args, keyspace);
+    }
+    return planKeys(args, keyspace, isSliced);
+  }
+
+  /**
+   * For named keys, replies for each key with its name, the result, and the revision that wrote the
+   * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
+   * 0, and its own revision, which the next call must confirm.
+   */
+  static void reply(
+      List<Rewinding.Result> results,
+      IntFunction<byte[]> keys,
+      long cursor,
+      Keyspace keyspace,
+      ReplySink reply) {
+    if (cursor != RewindJob.NONE) {
+      reply.array(3);
+      reply.integer(results.stream().filter(RewindCommand::isRewound).count());
+      reply.bulk(Long.toString(cursor));
+      reply.integer(keyspace.context().revision());
+      return;
+    }
+    reply.array(results.size());
+    for (int i = 0; i < results.size(); i++) {
+      reply.array(3);
+      reply.bulk(keys.apply(i));
+      reply.bulk(results.get(i).outcome().name().toLowerCase(Locale.ROOT));
+      reply.integer(results.get(i).origin());
+    }
+  }
+
+  private static boolean isRewound(Rewinding.Result result) {
+    return result.outcome() == Rewinding.Outcome.RESTORED
+        || result.outcome() == Rewinding.Outcome.DELETED;
+  }
+
+  /** REWIND key [key ...] TO time [DRYRUN]. TO ~n goes back n versions of each key. */
+  private static Plan planKeys(Arguments args, Keyspace keyspace, boolean isSliced) {
     int last = args.count() - 1;
     boolean isDryRun = args.is(last, "dryrun");
     int time = isDryRun ? last - 1 : last;
@@ -67,32 +122,18 @@ final class RewindCommand {
       throw Errors.syntax();
     }
     List<Keyspace> moments = moments(args, time, keyCount, keyspace);
-    requireBounded(args, moments);
-    Rewinding rewinding = new Rewinding(keyspace, isDryRun);
-    reply.array(keyCount);
-    for (int i = 0; i < keyCount; i++) {
-      byte[] key = args.bytes(1 + i);
-      Rewinding.Result result = rewinding.rewind(key, moments.get(i));
-      reply.array(3);
-      reply.bulk(key);
-      reply.bulk(result.outcome().name().toLowerCase(Locale.ROOT));
-      reply.integer(result.origin());
-    }
-  }
-
-  /**
-   * Limits the total size of several keys, because every node must copy them at once. A single key
-   * may have any size.
-   */
-  private static void requireBounded(Arguments args, List<Keyspace> moments) {
+    List<byte[]> keys = new ArrayList<>();
     long rows = 0;
-    for (int i = 0; i < moments.size(); i++) {
-      rows += rowsOf(moments.get(i).find(args.bytes(1 + i)));
+    for (int i = 0; i < keyCount; i++) {
+      keys.add(args.bytes(1 + i));
+      KeyEntry was = moments.get(i).find(keys.get(i));
+      rows += isSliced ? 1 : rowsOf(was);
     }
-    if (moments.size() > 1 && rows > MAX_ROWS_OF_KEYS) {
+    if (keyCount > 1 && rows > MAX_ROWS_OF_KEYS) {
       throw new CommandException(
           "ERR these keys have over " + MAX_ROWS_OF_KEYS + " elements: name fewer keys");
     }
+    return new Plan(keys, moments, isDryRun, RewindJob.NONE, RewindJob.NONE);
   }
 
   /** The number of rows to copy for a key. */
@@ -161,20 +202,20 @@ final class RewindCommand {
   }
 
   /** REWIND MATCH pattern TO time [CURSOR cursor] [COUNT n] [DRYRUN]. */
-  private static void rewindMatching(Arguments args, Keyspace keyspace, ReplySink reply) {
+  private static Plan planMatching(Arguments args, Keyspace keyspace) {
     PageRequest request = new PageRequest(args, 4, keyspace);
     request.options.pattern = new GlobPattern(args.bytes(2));
     if (request.confirmed != null) {
       throw Errors.syntax();
     }
-    request.run(reply);
+    return request.plan(RewindJob.NONE);
   }
 
   /**
    * REWIND DB TO time CONFIRM revision [CURSOR cursor] [COUNT n] [DRYRUN]: fails if the database
    * has changed since the revision that the caller confirms.
    */
-  private static void rewindDatabase(Arguments args, Keyspace keyspace, ReplySink reply) {
+  private static Plan planDatabase(Arguments args, Keyspace keyspace) {
     if (args.count() < 4) {
       throw Errors.syntax();
     }
@@ -184,7 +225,12 @@ final class RewindCommand {
       throw new CommandException(
           "ERR add CONFIRM and the last revision that you have seen, as TIMELINE NOW shows it");
     }
-    long seen = request.moments.find(confirmed).revision();
+    requireUnchanged(keyspace, request.moments.find(confirmed).revision());
+    return request.plan(keyspace.lastRevision());
+  }
+
+  /** Throws if the selected database has changed after a revision. */
+  static void requireUnchanged(Keyspace keyspace, long seen) {
     long changed = KeyDiff.firstChange(keyspace, seen);
     if (changed == KeyDiff.UNKNOWN) {
       throw new CommandException(
@@ -198,13 +244,11 @@ final class RewindCommand {
       throw new CommandException(
           "ERR the database has changed since @" + seen + ": in @" + changed);
     }
-    request.run(reply);
   }
 
   /**
-   * Rewinds one page of the keys that differ from the moment. Replies with the number of restored
-   * or deleted keys, the next cursor or 0, and its own revision, which the next call must confirm.
-   * Keys of an earlier page may appear again. They are equal by then and do not count.
+   * Finds one page of the keys that differ from the moment. Keys of an earlier page may appear
+   * again. They are equal by then and do not count.
    */
   private static final class PageRequest {
     private final Keyspace keyspace;
@@ -214,6 +258,9 @@ final class RewindCommand {
     private boolean isDryRun;
     private Moment.@Nullable Revision confirmed;
     private long pageRows;
+
+    /** What the revision that switches the page's keys writes, without their elements. */
+    private long pageBytes;
 
     PageRequest(Arguments args, int time, Keyspace keyspace) {
       this.keyspace = keyspace;
@@ -241,13 +288,15 @@ final class RewindCommand {
       return (Moment.Revision) Moment.parse(written);
     }
 
-    void run(ReplySink reply) {
+    Plan plan(long confirmedRevision) {
       Timeline.Point point = moments.find(moment);
       Keyspace then = keyspace.at(point.revision(), point.stampMillis());
       KeyDiff diff =
           new KeyDiff(keyspace, then, point.revision(), keyspace, keyspace.lastRevision(), true);
       TimelineCommands.requireCursor(diff, options.cursor);
       List<byte[]> keys = new ArrayList<>();
+      RevisionMeter meter = keyspace.meter();
+      long maxBytes = meter.isOn() ? meter.budgetBytes() / PAGES_IN_BUDGET : Long.MAX_VALUE;
       long next =
           diff.page(
               options.cursor,
@@ -255,22 +304,14 @@ final class RewindCommand {
               (key, change, type, revision, laterRevision) -> {
                 if (options.pattern.matches(key, keyspace.budget())) {
                   keys.add(key);
-                  pageRows += rowsOf(then.find(key));
+                  KeyEntry was = then.find(key);
+                  pageRows += rowsOf(was);
+                  pageBytes += Rewinding.keyBytes(was);
                 }
-                return pageRows < MAX_PAGE_ROWS;
+                return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
               });
-      Rewinding rewinding = new Rewinding(keyspace, isDryRun);
-      long rewound = 0;
-      for (byte[] key : keys) {
-        Rewinding.Outcome outcome = rewinding.rewind(key, then).outcome();
-        boolean isRewound =
-            outcome == Rewinding.Outcome.RESTORED || outcome == Rewinding.Outcome.DELETED;
-        rewound += isRewound ? 1 : 0;
-      }
-      reply.array(3);
-      reply.integer(rewound);
-      reply.bulk(Long.toString(next));
-      reply.integer(keyspace.context().revision());
+      return new Plan(
+          keys, Collections.nCopies(keys.size(), then), isDryRun, next, confirmedRevision);
     }
   }
 }

@@ -1,0 +1,62 @@
+package heartwood.server.command;
+
+import heartwood.resp.Request;
+import heartwood.server.keyspace.JobLimits;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The internal commands that the leader logs in place of a client's REWIND, from cluster version 3
+ * on. The first one carries the REWIND and does its first slice. If that leaves a job, the leader
+ * logs one slice after another until a slice replies. Transactions and scripts cannot call REWIND.
+ * Stateless.
+ *
+ * <pre>
+ *   argument 0   "rewind"
+ *   argument 1   begin   slice bytes(4) idle milliseconds(4) arguments        big endian
+ *                slice   job id(8)
+ * </pre>
+ */
+public final class SlicedRewind {
+  public static final int CLUSTER_VERSION = 3;
+
+  /** The id of REWIND itself. */
+  public static final int REWIND = 911;
+
+  public static final int BEGIN = 990;
+  public static final int SLICE = 991;
+
+  private static final byte[] NAME = "rewind".getBytes(StandardCharsets.US_ASCII);
+  private static final int LIMITS_BYTES = 8;
+
+  private SlicedRewind() {}
+
+  /** The request that begins a REWIND. */
+  public static Arguments begin(Request rewind, JobLimits limits) {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(LIMITS_BYTES + Math.toIntExact(Arguments.encodedBytes(rewind)));
+    bytes.putInt(limits.sliceBytes()).putInt(limits.idleMillis());
+    Arguments.encode(rewind, bytes.array(), LIMITS_BYTES);
+    return Arguments.of(NAME, bytes.array());
+  }
+
+  public static JobLimits limitsOf(Arguments begin) {
+    ByteBuffer bytes = begin.slice(1);
+    return new JobLimits(bytes.getInt(), bytes.getInt());
+  }
+
+  public static Arguments rewindOf(Arguments begin) {
+    Arguments rewind = new Arguments();
+    rewind.decode(begin.array(), begin.offset(1) + LIMITS_BYTES);
+    return rewind;
+  }
+
+  /** The request for the next slice of a job. */
+  public static Arguments slice(long job) {
+    return Arguments.of(NAME, ByteBuffer.allocate(Long.BYTES).putLong(job).array());
+  }
+
+  public static long jobOf(Arguments slice) {
+    return slice.slice(1).getLong();
+  }
+}

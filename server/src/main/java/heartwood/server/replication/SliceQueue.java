@@ -1,0 +1,61 @@
+package heartwood.server.replication;
+
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.SlicedRewind;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link SlicedWrite}s that wait for their next slice. They take turns, and only one slice is
+ * in flight. So other clients wait for one slice at most, however many jobs run. Confined to the
+ * apply thread.
+ */
+public final class SliceQueue {
+  private final CommandSpec slice;
+  private final Consumer<CommandBatch> submit;
+  private final Supplier<@Nullable String> refusalOfData;
+
+  /** Invariant: at most {@code Jobs.MAX_JOBS} writes of each term, because each has a job. */
+  private final ArrayDeque<SlicedWrite> waiting = new ArrayDeque<>();
+
+  private @Nullable SlicedWrite inFlight;
+
+  /**
+   * @param slice the internal command that does a slice
+   * @param submit hands a batch to the write path
+   * @param refusalOfData the error for commands that may add data; null while there is room for it
+   */
+  public SliceQueue(
+      CommandSpec slice, Consumer<CommandBatch> submit, Supplier<@Nullable String> refusalOfData) {
+    this.slice = slice;
+    this.submit = submit;
+    this.refusalOfData = refusalOfData;
+  }
+
+  /** The error that ends a write instead of its next slice, or null. */
+  @Nullable String refusal() {
+    return refusalOfData.get();
+  }
+
+  void add(SlicedWrite write) {
+    waiting.addLast(write);
+    maybeSubmit();
+  }
+
+  void onStepEnded(SlicedWrite write) {
+    if (inFlight == write) {
+      inFlight = null;
+      maybeSubmit();
+    }
+  }
+
+  private void maybeSubmit() {
+    if (inFlight == null && !waiting.isEmpty()) {
+      SlicedWrite next = waiting.removeFirst();
+      inFlight = next;
+      submit.accept(next.step(slice, SlicedRewind.slice(next.job())));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package heartwood.server.replication;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.keyspace.Jobs;
+
+/**
+ * A client's write that may take many entries, on the leader that took it. Each step is a batch of
+ * its own for the same client, database and term. The reply of a step is dropped if the step leaves
+ * its job running. Created on an event loop, then confined to the apply thread.
+ *
+ * <p>Only this leader goes on with the job, and only while every step succeeds. So a write that is
+ * reported as failed or unknown cannot take effect after its last proposed entry. Log time abandons
+ * the job that it leaves behind.
+ */
+public final class SlicedWrite {
+  private final CommandBatch request;
+  private final SliceQueue queue;
+
+  /** The id of its job, which is the revision of the first step; 0 before that is applied. */
+  private long job;
+
+  /** The time that its steps have taken to apply. */
+  private long workNanos;
+
+  /**
+   * @param request has only the client's command, and is never proposed
+   */
+  public SlicedWrite(CommandBatch request, SliceQueue queue) {
+    this.request = request;
+    this.queue = queue;
+  }
+
+  /** The batch for one step. */
+  public CommandBatch step(CommandSpec spec, Request step) {
+    return request.withStep(this, spec, step);
+  }
+
+  /** The batch with the client's own command. */
+  public CommandBatch request() {
+    return request;
+  }
+
+  /** Whether a step was applied. */
+  public boolean hasBegun() {
+    return job != 0;
+  }
+
+  long job() {
+    return job;
+  }
+
+  /** The last step was not applied here, so no step follows. */
+  public void onFailed() {
+    queue.onStepEnded(this);
+  }
+
+  /** A step was just applied. Sends the reply that it has written, or goes on. */
+  void onApplied(PresentState state, BatchReplies replies, long beginNanos) {
+    job = hasBegun() ? job : state.revision();
+    workNanos += System.nanoTime() - beginNanos;
+    queue.onStepEnded(this);
+    if (replies.isError() || !Jobs.isRunning(state.store().read(), job, state.stampMillis())) {
+      Arguments arguments = new Arguments();
+      arguments.decode(
+          request.writeBytes(), request.sideOffset(0) + EntryFormat.COMMAND_HEADER_BYTES);
+      replies.end(request, 0, arguments, System.nanoTime() - workNanos);
+      return;
+    }
+    replies.cancel();
+    String refusal = queue.refusal();
+    if (refusal == null) {
+      queue.add(this);
+    } else {
+      replies.reject(request, 0, refusal);
+    }
+  }
+}
