@@ -24,6 +24,7 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,11 +42,15 @@ class ReleasedDataTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String FOLDER = "tests/src/test/resources/heartwood/tests/released";
 
-  @TempDir Path directory;
+  private final Path directory;
+
+  ReleasedDataTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
 
   /** The node's clock begins soon after the archive was made, or its past would have expired. */
   @ParameterizedTest
-  @CsvSource({"format-4, 1797954400000", "format-5, 1798155985000"})
+  @CsvSource({"format-3, 1798230951000", "format-4, 1797954400000", "format-5, 1798155985000"})
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
     String expected = Dialogue.read(DocPages.class, "../released/" + format + ".answers.txt");
@@ -56,13 +61,13 @@ class ReleasedDataTest {
     }
   }
 
-  /** Does nothing without {@code -Ddata.write}. */
   @Test
+  @EnabledIfSystemProperty(
+      named = "data.write",
+      matches = ".+",
+      disabledReason = "makes an archive; needs -Ddata.write=format-N")
   void writesANewFormat() throws Exception {
     String format = System.getProperty("data.write");
-    if (format == null) {
-      return;
-    }
     Path folder = DocPages.root().resolve(FOLDER);
     String[] parts =
         Files.readString(folder.resolve(format + ".written.txt"))

@@ -74,6 +74,17 @@ class ScriptsOnNodesTest {
   }
 
   @Test
+  void timeAndRandomNumbersAreTheSameOnAllNodes() throws IOException {
+    String script =
+        "local time = redis.call('TIME') "
+            + "return redis.call('RPUSH', 'drawn', time[1], time[2], math.random(1000000000))";
+    try (RawConnection connection = rig.connectProxy(1)) {
+      assertThat(connection.call("EVAL", script, "0")).isEqualTo(number(3));
+      rig.requireEqualDigests();
+    }
+  }
+
+  @Test
   void aLoadedScriptSurvivesTheLeaderAndARestartOfAllNodes() throws IOException {
     int leader = rig.awaitLeader();
     long term = rig.term(leader);
