@@ -81,7 +81,8 @@ class NamedTestsTest {
     }
     assertThat(test).matches("[a-z-]+:[A-Z]\\w+#\\w+");
     String[] parts = test.split("[:#]", -1);
-    String annotated = "@(Test|ParameterizedTest)\\b[^\\n]*(\\s+@[^\\n]*)*\\s+void " + parts[2] + "\\(";
+    String annotated =
+        "@(Test|ParameterizedTest)\\b[^\\n]*(\\s+@[^\\n]*)*\\s+void " + parts[2] + "\\(";
     return Pattern.compile(annotated).matcher(source(parts[0], parts[1])).find();
   }
 
