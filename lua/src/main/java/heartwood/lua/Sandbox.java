@@ -88,6 +88,8 @@ public final class Sandbox {
     throw call.error(
         name == null
             ? "Second argument to luaProtectedTableError must be a string or number"
-            : "Script attempted to access nonexistent global variable '" + name + "'");
+            : "Script attempted to access nonexistent global variable '"
+                + call.meter().text(name)
+                + "'");
   }
 }

@@ -6,7 +6,7 @@
  * Sandbox sandbox = new Sandbox(host -> host.add("double", call -> call.number(1) * 2)); // once
  * Prototype body = LuaCompiler.compile("user_script", text); // once for each text
  *
- * LuaState run = sandbox.start(new Meter(steps, bytes), seed); // for each run
+ * LuaState run = sandbox.start(Meter.ofHeldBytes(steps, bytes), seed); // for each run
  * run.globals().set("ARGV", LuaTable.listOf(LuaString.of("21")));
  * Object[] results = run.call(run.load(body));
  * }</pre>

@@ -40,15 +40,27 @@ class BudgetTest {
   @ParameterizedTest
   @MethodSource("hogs")
   void everyHogStopsAtTheSamePlace(String hog) {
-    Meter first = runOut(hog, STEPS);
-    Meter second = runOut(hog, STEPS);
+    Meter first = runOut(hog, Meter.ofHeldBytes(STEPS, BYTES));
+    Meter second = runOut(hog, Meter.ofHeldBytes(STEPS, BYTES));
 
     assertThat(second.stepsUsed()).isEqualTo(first.stepsUsed());
     assertThat(second.bytesUsed()).isEqualTo(first.bytesUsed());
   }
 
-  private Meter runOut(String script, long steps) {
-    Meter meter = new Meter(steps, BYTES);
+  /** The expected sum comes from release 0.1.0, whose logs must replay to the same results. */
+  @Tag("slow")
+  @Test
+  void aMeterThatCountsGarbageChargesWhatItAlwaysDid() {
+    long sum = 0;
+    for (String hog : hogs()) {
+      Meter meter = runOut(hog, new Meter(STEPS, BYTES));
+      sum = (sum * 31 + meter.stepsUsed()) * 31 + meter.bytesUsed();
+    }
+
+    assertThat(sum).isEqualTo(982531638923849885L);
+  }
+
+  private Meter runOut(String script, Meter meter) {
     LuaState run = sandbox.start(meter, 0);
     Prototype body = LuaCompiler.compile("user_script", OurLua.bytes(script));
     assertThatThrownBy(() -> run.call(run.load(body)))

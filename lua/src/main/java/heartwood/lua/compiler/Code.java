@@ -1,6 +1,7 @@
 package heartwood.lua.compiler;
 
 import heartwood.lua.runtime.LuaError;
+import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.Opcode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,7 +86,7 @@ final class Code {
     if (position == Opcode.CONSTANT - 1) {
       throw error("constant table overflow");
     }
-    constants.add(value);
+    constants.add(value instanceof LuaString string ? string.shared() : value);
     constantPositions.put(key, position);
     return position | Opcode.CONSTANT;
   }

@@ -26,6 +26,11 @@ final class BaseLibrary {
    */
   private static final int BYTES_PER_SOURCE_BYTE = 16;
 
+  /** The memory that the syntax tree and the compiler's buffers need for one byte of source. */
+  private static final int COMPILER_BYTES_PER_SOURCE_BYTE = 96;
+
+  private static final int SMALLEST_CHUNK_BYTES = 512;
+
   /** The maximum number of values in one call, matching Lua's stack limit. */
   static final int MAX_VALUES = 8000;
 
@@ -195,14 +200,14 @@ final class BaseLibrary {
       throw call.error(2, "base out of range");
     }
     call.meter().steps(text.length() / 4);
-    return IntegerText.parse(text.toString(), base);
+    return IntegerText.parse(call.meter().text(text), base);
   }
 
   // ---- Chunks ----
 
   private static Object loadString(Arguments call) {
     LuaString source = call.string(1);
-    return compile(call.state(), source, call.string(2, source).toString());
+    return compile(call.state(), source, call.meter().text(call.string(2, source)));
   }
 
   private static Object load(Arguments call) {
@@ -218,15 +223,18 @@ final class BaseLibrary {
         return Values.of(null, call.error("reader function must return a string").value());
       }
       call.meter().string(text.length());
+      call.meter().hold(2L * text.length()); // The buffer doubles, and is copied at the end.
       source.writeBytes(text.unsafeArray());
     }
-    String name = call.string(2, LuaString.of("=(load)")).toString();
+    String name = call.meter().text(call.string(2, LuaString.of("=(load)")));
     return compile(call.state(), LuaString.wrap(source.toByteArray()), name);
   }
 
   private static Object compile(LuaState state, LuaString source, String name) {
     state.meter().steps(source.length());
     state.meter().allocate((long) BYTES_PER_SOURCE_BYTE * source.length());
+    state.meter().requireFree((long) COMPILER_BYTES_PER_SOURCE_BYTE * source.length());
+    state.meter().expect(SMALLEST_CHUNK_BYTES + (long) BYTES_PER_SOURCE_BYTE * source.length());
     try {
       return state.load(
           LuaCompiler.compile(
@@ -243,7 +251,7 @@ final class BaseLibrary {
    * had just finished.
    */
   private static Object collectGarbage(Arguments call) {
-    String option = call.string(1, LuaString.of("collect")).toString();
+    String option = call.meter().text(call.string(1, LuaString.of("collect")));
     return switch (option) {
       case "collect", "stop", "restart" -> 0.0;
       case "count" -> call.meter().bytesUsed() / 1024.0;

@@ -11,6 +11,9 @@ final class ByteBuilder {
   private byte[] bytes = new byte[32];
   private int length;
 
+  /** What the meter was charged for the buffer's growth. */
+  private long paidBytes;
+
   ByteBuilder(Meter meter) {
     this.meter = meter;
   }
@@ -54,12 +57,20 @@ final class ByteBuilder {
     if (needed > bytes.length) {
       long capacity = Math.min(Math.max(needed, 2L * bytes.length), Meter.MAX_STRING);
       meter.string(Math.max(needed, capacity) - bytes.length);
+      paidBytes += capacity - bytes.length;
       bytes = Arrays.copyOf(bytes, (int) capacity);
     }
   }
 
+  /** Reports that the running function holds nothing but this buffer. */
+  void releaseAllElse() {
+    meter.releaseAllBut(paidBytes);
+  }
+
+  /** Returns the string. The builder must not be used afterwards. */
   LuaString toLuaString() {
     meter.string(length);
+    meter.release(paidBytes);
     return LuaString.wrap(Arrays.copyOf(bytes, length));
   }
 }

@@ -80,6 +80,7 @@ final class CoroutineLibrary {
           } catch (LuaError error) {
             throw error.value() instanceof LuaString text ? call.error(text) : error;
           }
-        });
+        },
+        coroutine);
   }
 }

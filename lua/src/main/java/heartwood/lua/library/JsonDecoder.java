@@ -53,7 +53,7 @@ final class JsonDecoder {
       lexer.advance();
       require(JsonLexer.Token.COLON, "colon");
       lexer.advance();
-      call.state().operations().rawSet(object, key, value());
+      call.state().operations().fill(object, key, value());
       lexer.advance();
       if (lexer.token() == JsonLexer.Token.OBJ_END) {
         break;
@@ -74,7 +74,7 @@ final class JsonDecoder {
       return list;
     }
     for (int i = 1; ; i++) {
-      call.state().operations().rawSet(list, (double) i, value());
+      call.state().operations().fill(list, (double) i, value());
       lexer.advance();
       if (lexer.token() == JsonLexer.Token.ARR_END) {
         depth--;

@@ -72,6 +72,11 @@ final class JsonEncoder {
       max = Math.max(max, key);
       count++;
     }
+    if (max > Integer.MAX_VALUE
+        && call.state().attachment(LargeJsonKeys.class, () -> LargeJsonKeys.OBJECT)
+            == LargeJsonKeys.OBJECT) {
+      return -1;
+    }
     if (settings.sparseRatio > 0
         && max > (double) count * settings.sparseRatio
         && max > settings.sparseSafe) {

@@ -1,5 +1,6 @@
 package heartwood.lua.library;
 
+import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.Meter;
 import heartwood.lua.runtime.NumberParser;
@@ -172,6 +173,7 @@ final class JsonLexer {
   private Token number() {
     int end = numberEnd();
     meter.steps(Math.max(0, end - position) / 4);
+    meter.requireFree((Conversions.PARSER_BYTES_PER_BYTE + 1L) * (end - position));
     Double number = end < 0 ? null : NumberParser.parse(Arrays.copyOfRange(json, position, end));
     if (number == null) {
       return fail("invalid number");

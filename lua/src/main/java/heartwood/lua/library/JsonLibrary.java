@@ -95,7 +95,7 @@ final class JsonLibrary {
   }
 
   private static String option(Arguments call, String... options) {
-    String text = call.string(1).toString();
+    String text = call.meter().text(call.string(1));
     if (List.of(options).contains(text)) {
       return text;
     }

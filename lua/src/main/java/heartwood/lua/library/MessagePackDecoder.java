@@ -95,7 +95,7 @@ final class MessagePackDecoder {
     enter();
     LuaTable list = newTable();
     for (long i = 1; i <= count; i++) {
-      call.state().operations().rawSet(list, (double) i, next());
+      call.state().operations().fill(list, (double) i, next());
     }
     nesting--;
     return list;
@@ -106,7 +106,7 @@ final class MessagePackDecoder {
     LuaTable map = newTable();
     for (long i = 0; i < count; i++) {
       Object key = next();
-      call.state().operations().rawSet(map, key, next());
+      call.state().operations().fill(map, key, next());
     }
     nesting--;
     return map;

@@ -233,7 +233,9 @@ final class StringLibrary {
           }
           next[0] = text.length() + 1;
           return null;
-        });
+        },
+        text,
+        pattern);
   }
 
   private static Object replaceAll(Arguments call) {
@@ -261,6 +263,7 @@ final class StringLibrary {
         } else {
           result.append(replace(call, replacement, matcher, s, end));
         }
+        result.releaseAllElse();
       }
       if (end > s) {
         s = end;
@@ -317,6 +320,7 @@ final class StringLibrary {
     if (text == null) {
       throw call.error("invalid replacement value (a " + Conversions.typeName(value) + ")");
     }
+    call.meter().hold(text.length()); // The script may no longer reach what its function returned.
     return text;
   }
 }

@@ -48,6 +48,7 @@ final class TableLibrary {
       if (i < last) {
         joined.append(separator);
       }
+      joined.releaseAllElse();
     }
     return joined.toLuaString();
   }

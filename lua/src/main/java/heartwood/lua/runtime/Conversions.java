@@ -1,5 +1,6 @@
 package heartwood.lua.runtime;
 
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between Lua's types, by the rules that operators and library functions share. */
@@ -9,6 +10,9 @@ public final class Conversions {
 
   /** The bytes of a numeric string that are parsed per step charged. */
   private static final int PARSED_PER_STEP = 4;
+
+  /** Java's parser copies the digits into a string and into an array of characters. */
+  public static final int PARSER_BYTES_PER_BYTE = 3;
 
   private Conversions() {}
 
@@ -41,6 +45,9 @@ public final class Conversions {
       return number;
     } else if (value instanceof LuaString string) {
       meter.steps(1 + string.length() / PARSED_PER_STEP);
+      if (string.isLong()) {
+        meter.requireFree((long) PARSER_BYTES_PER_BYTE * string.length());
+      }
       return NumberParser.parse(string.unsafeArray());
     }
     return null;
@@ -56,7 +63,7 @@ public final class Conversions {
 
   public static LuaString text(double number, Meter meter) {
     meter.steps(number == (int) number ? 1 : FRACTION_STEPS);
-    LuaString text = LuaString.of(NumberText.of(number));
+    LuaString text = LuaString.wrap(NumberText.of(number).getBytes(StandardCharsets.US_ASCII));
     meter.string(text.length());
     return text;
   }

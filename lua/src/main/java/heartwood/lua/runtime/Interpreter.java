@@ -82,10 +82,8 @@ final class Interpreter {
                 && table.isPlain()
                 && (key instanceof LuaString
                     || (key instanceof Double number && !number.isNaN()))) {
-              int grown = table.set(key, value(c, r, k));
-              if (grown != 0) {
-                meter.allocate(grown);
-              }
+              Object stored = value(c, r, k);
+              meter.onStore(table, key, stored, table.set(key, stored));
             } else {
               frame.pc = pc;
               operations.setIndex(r[a], key, value(c, r, k), a);
@@ -252,6 +250,7 @@ final class Interpreter {
   private Closure newClosure(Prototype function, Frame frame) {
     int[] captures = function.captures();
     meter.allocate(Sizes.FUNCTION + (long) Sizes.CAPTURE * captures.length);
+    meter.expect(Sizes.ARRAY + (long) Sizes.NUMBER * captures.length);
     Cell[] upvalues = new Cell[captures.length];
     for (int i = 0; i < captures.length; i++) {
       int capture = captures[i];

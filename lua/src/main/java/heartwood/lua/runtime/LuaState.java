@@ -1,6 +1,7 @@
 package heartwood.lua.runtime;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,6 +34,13 @@ public final class LuaState {
   private final Operations operations;
   private final Interpreter interpreter;
   private final Map<Class<?>, Object> attachments = new HashMap<>();
+
+  /** Values that Java code holds: the arguments of its running calls, and what the host keeps. */
+  private final ArrayDeque<@Nullable Object[]> javaRoots = new ArrayDeque<>();
+
+  /** Takes the number of {@link Traversal#NEXT_ITEM}, which is shared but not in any library. */
+  private final Numbered nextItemStandIn = new NativeFunction(Traversal.NEXT_ITEM.body);
+
   private Coroutine current = new Coroutine(null);
   private int maxCalls = MAX_CALLS;
   private int maxNativeDepth = MAX_NATIVE_DEPTH;
@@ -53,6 +61,7 @@ public final class LuaState {
     operations = new Operations(this);
     interpreter = new Interpreter(this, operations);
     current.status = Coroutine.Status.RUNNING;
+    meter.measureFrom(this);
   }
 
   public Meter meter() {
@@ -79,6 +88,19 @@ public final class LuaState {
    */
   public <T> T attachment(Class<T> type, Supplier<T> initial) {
     return type.cast(attachments.computeIfAbsent(type, key -> initial.get()));
+  }
+
+  // ---- Memory ----
+
+  /** Counts a value that the host keeps, such as a result, as held until the run ends. */
+  public void keep(@Nullable Object value) {
+    javaRoots.addLast(new @Nullable Object[] {value});
+  }
+
+  void addRootsTo(Reachable reachable) {
+    globals.addContentsTo(reachable); // The table is read-only, but it belongs to this run.
+    reachable.add(current);
+    javaRoots.forEach(reachable::addAll);
   }
 
   // ---- Calls ----
@@ -109,10 +131,17 @@ public final class LuaState {
     }
     enterNative();
     Object result;
-    if (callee instanceof Closure closure) {
-      result = interpreter.execute(push(closure, list, 0, list.length, true));
-    } else {
-      result = callNative(current.frame, (NativeFunction) callee, list, 0, list.length);
+    javaRoots.push(list);
+    long outer = meter.enterScript();
+    try {
+      if (callee instanceof Closure closure) {
+        result = interpreter.execute(push(closure, list, 0, list.length, true));
+      } else {
+        result = callNative(current.frame, (NativeFunction) callee, list, 0, list.length);
+      }
+    } finally {
+      meter.leave(outer);
+      javaRoots.pop();
     }
     nativeDepth--;
     return result;
@@ -131,12 +160,20 @@ public final class LuaState {
       int from,
       int count) {
     Arguments arguments = new Arguments(this, source, from, count);
-    if (frame == null) {
-      return function.body.call(arguments);
+    if (frame != null) {
+      frame.natives++;
     }
-    frame.natives++;
-    Object result = function.body.call(arguments);
-    frame.natives--;
+    Object result;
+    long outer = meter.enterNative();
+    try {
+      result = function.body.call(arguments);
+    } finally {
+      meter.leave(outer);
+    }
+    if (frame != null) {
+      frame.natives--;
+    }
+    meter.onResult(result);
     return result;
   }
 
@@ -147,17 +184,19 @@ public final class LuaState {
     }
     chargeArguments(count);
     Frame frame = new Frame(closure, caller, isEntry);
-    chargeStack(frame);
     frame.setArguments(source, from, count);
     current.frame = frame;
+    chargeStack(frame);
     return frame;
   }
 
   /** Charges for stack growth beyond the previous peak. */
   private void chargeStack(Frame frame) {
     if (frame.stackBytes > current.stackBytes) {
-      meter.allocate(frame.stackBytes - current.stackBytes);
+      long grown = frame.stackBytes - current.stackBytes;
       current.stackBytes = frame.stackBytes;
+      meter.allocate(grown);
+      meter.expect(grown / Sizes.ARRAY_SLOT * Sizes.NUMBER);
     }
   }
 
@@ -177,6 +216,7 @@ public final class LuaState {
     if (count >= VALUES_PER_STEP) {
       meter.steps(count / VALUES_PER_STEP);
       meter.allocate((long) Sizes.ARRAY_SLOT * count);
+      meter.expect((long) Sizes.NUMBER * count);
     }
   }
 
@@ -198,8 +238,8 @@ public final class LuaState {
 
   void store(Frame frame, int to, int wanted, @Nullable Object[] source, int from, int count) {
     if (wanted == Opcode.OPEN) {
-      chargeArguments(count);
       frame.setOpen(to, source, from, count);
+      chargeArguments(count);
       return;
     }
     int copied = Math.min(wanted, count);
@@ -297,6 +337,7 @@ public final class LuaState {
 
   /** Creates an error that carries the given value unchanged. */
   public LuaError error(@Nullable Object value) {
+    meter.onError();
     Frame frame = current.frame;
     return frame == null
         ? new LuaError(value)
@@ -353,6 +394,15 @@ public final class LuaState {
    * returned.
    */
   public @Nullable Object[] resume(Coroutine coroutine, @Nullable Object[] arguments) {
+    long outer = meter.enterScript();
+    try {
+      return switchTo(coroutine, arguments);
+    } finally {
+      meter.leave(outer);
+    }
+  }
+
+  private @Nullable Object[] switchTo(Coroutine coroutine, @Nullable Object[] arguments) {
     int outerDepth = nativeDepth;
     enterNative();
     Coroutine resumer = current;
@@ -402,9 +452,10 @@ public final class LuaState {
 
   /** What {@code tostring} shows as a value's address. */
   public String address(Numbered value) {
-    if (value.number() == 0) {
-      value.setNumber(++lastNumber);
+    Numbered own = value == Traversal.NEXT_ITEM ? nextItemStandIn : value;
+    if (own.number() == 0) {
+      own.setNumber(++lastNumber);
     }
-    return "0x" + Long.toHexString(0x7f0000000000L + 32L * value.number());
+    return "0x" + Long.toHexString(0x7f0000000000L + 32L * own.number());
   }
 }

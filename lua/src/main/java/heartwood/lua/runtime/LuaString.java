@@ -3,9 +3,17 @@ package heartwood.lua.runtime;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A Lua string: a sequence of arbitrary bytes. Immutable; ordered by its unsigned bytes. */
+/**
+ * A Lua string: a sequence of arbitrary bytes. Immutable; ordered by its unsigned bytes.
+ *
+ * <p>Several runs may use a string that comes from {@link #of} or {@link #shared}. Any other string
+ * belongs to one run, which marks it when it measures its memory.
+ */
 public final class LuaString implements Comparable<LuaString> {
-  public static final LuaString EMPTY = new LuaString(new byte[0]);
+  /** The permanent {@link #mark} of a string that runs may share. */
+  static final short SHARED = -1;
+
+  public static final LuaString EMPTY = new LuaString(new byte[0], SHARED);
 
   /** Comparing strings of at least this length is charged to the meter. */
   private static final int LONG = 256;
@@ -14,19 +22,28 @@ public final class LuaString implements Comparable<LuaString> {
   private final boolean isLong;
   private int hash; // 0: not computed yet
 
-  private LuaString(byte[] bytes) {
+  /** The last measurement that counted this string. See {@link Reachable}. */
+  short mark;
+
+  private LuaString(byte[] bytes, short mark) {
     this.bytes = bytes;
+    this.mark = mark;
     this.isLong = bytes.length >= LONG;
   }
 
   /** The text's UTF-8 bytes. */
   public static LuaString of(String text) {
-    return new LuaString(text.getBytes(StandardCharsets.UTF_8));
+    return new LuaString(text.getBytes(StandardCharsets.UTF_8), SHARED);
   }
 
   /** Takes ownership of the array without copying it. The caller must not modify it afterwards. */
   public static LuaString wrap(byte[] bytes) {
-    return bytes.length == 0 ? EMPTY : new LuaString(bytes);
+    return bytes.length == 0 ? EMPTY : new LuaString(bytes, (short) 0);
+  }
+
+  /** An equal string that runs may share. */
+  public LuaString shared() {
+    return mark == SHARED ? this : new LuaString(bytes, SHARED);
   }
 
   boolean isLong() {

@@ -23,6 +23,9 @@ public final class LuaTable extends Numbered {
 
   private static final int MAX_ARRAY_BITS = 26;
 
+  /** What {@link #set} returns if the value fitted into the table as it was. */
+  static final int NOT_RESIZED = -1;
+
   private @Nullable Object[] array;
   private @Nullable Object[] keys = NO_SLOTS;
   private @Nullable Object[] values = NO_SLOTS;
@@ -181,7 +184,7 @@ public final class LuaTable extends Numbered {
 
   /**
    * Sets a value, without metamethods; null removes the key. Returns by how many bytes the table
-   * grew, most often 0.
+   * grew if it was resized, else a negative number.
    */
   public int set(Object key, @Nullable Object value) {
     if (key instanceof Double number) {
@@ -197,7 +200,7 @@ public final class LuaTable extends Numbered {
   public int set(int key, @Nullable Object value) {
     if (key - 1 >= 0 && key - 1 < array.length) {
       array[key - 1] = value;
-      return 0;
+      return NOT_RESIZED;
     }
     return hashSet((double) key, value);
   }
@@ -210,10 +213,10 @@ public final class LuaTable extends Numbered {
     int slot = find(key);
     if (slot >= 0) {
       values[slot] = value;
-      return 0;
+      return NOT_RESIZED;
     }
     if (value == null) {
-      return 0;
+      return NOT_RESIZED;
     }
     if (used == keys.length) {
       int grown = rehash(key);
@@ -221,7 +224,7 @@ public final class LuaTable extends Numbered {
       return grown;
     }
     append(key, value);
-    return 0;
+    return NOT_RESIZED;
   }
 
   private void append(Object key, @Nullable Object value) {
@@ -284,6 +287,15 @@ public final class LuaTable extends Numbered {
 
   public @Nullable Object valueAt(int slot) {
     return slot < array.length ? array[slot] : values[slot - array.length];
+  }
+
+  /** Counts this table and all that it refers to, including removed keys that still have a slot. */
+  void addContentsTo(Reachable reachable) {
+    reachable.addBytes(Sizes.TABLE + (index == null ? 0 : (long) Sizes.INDEX_SLOT * index.length));
+    reachable.addAll(array);
+    reachable.addAll(keys);
+    reachable.addAll(values);
+    reachable.add(metatable);
   }
 
   // ---- The hash part ----

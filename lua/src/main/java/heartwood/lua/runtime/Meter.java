@@ -4,8 +4,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks a script's remaining budget of steps and bytes. One step is one instruction, or a similar
- * amount of work inside a library function. The byte count covers all strings, tables and functions
- * that were created, whether or not they are still in use.
+ * amount of work inside a library function. Confined to the thread of its run.
+ *
+ * <p>Bytes are counted in one of two ways:
+ *
+ * <ul>
+ *   <li>{@link #ofHeldBytes} limits what the script holds. Each allocation raises an estimate. When
+ *       the estimate passes the limit, the meter measures what is {@link Reachable}, charges that
+ *       work as steps, and continues from the result. A measurement cannot see Java's local
+ *       variables, so whatever a native function is charged for counts as held until it returns.
+ *   <li>{@link #Meter(long, long)} limits all that the script ever creates, garbage included. Logs
+ *       of earlier releases need this count, so its charges must never change.
+ * </ul>
  *
  * <p>The counts depend on the script and its input alone, so every node stops at the same place.
  * Changing any cost changes where scripts stop, so it requires a new version of the log's commands.
@@ -16,6 +26,30 @@ public final class Meter {
 
   /** The maximum string length. A longer string ends the run regardless of its budget. */
   public static final int MAX_STRING = Integer.MAX_VALUE - 64;
+
+  /**
+   * After a measurement, at least this fraction of the reachable bytes must be free. Otherwise a
+   * script at its limit would spend all its steps on measurements.
+   */
+  private static final int MIN_FREE_DIVISOR = 16;
+
+  // Garbage does not end a loop when held bytes are counted, so slow operations cost extra steps.
+
+  private static final int STEPS_PER_ALLOCATION = 3;
+  private static final int STEPS_PER_NATIVE_CALL = 2;
+  private static final int STEPS_PER_ERROR = 40;
+
+  /** The slots that a table moves in a resize for the price of one step. */
+  private static final int SLOTS_PER_STEP = 2;
+
+  /**
+   * The memory needed to handle one byte as Java text. An invalid byte becomes a character of two
+   * bytes, which is copied into a message and then encoded as three bytes.
+   */
+  private static final int TEXT_BYTES_PER_BYTE = 12;
+
+  /** The value of {@link #nativeStart} while instructions run. */
+  private static final long IN_SCRIPT = -1;
 
   private final long stepLimit;
 
@@ -31,9 +65,35 @@ public final class Meter {
   private long stepsPerLook;
   private Runnable watch = () -> {};
   private final long byteLimit;
+  private final boolean countsHeldBytes;
+
+  /** The part of the limit that the host uses for other things. */
+  private long hostBytes;
+
+  /** The limit, less {@link #hostBytes} and {@link #bytesUsed}. */
   private long bytesLeft;
 
+  /** What the running native functions and the host's own code hold for the script. */
+  private long nativeBytes;
+
+  /** The value of {@link #nativeBytes} when the running native function began. */
+  private long nativeStart;
+
+  private @Nullable LuaState state;
+  private short lastMark;
+
+  /** Creates a meter that limits all bytes that a script creates, garbage included. */
   public Meter(long stepLimit, long byteLimit) {
+    this(stepLimit, byteLimit, false);
+  }
+
+  /** Creates a meter that limits the bytes that a script holds at one time. */
+  public static Meter ofHeldBytes(long stepLimit, long byteLimit) {
+    return new Meter(stepLimit, byteLimit, true);
+  }
+
+  private Meter(long stepLimit, long byteLimit, boolean countsHeldBytes) {
+    this.countsHeldBytes = countsHeldBytes;
     this.stepLimit = stepLimit;
     this.stepsLeft = stepLimit;
     this.byteLimit = byteLimit;
@@ -56,8 +116,13 @@ public final class Meter {
     return stepLimit - stepsLeft - reserve;
   }
 
+  public boolean hasStepsLeft() {
+    return stepsLeft + reserve > 0;
+  }
+
+  /** The bytes charged so far. After a measurement: its result, plus what was charged since. */
   public long bytesUsed() {
-    return byteLimit - bytesLeft;
+    return byteLimit - hostBytes - bytesLeft;
   }
 
   /** Charges for work. */
@@ -70,9 +135,16 @@ public final class Meter {
 
   /** Charges for memory, before it is allocated. */
   public void allocate(long bytes) {
+    if (countsHeldBytes) {
+      stepsLeft -= STEPS_PER_ALLOCATION; // The next charge of steps checks the limit.
+    }
     bytesLeft -= bytes;
+    boolean isNative = nativeStart != IN_SCRIPT;
+    if (isNative) {
+      nativeBytes += bytes;
+    }
     if (bytesLeft < 0) {
-      throw new BudgetExceededException("script used up its budget of " + byteLimit + " bytes");
+      reclaim(isNative ? 0 : bytes);
     }
   }
 
@@ -100,6 +172,153 @@ public final class Meter {
   public void find(@Nullable Object value) {
     if (value instanceof LuaString string && string.isLong()) {
       scan(string.length());
+    }
+  }
+
+  /**
+   * Charges for a value that was stored in a table.
+   *
+   * @param grown the result of {@link LuaTable#set}
+   */
+  void onStore(LuaTable table, Object key, @Nullable Object value, int grown) {
+    if (!countsHeldBytes) {
+      allocate(Math.max(0, grown));
+    } else if (grown != LuaTable.NOT_RESIZED) {
+      steps(table.slotCount() / SLOTS_PER_STEP);
+      expect(grown + 2L * (Sizes.ARRAY + Sizes.NUMBER));
+    } else if (value instanceof Double || key instanceof Double) {
+      expect(Sizes.NUMBER);
+    }
+  }
+
+  // ---- Held bytes. These methods charge nothing to a meter that counts garbage ----
+
+  /** Like {@link #allocate}, for memory that only the count of held bytes includes. */
+  public void hold(long bytes) {
+    if (countsHeldBytes) {
+      allocate(bytes);
+    }
+  }
+
+  /** Reports that the running native function no longer holds some of the bytes it paid for. */
+  public void release(long bytes) {
+    nativeBytes -= bytes;
+  }
+
+  /** Reports that the running native function holds only this many of the bytes it paid for. */
+  public void releaseAllBut(long bytes) {
+    nativeBytes = nativeStart + bytes;
+  }
+
+  /** Ends the run unless there is space for a temporary copy of this size. */
+  public void requireFree(long bytes) {
+    if (countsHeldBytes && bytes > bytesLeft) {
+      reclaim(bytes);
+      bytesLeft += bytes;
+    }
+  }
+
+  /** Decodes a script's string for use in a message, if there is space for that. */
+  public String text(LuaString string) {
+    if (countsHeldBytes) {
+      steps(string.length() / Long.BYTES);
+      requireFree((long) TEXT_BYTES_PER_BYTE * string.length());
+    }
+    return string.toString();
+  }
+
+  /** Raises the estimate for memory that a measurement would find, or that may not be needed. */
+  public void expect(long bytes) {
+    if (countsHeldBytes) {
+      bytesLeft -= bytes;
+      if (bytesLeft < 0) {
+        reclaim(0);
+      }
+    }
+  }
+
+  /** Sets how much of the limit the host uses for other things. The script may hold the rest. */
+  public void setHostBytes(long bytes) {
+    bytesLeft -= bytes - hostBytes;
+    hostBytes = bytes;
+    expect(0);
+  }
+
+  /**
+   * Replaces the estimate in {@link #bytesUsed} with a measurement. It never throws: if its steps
+   * use up the budget, the next charge ends the run.
+   *
+   * @return the bytes that must be free for the script to continue
+   */
+  public long measure() {
+    lastMark = (short) (lastMark % Short.MAX_VALUE + 1);
+    Reachable reachable = new Reachable(lastMark);
+    if (state != null) {
+      state.addRootsTo(reachable);
+    }
+    reachable.finish();
+    stepsLeft -= reachable.steps();
+    bytesLeft = byteLimit - hostBytes - nativeBytes - reachable.bytes();
+    return reachable.bytes() / MIN_FREE_DIVISOR;
+  }
+
+  /** Drops garbage from the count and adds the wanted bytes, or ends the run. */
+  private void reclaim(long wantedBytes) {
+    if (countsHeldBytes) {
+      long minFreeBytes = measure();
+      bytesLeft -= wantedBytes;
+      if (bytesLeft >= minFreeBytes) {
+        steps(0);
+        return;
+      }
+    }
+    throw new BudgetExceededException("script used up its budget of " + byteLimit + " bytes");
+  }
+
+  /** Charges for throwing an error. */
+  void onError() {
+    if (countsHeldBytes) {
+      steps(STEPS_PER_ERROR);
+    }
+  }
+
+  void measureFrom(LuaState run) {
+    state = run;
+  }
+
+  /** Begins a call of a native function. Returns the argument for {@link #leave}. */
+  long enterNative() {
+    if (countsHeldBytes) {
+      steps(STEPS_PER_NATIVE_CALL);
+      expect(0); // See onResult.
+    }
+    long outer = nativeStart;
+    nativeStart = nativeBytes;
+    return outer;
+  }
+
+  /** Begins to run instructions. Returns the argument for {@link #leave}. */
+  long enterScript() {
+    long outer = nativeStart;
+    nativeStart = IN_SCRIPT;
+    return outer;
+  }
+
+  /** Ends a call. What a native function has made is now either reachable or garbage. */
+  void leave(long outer) {
+    if (nativeStart != IN_SCRIPT) {
+      nativeBytes = nativeStart;
+    }
+    nativeStart = outer;
+  }
+
+  /**
+   * Raises the estimate for a native function's result, so that no function needs to charge for a
+   * small one. The result is not reachable yet, so the limit is checked at the next charge or call.
+   */
+  void onResult(@Nullable Object result) {
+    if (countsHeldBytes && !(result instanceof Double) && result != Values.NONE) {
+      bytesLeft -= Sizes.SMALL_RESULT;
     }
   }
 

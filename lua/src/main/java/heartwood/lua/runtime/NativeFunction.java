@@ -13,7 +13,13 @@ public final class NativeFunction extends LuaFunction {
 
   final Body body;
 
-  public NativeFunction(Body body) {
+  final Object[] captured;
+
+  /**
+   * @param captured the values of a script that the body keeps. They count as held memory
+   */
+  public NativeFunction(Body body, Object... captured) {
     this.body = body;
+    this.captured = captured;
   }
 }

@@ -7,6 +7,9 @@ package heartwood.lua.runtime;
 public abstract sealed class Numbered permits LuaFunction, LuaTable, Coroutine {
   private int number;
 
+  /** The last measurement that counted this value. See {@link Reachable}. */
+  short mark;
+
   /**
    * The value's number, or 0 until it is first shown. Shared values are numbered before the first
    * run.

@@ -87,6 +87,19 @@ public final class Operations {
    * charges for it.
    */
   public void rawSet(LuaTable table, @Nullable Object key, @Nullable Object value) {
+    store(table, key, value);
+  }
+
+  /**
+   * Like {@link #rawSet}, for a table that a native function is building and that the script cannot
+   * reach yet.
+   */
+  public void fill(LuaTable table, @Nullable Object key, @Nullable Object value) {
+    int grown = store(table, key, value);
+    state.meter().hold(Math.max(0, grown) + (value instanceof Double ? Sizes.NUMBER : 0));
+  }
+
+  private int store(LuaTable table, @Nullable Object key, @Nullable Object value) {
     requireWritable(table);
     if (key == null) {
       throw state.fault("table index is nil");
@@ -95,9 +108,8 @@ public final class Operations {
       throw state.fault("table index is NaN");
     }
     int grown = table.set(key, value);
-    if (grown != 0) {
-      state.meter().allocate(grown);
-    }
+    state.meter().onStore(table, key, value, grown);
+    return grown;
   }
 
   public void requireWritable(LuaTable table) {
@@ -110,6 +122,7 @@ public final class Operations {
     int size = count == Opcode.OPEN ? frame.top - table - 1 : count;
     LuaTable list = (LuaTable) frame.registers[table];
     state.meter().allocate(list.reserveArray(offset + size));
+    state.meter().expect((long) Sizes.NUMBER * size);
     state.meter().steps(size / 8);
     for (int i = 1; i <= size; i++) {
       list.set(offset + i, frame.registers[table + i]);
@@ -118,6 +131,7 @@ public final class Operations {
 
   LuaTable varargTable(@Nullable Object[] values) {
     state.meter().allocate(Sizes.TABLE + (long) Sizes.ARRAY_SLOT * values.length);
+    state.meter().expect(Sizes.SMALL_RESULT + (long) Sizes.NUMBER * values.length);
     LuaTable table = LuaTable.listOf(values.clone());
     table.set("n", (double) values.length);
     return table;

@@ -10,7 +10,8 @@
  *
  * <p>All work that a script causes is charged to the run's {@link heartwood.lua.runtime.Meter}. Any
  * new operation whose time or memory grows with its input must charge the meter before it does the
- * work.
+ * work. A new kind of value, or a new field that refers to values, must be visited by {@link
+ * heartwood.lua.runtime.Reachable}.
  */
 @NullMarked
 package heartwood.lua.runtime;
