@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
  * budget. A logged command runs on every node, and again at each replay. Without a budget, one
  * command could end the cluster for good. Confined to the thread of its keyspace.
  *
- * <p>A transaction or a script is one command. The meter adds three amounts:
+ * <p>A transaction or a script is one command. The meter adds four amounts:
  *
  * <ul>
  *   <li>the rows that the command has written or deleted, each once, see {@link MeteredTxn};
  *   <li>what the running inner command has {@linkplain #collect collected};
- *   <li>what is {@linkplain #hold held} for longer: the reply, messages, the memory of a script.
+ *   <li>what is {@linkplain #hold held} for longer: the reply and messages;
+ *   <li>the {@link ScriptMemory} of the running script.
  * </ul>
  *
  * <p>Invariant: these amounts and the budget are the same on every node, so all nodes discard the
@@ -37,6 +38,14 @@ public final class RevisionMeter {
 
   private static final long SMALL_COMMAND_BYTES = 64 << 10;
 
+  /** The values of a running script. Their size is an estimate that includes garbage. */
+  public interface ScriptMemory {
+    long estimatedBytes();
+
+    /** Corrects the estimate. Returns the bytes that must be free for the script to continue. */
+    long dropGarbage();
+  }
+
   private long budgetBytes = DEFAULT_BUDGET_BYTES;
 
   /** The largest budget that this node's heap allows. It differs between nodes. */
@@ -51,6 +60,7 @@ public final class RevisionMeter {
   private @Nullable WriteTxn rows;
   private long collectedBytes;
   private long heldBytes;
+  private @Nullable ScriptMemory script;
 
   /** Up to this amount, no limit is reached. {@code Long.MAX_VALUE} while the meter is off. */
   private long safeBytes = Long.MAX_VALUE;
@@ -133,7 +143,18 @@ public final class RevisionMeter {
 
   /** All memory that the current command holds. */
   public long heldBytes() {
-    return (rows == null ? 0 : rows.bytes()) + collectedBytes + heldBytes;
+    long scriptBytes = script == null ? 0 : script.estimatedBytes();
+    return (rows == null ? 0 : rows.bytes()) + collectedBytes + heldBytes + scriptBytes;
+  }
+
+  /** The most that the current command may hold. For a write, it is the same on every node. */
+  public long limitBytes() {
+    return Math.min(budgetBytes, rows == null ? safeBytes : freeInEntry(budgetBytes));
+  }
+
+  /** Counts the memory of a script while it runs. Null ends that. */
+  public void setScript(@Nullable ScriptMemory running) {
+    script = running;
   }
 
   /** What is left of the budget. */
@@ -189,13 +210,33 @@ public final class RevisionMeter {
     if (bytes <= safeBytes) {
       return;
     }
-    if (rows == null || bytes > budgetBytes) {
-      throw LargeChangeException.overBudget(rows == null ? safeBytes : budgetBytes);
+    if (bytes > limitBytes() && script != null) {
+      long minFreeBytes = script.dropGarbage();
+      bytes = heldBytes() + minFreeBytes;
     }
-    if (bytes > freeInEntry(budgetBytes)) {
-      throw LargeChangeException.entryIsFull();
+    if (bytes > limitBytes()) {
+      throw failure(bytes);
     }
-    throw new HeapTooSmallException(budgetBytes, affordableBytes);
+    requireAffordable();
+  }
+
+  /** The exception for a command that needs this many bytes, which is above its limit. */
+  public LargeChangeException failure(long bytes) {
+    return rows == null || bytes > budgetBytes
+        ? LargeChangeException.overBudget(rows == null ? safeBytes : budgetBytes)
+        : LargeChangeException.entryIsFull();
+  }
+
+  /**
+   * Checks only this node's own limit. A script's garbage counts here, because a measurement that
+   * other nodes do not make would change the script's steps.
+   *
+   * @throws HeapTooSmallException if other nodes go on with the command, but this node cannot
+   */
+  public void requireAffordable() {
+    if (rows != null && safeBytes < limitBytes() && heldBytes() > safeBytes) {
+      throw new HeapTooSmallException(budgetBytes, affordableBytes);
+    }
   }
 
   /** What a command may hold beside the rows of the earlier commands of its entry. */

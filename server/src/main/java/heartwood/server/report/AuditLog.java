@@ -3,6 +3,7 @@ package heartwood.server.report;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.LogText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,14 +39,7 @@ public final class AuditLog {
         error == null ? "" : ": " + error);
   }
 
-  /**
-   * Replaces control characters. Bytes from a client must not end a line or move the cursor of a
-   * terminal.
-   */
   private static String printable(byte[] argument) {
-    String text = new String(argument, StandardCharsets.UTF_8);
-    StringBuilder shown = new StringBuilder();
-    text.chars().forEach(c -> shown.append(Character.isISOControl(c) ? '?' : (char) c));
-    return shown.toString();
+    return LogText.printable(new String(argument, StandardCharsets.UTF_8));
   }
 }

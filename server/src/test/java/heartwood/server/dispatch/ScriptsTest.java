@@ -86,7 +86,7 @@ class ScriptsTest {
     ask("SET k old");
     ask("MULTI");
     ask("SET k new");
-    ask("EVAL while(true)do('x'):rep(1e7)end 0");
+    ask("EVAL return('x'):rep(2e9+1e8) 0");
 
     assertThat(ask("EXEC")).startsWith("-ERR script used up its budget");
     assertThat(ask("GET k")).isEqualTo("$3 old");

@@ -2,11 +2,11 @@ package heartwood.server.command.script;
 
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
-import heartwood.lua.runtime.Meter;
 import heartwood.resp.DoubleText;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Converts the reply of a command that a script calls into a Lua value. Confined to the thread of
  * the script.
  *
- * <p>A command must not fail because of its reply, so this sink never throws. It stops keeping
- * values when the script's budget runs out, and {@link #take} then throws.
+ * <p>A reply that does not fit into the script's budget discards the revision. Either the budget
+ * throws at once, or this sink stops keeping values and {@link #take} throws.
  */
 final class CallReply implements ReplySink {
   private static final LuaString OK = LuaString.of("ok");
@@ -32,21 +32,16 @@ final class CallReply implements ReplySink {
     SET
   }
 
-  private final Meter meter;
+  private final ScriptBudget budget;
   private final RespVersion version;
-  private final long maxBytes;
   private final List<@Nullable Object> written = new ArrayList<>(1);
   private long bytes;
   private int read;
   private boolean isError;
 
-  /**
-   * @param maxBytes the bytes left in the script's budget
-   */
-  CallReply(Meter meter, RespVersion version, long maxBytes) {
-    this.meter = meter;
+  CallReply(ScriptBudget budget, RespVersion version) {
+    this.budget = budget;
     this.version = version;
-    this.maxBytes = maxBytes;
   }
 
   /** Whether the reply as a whole is an error. */
@@ -56,8 +51,8 @@ final class CallReply implements ReplySink {
 
   /** Charges the reply to the script's budget and returns it. */
   @Nullable Object take() {
-    meter.allocate(bytes);
-    meter.steps(written.size());
+    budget.meter().allocate(bytes);
+    budget.meter().steps(written.size());
     return next();
   }
 
@@ -111,7 +106,7 @@ final class CallReply implements ReplySink {
 
   private void add(@Nullable Object value, long size) {
     bytes += BYTES_A_VALUE + size;
-    if (bytes <= maxBytes) {
+    if (budget.admitsCallReply(bytes)) {
       written.add(value);
     }
   }
@@ -161,7 +156,7 @@ final class CallReply implements ReplySink {
   @Override
   public void bulk(ByteBuffer value) {
     int length = value.remaining();
-    if (bytes + length > maxBytes) {
+    if (!budget.admitsCallReply(bytes + length)) {
       add(null, length);
       return;
     }
@@ -172,7 +167,7 @@ final class CallReply implements ReplySink {
 
   @Override
   public void bulk(String value) {
-    add(LuaString.of(value), value.length());
+    add(LuaString.wrap(value.getBytes(StandardCharsets.UTF_8)), value.length());
   }
 
   @Override

@@ -2,7 +2,6 @@ package heartwood.server.command.script;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +9,16 @@ import org.jspecify.annotations.Nullable;
  * compiled again from the text in the state. Thread-safe.
  */
 final class CompiledScripts {
-  /** Compiled, a script takes about sixteen times the bytes of its text. */
-  private static final int MAX_TEXT_BYTES = 4 << 20;
+  /** The limit for all scripts together. Only the newest script may exceed it, by itself. */
+  static final long MAX_BYTES = 16 << 20;
+
+  /** An entry of the map, with its key. */
+  private static final int ENTRY_BYTES = 200;
 
   /** By SHA-1, the least recently used first. */
   private final LinkedHashMap<ByteBuffer, Script> scripts = new LinkedHashMap<>(64, 0.75f, true);
 
-  private int textBytes;
+  private long bytes;
 
   /**
    * The compiled form of a text.
@@ -31,12 +33,15 @@ final class CompiledScripts {
 
   synchronized void add(byte[] sha1, Script script) {
     Script former = scripts.put(ByteBuffer.wrap(sha1), script);
-    textBytes += script.text().length - (former == null ? 0 : former.text().length);
-    var oldest = scripts.entrySet().iterator();
-    while (textBytes > MAX_TEXT_BYTES && oldest.hasNext()) {
-      Map.Entry<ByteBuffer, Script> entry = oldest.next();
-      textBytes -= entry.getValue().text().length;
+    bytes += bytesOf(script) - (former == null ? 0 : bytesOf(former));
+    var oldest = scripts.values().iterator();
+    while (bytes > MAX_BYTES && scripts.size() > 1) {
+      bytes -= bytesOf(oldest.next());
       oldest.remove();
     }
+  }
+
+  private static long bytesOf(Script script) {
+    return ENTRY_BYTES + script.bytes();
   }
 }

@@ -10,6 +10,7 @@ import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Values;
 import heartwood.resp.DoubleText;
 import heartwood.resp.RespVersion;
+import heartwood.server.command.LogText;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,7 +158,7 @@ final class RedisLibrary {
       return CallReply.errorTable("ERR wrong number or type of arguments");
     }
     call.meter().string(text.length());
-    String message = text.toString();
+    String message = call.meter().text(text);
     return CallReply.errorTable(message.startsWith("-") ? message.substring(1) : message);
   }
 
@@ -216,10 +217,11 @@ final class RedisLibrary {
       }
     }
     call.meter().steps(1000);
+    String line = LogText.printable(text.toString());
     switch (level) {
-      case LOG_WARNING -> logger.warn("script: {}", text);
-      case 2 -> logger.info("script: {}", text);
-      default -> logger.debug("script: {}", text);
+      case LOG_WARNING -> logger.warn("script: {}", line);
+      case 2 -> logger.info("script: {}", line);
+      default -> logger.debug("script: {}", line);
     }
     return Values.NONE;
   }

@@ -3,6 +3,7 @@ package heartwood.server.command.script;
 import heartwood.lua.compiler.LuaCompiler;
 import heartwood.lua.runtime.LuaError;
 import heartwood.lua.runtime.Prototype;
+import heartwood.lua.runtime.Reachable;
 import heartwood.server.command.CommandException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,10 +16,11 @@ import java.util.Set;
  * <p>The first line may be {@code #!lua flags=no-writes,…}, which Redis calls a shebang.
  *
  * @param text as the client sent it
+ * @param bytes the memory that the text and the compiled body take, the same on every node
  * @param hasFlags whether there is such a line
  * @param isReadOnly whether it has the flag {@code no-writes}
  */
-record Script(byte[] text, Prototype body, boolean hasFlags, boolean isReadOnly) {
+record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean isReadOnly) {
   /** The name of every script in error messages. */
   static final String NAME = "user_script";
 
@@ -52,7 +54,8 @@ record Script(byte[] text, Prototype body, boolean hasFlags, boolean isReadOnly)
       source = Arrays.copyOfRange(text, end, text.length); // The newline preserves line numbers.
     }
     try {
-      return new Script(text, LuaCompiler.compile(NAME, source), hasFlags, isReadOnly);
+      Prototype body = LuaCompiler.compile(NAME, source);
+      return new Script(text, body, text.length + Reachable.bytesOf(body), hasFlags, isReadOnly);
     } catch (LuaError e) {
       throw new CommandException("ERR Error compiling script (new function): " + e.getMessage());
     }

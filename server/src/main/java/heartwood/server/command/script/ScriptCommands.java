@@ -1,7 +1,5 @@
 package heartwood.server.command.script;
 
-import heartwood.lua.runtime.LuaString;
-import heartwood.lua.runtime.LuaTable;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -10,7 +8,6 @@ import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ScriptBodies;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** EVAL, EVALSHA, their read-only forms, and SCRIPT. Thread-safe. */
 public final class ScriptCommands {
@@ -121,21 +118,10 @@ public final class ScriptCommands {
       return;
     }
     boolean isReadOnly = isRead || script.isReadOnly();
-    new ScriptRun(table, keyspace, isRead, isReadOnly)
-        .run(
-            script,
-            sha1,
-            list(args, 3, 3 + keyCount),
-            list(args, 3 + keyCount, args.count()),
-            reply);
-  }
-
-  private static LuaTable list(Arguments args, int from, int to) {
-    @Nullable Object[] values = new @Nullable Object[to - from];
-    for (int i = from; i < to; i++) {
-      values[i - from] = LuaString.wrap(args.bytes(i));
+    try (ScriptBudget budget = ScriptBudget.open(keyspace)) {
+      new ScriptRun(table, keyspace, budget, isRead, isReadOnly)
+          .run(script, sha1, args, keyCount, reply);
     }
-    return LuaTable.listOf(values);
   }
 
   /** SCRIPT LOAD script: keeps a script until SCRIPT FLUSH, and replies with its SHA-1. */

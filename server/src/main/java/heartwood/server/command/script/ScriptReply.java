@@ -29,8 +29,7 @@ final class ScriptReply {
   /** The maximum nesting of tables. It matches the depth of Lua's stack in Redis. */
   private static final int MAX_DEPTH = 7_990;
 
-  private static final int BYTES_A_VALUE = 16;
-
+  private final ScriptBudget budget;
   private final Meter meter;
   private final ReplySink reply;
   private final boolean hasBooleans;
@@ -39,19 +38,20 @@ final class ScriptReply {
   /**
    * @param hasBooleans whether the script has chosen RESP3, where false is not null
    */
-  ScriptReply(Meter meter, ReplySink reply, boolean hasBooleans) {
-    this.meter = meter;
+  ScriptReply(ScriptBudget budget, ReplySink reply, boolean hasBooleans) {
+    this.budget = budget;
+    this.meter = budget.meter();
     this.reply = reply;
     this.hasBooleans = hasBooleans;
   }
 
   void write(@Nullable Object value) {
     meter.steps(1);
-    meter.allocate(BYTES_A_VALUE);
+    budget.onReplyValue(value instanceof LuaTable);
     if (depth > MAX_DEPTH) {
       reply.error("ERR reached lua stack limit");
     } else if (value instanceof LuaString string) {
-      meter.string(string.length());
+      budget.onReplyString(string.length());
       reply.bulk(string.unsafeArray());
     } else if (value instanceof Boolean truth) {
       if (hasBooleans) {
@@ -74,6 +74,7 @@ final class ScriptReply {
 
   private void write(LuaTable table) {
     if (table.get(ERR) instanceof LuaString error) {
+      budget.onReplyError(error.length());
       reply.error(text(error));
     } else if (table.get(OK) instanceof LuaString status) {
       reply.simpleString(text(status));
@@ -97,8 +98,8 @@ final class ScriptReply {
   }
 
   private String text(LuaString string) {
-    meter.string(string.length());
-    return string.toString();
+    budget.onReplyString(string.length());
+    return meter.text(string);
   }
 
   private void writeArray(LuaTable table) {

@@ -1,5 +1,6 @@
 package heartwood.server.command.script;
 
+import heartwood.lua.library.LargeJsonKeys;
 import heartwood.lua.runtime.BudgetExceededException;
 import heartwood.lua.runtime.LuaError;
 import heartwood.lua.runtime.LuaState;
@@ -23,23 +24,15 @@ import heartwood.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a script: its budget, and the commands that it calls. Confined to one thread.
- *
- * <p>The budget is counted, not measured, so the script stops at the same place on every node. The
- * limits are the same on all nodes, and a change of any cost or limit needs a new version of the
- * cluster.
+ * One run of a script: its input, the commands that it calls, and its reply. Confined to one
+ * thread.
  */
 final class ScriptRun {
-  /** The step limit of a script. This many steps take between one and seven seconds. */
-  static final long MAX_STEPS = 500_000_000;
+  /** The cluster version from which {@code cjson} encodes large integer keys as Redis does. */
+  private static final int LARGE_JSON_KEYS_VERSION = 3;
 
-  /**
-   * The limit on all bytes that a script creates or writes, whether or not they are still in use.
-   */
-  static final long MAX_BYTES = 256 << 20;
-
-  private static final int STEPS_A_CALL = 50;
   private static final int STEPS_A_ROW = 100;
+  private static final int BYTES_AN_ARGUMENT = 56;
   private static final int NANOS_A_STEP = 10;
 
   /**
@@ -51,53 +44,88 @@ final class ScriptRun {
   private final CommandTable table;
   private final Keyspace keyspace;
   private final boolean isReadOnly;
-  private final Meter meter = new Meter(MAX_STEPS, MAX_BYTES);
+  private final ScriptBudget budget;
+  private final Meter meter;
   private int database;
   private RespVersion version = RespVersion.RESP2;
-  private long paidRows;
-  private long paidBytes;
 
   /**
    * @param isRead whether the command only reads. Then it may have to run on another thread
    */
-  ScriptRun(CommandTable table, Keyspace keyspace, boolean isRead, boolean isReadOnly) {
+  ScriptRun(
+      CommandTable table,
+      Keyspace keyspace,
+      ScriptBudget budget,
+      boolean isRead,
+      boolean isReadOnly) {
     this.table = table;
     this.keyspace = keyspace;
+    this.budget = budget;
     this.isReadOnly = isReadOnly;
+    meter = budget.meter();
     database = keyspace.databases().selected();
-    paidRows = keyspace.budget().visitedRows();
-    paidBytes = keyspace.writer().writtenBytes();
-    if (isRead) {
-      meter.watch(
-          STEPS_PER_LOOK, () -> keyspace.budget().onSteps((long) NANOS_A_STEP * STEPS_PER_LOOK));
-    }
+    meter.watch(
+        STEPS_PER_LOOK,
+        () -> {
+          budget.onSteps();
+          if (isRead) {
+            keyspace.budget().onSteps((long) NANOS_A_STEP * STEPS_PER_LOOK);
+          }
+        });
   }
 
   /**
    * Runs a script and replies.
    *
+   * @param args those of EVAL: the keys begin at position 3, and the script's arguments follow
    * @throws DiscardException when the budget is used up
    */
-  void run(Script script, byte[] sha1, LuaTable keys, LuaTable arguments, ReplySink reply) {
+  void run(Script script, byte[] sha1, Arguments args, int keyCount, ReplySink reply) {
     LuaState state = RedisLibrary.SANDBOX.start(meter, keyspace.randomSeed());
     state.attach(ScriptRun.class, this);
-    state.globals().set("KEYS", keys);
-    state.globals().set("ARGV", arguments);
+    if (keyspace.rules() < LARGE_JSON_KEYS_VERSION) {
+      state.attach(LargeJsonKeys.class, LargeJsonKeys.SPARSE_ARRAY);
+    }
     try {
-      Object result = state.callForOne(state.load(script.body()));
-      new ScriptReply(meter, reply, version == RespVersion.RESP3).write(result);
-    } catch (LuaError error) {
-      reply.error(messageOf(error) + placeOf(error, sha1));
+      meter.hold(script.bytes());
+      state.globals().set("KEYS", list(args, 3, 3 + keyCount));
+      state.globals().set("ARGV", list(args, 3 + keyCount, args.count()));
+      meter.releaseAllBut(0); // The script reaches all of that from here on.
+      runAndReply(state, script, sha1, reply);
     } catch (BudgetExceededException e) {
-      throw new DiscardException("ERR " + e.getMessage() + ", nothing was written");
+      throw budget.failure(e);
     }
   }
 
-  private static String messageOf(LuaError error) {
+  private LuaTable list(Arguments args, int from, int to) {
+    @Nullable Object[] values = new @Nullable Object[to - from];
+    for (int i = from; i < to; i++) {
+      meter.hold(BYTES_AN_ARGUMENT + (long) args.length(i));
+      values[i - from] = LuaString.wrap(args.bytes(i));
+    }
+    return LuaTable.listOf(values);
+  }
+
+  private void runAndReply(LuaState state, Script script, byte[] sha1, ReplySink reply) {
+    try {
+      Object result = state.callForOne(state.load(script.body()));
+      state.keep(result);
+      new ScriptReply(budget, reply, version == RespVersion.RESP3).write(result);
+    } catch (LuaError error) {
+      String message = messageOf(error);
+      budget.onReplyError(message.length());
+      reply.error(message + placeOf(error, sha1));
+    }
+  }
+
+  private String messageOf(LuaError error) {
     Object value = error.value();
     if (value instanceof LuaTable fields
         && fields.get(RedisLibrary.ERR) instanceof LuaString text) {
-      return text.toString();
+      return meter.text(text);
+    }
+    if (value instanceof LuaString text) {
+      return "ERR " + meter.text(text);
     }
     if (value == null) {
       return "ERR nil";
@@ -128,8 +156,8 @@ final class ScriptRun {
 
   /** Calls a command. Its reply, or the reason why it is refused, becomes a Lua value. */
   CallReply call(Arguments args) {
-    meter.steps(STEPS_A_CALL);
-    CallReply reply = new CallReply(meter, version, MAX_BYTES - meter.bytesUsed());
+    budget.beforeCall(args.count());
+    CallReply reply = new CallReply(budget, version);
     CommandSpec spec = lookup(args);
     if (spec != null && !spec.accepts(args.count())) {
       reply.error("ERR Wrong number of args calling Redis command from script");
@@ -138,12 +166,13 @@ final class ScriptRun {
     } else if (spec != null && isReadOnly && mayWrite(spec)) {
       reply.error("ERR Write commands are not allowed from read-only scripts.");
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
-      paidRows = keyspace.budget().visitedRows(); // In a read, this includes script time.
+      long rowsBefore = keyspace.budget().visitedRows(); // In a read, this includes script time.
       CommandCall.inner(spec, args, database, keyspace, reply);
-      pay();
+      meter.steps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
     } else {
       callOwn(args, spec != null, reply);
     }
+    budget.afterCall();
     return reply;
   }
 
@@ -157,16 +186,6 @@ final class ScriptRun {
 
   private static boolean mayWrite(CommandSpec spec) {
     return spec.isWrite() || spec.has(CommandFlag.MAY_REPLICATE);
-  }
-
-  /** Charges the script for the rows that a command has visited and written. */
-  private void pay() {
-    long rows = keyspace.budget().visitedRows();
-    long bytes = keyspace.writer().writtenBytes();
-    meter.steps(STEPS_A_ROW * (rows - paidRows));
-    meter.allocate(bytes - paidBytes);
-    paidRows = rows;
-    paidBytes = bytes;
   }
 
   /** Runs the few connection commands that make sense in a script, which has no connection. */

@@ -11,7 +11,8 @@
  *   ScriptCommands     arguments; which script; the errors before it runs
  *     ScriptBodies     (keyspace) the scripts that the cluster knows, as rows of the state
  *     CompiledScripts  their compiled forms, in memory
- *     ScriptRun        one run: its budget, its database, the commands that it calls
+ *     ScriptBudget     what one run may use: SharedBudget, or FixedBudget below cluster version 3
+ *     ScriptRun        one run: its database, the commands that it calls
  *       RedisLibrary     the table "redis" of the script
  *       CallReply        a command's reply as a value of Lua
  *       ScriptReply      a value of Lua as the client's reply

@@ -1,0 +1,123 @@
+package heartwood.server.command.script;
+
+import heartwood.lua.runtime.BudgetExceededException;
+import heartwood.lua.runtime.Meter;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionMeter;
+
+/**
+ * The budget of a script from cluster version 3 on: the script's reachable values share the command
+ * budget with the rows and the reply. Confined to the thread of the script.
+ *
+ * <p>Two meters watch one sum. While Lua code runs, only the script's part grows, and its {@link
+ * Meter} checks the limit. While a command runs or the reply is written, the {@link RevisionMeter}
+ * checks it. Either one drops the script's garbage from the count before it gives up.
+ */
+final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
+  /** Garbage does not end a loop of commands, so their steps must reflect their time. */
+  private static final int STEPS_A_CALL = 100;
+
+  private static final int STEPS_AN_ARGUMENT = 10;
+  private static final int WRITTEN_BYTES_A_STEP = 4;
+
+  /** The sink does not charge for the header of an array, and a script can nest many. */
+  private static final int BYTES_A_TABLE = 16;
+
+  /** Two reads can run beside the apply thread. Together they get one budget. */
+  private static final int READS_A_BUDGET = 2;
+
+  private final Keyspace keyspace;
+  private final RevisionMeter revision;
+  private final Meter meter;
+  private long paidBytes;
+
+  /** What the revision's meter holds for the reply of the running command. */
+  private long replyBytes;
+
+  SharedBudget(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    revision = keyspace.meter();
+    long limitBytes = revision.limitBytes() / (keyspace.isWriting() ? 1 : READS_A_BUDGET);
+    meter = Meter.ofHeldBytes(MAX_STEPS, limitBytes);
+    paidBytes = keyspace.writer().writtenBytes();
+    meter.setHostBytes(revision.heldBytes());
+    revision.setScript(this);
+  }
+
+  @Override
+  public Meter meter() {
+    return meter;
+  }
+
+  @Override
+  public void onSteps() {
+    revision.requireAffordable();
+  }
+
+  @Override
+  public void beforeCall(int argumentCount) {
+    meter.steps(STEPS_A_CALL + (long) STEPS_AN_ARGUMENT * argumentCount);
+  }
+
+  /** Never refuses: a reply that does not fit discards the revision. */
+  @Override
+  public boolean admitsCallReply(long totalBytes) {
+    if (totalBytes > replyBytes) {
+      revision.hold(totalBytes - replyBytes);
+      replyBytes = totalBytes;
+    }
+    return true;
+  }
+
+  @Override
+  public void afterCall() {
+    long bytes = keyspace.writer().writtenBytes();
+    meter.steps((bytes - paidBytes) / WRITTEN_BYTES_A_STEP);
+    paidBytes = bytes;
+    meter.scan(replyBytes);
+    revision.release(replyBytes);
+    replyBytes = 0;
+    meter.setHostBytes(revision.heldBytes() - meter.bytesUsed());
+  }
+
+  @Override
+  public void onReplyValue(boolean isTable) {
+    if (isTable) {
+      meter.hold(BYTES_A_TABLE);
+    }
+  }
+
+  @Override
+  public void onReplyString(int length) {
+    meter.scan(length);
+  }
+
+  /** The sink charges for an error without its text, which a script can make long. */
+  @Override
+  public void onReplyError(int length) {
+    revision.hold(length);
+  }
+
+  @Override
+  public long estimatedBytes() {
+    return meter.bytesUsed();
+  }
+
+  @Override
+  public long dropGarbage() {
+    return meter.measure();
+  }
+
+  @Override
+  public RuntimeException failure(BudgetExceededException cause) {
+    boolean isEntryFull = keyspace.isWriting() && revision.limitBytes() < revision.budgetBytes();
+    return isEntryFull && meter.hasStepsLeft()
+        ? revision.failure(revision.budgetBytes())
+        : ScriptBudget.super.failure(cause);
+  }
+
+  @Override
+  public void close() {
+    revision.setScript(null);
+  }
+}
