@@ -24,8 +24,9 @@ final class ChurnBenchmark {
   private static final int EXPIRING_KEYS = 200_000;
   private static final int POPPED_ENTRIES = 150_000;
   private static final int PIPELINE = 10;
+  private static final int WARM_UP_ROUNDS = 6;
   private static final long MEASURE_NANOS = Duration.ofMillis(300).toNanos();
-  private static final long LOAD_MILLIS = 15_000;
+  private static final long LOAD_MILLIS = 30_000;
 
   /** Adds an item to every type. The keys that stay expire later than these. */
   private static final String COME =
@@ -80,13 +81,22 @@ final class ChurnBenchmark {
     connection.call("SELECT", "1");
     run(COME + ";" + GO, KEPT_ITEMS + 1, last);
 
-    for (String read : READS) {
-      medianMicros(read); // Warms the JIT compiler up.
+    for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+      for (String read : READS) {
+        medianMicros(read);
+      }
     }
-    System.out.println("microseconds: without churn, after churn, with a checkpoint in the churn");
+    List<double[]> churned = new ArrayList<>();
     for (String read : READS) {
-      double[] micros = medianMicros(read);
-      print("%-24.24s %9.1f %9.1f %9.1f", read, micros[0], micros[1], micros[2]);
+      churned.add(medianMicros(read));
+    }
+    awaitCheckpoint(); // Removes all tombstones.
+    System.out.println("microseconds: no tombstones; churn elsewhere; churn; churn and checkpoint");
+    for (int i = 0; i < READS.size(); i++) {
+      double clean = medianMicros(READS.get(i))[0];
+      double[] micros = churned.get(i);
+      print(
+          "%-24.24s %9.1f %9.1f %9.1f %9.1f", READS.get(i), clean, micros[0], micros[1], micros[2]);
     }
   }
 
