@@ -458,8 +458,8 @@ public final class Directives {
   public static final Directive<Long> COMMAND_BUDGET =
       add(
           "command-budget",
-          ValueType.memory(1024 * 1024, NO_LIMIT),
-          "2gb",
+          ValueType.memory(1024 * 1024, 1L << 30),
+          "1gb",
           LIVE,
           NODE,
           "Maximum memory that one command, transaction or script may hold. A quarter of the heap at"
@@ -472,7 +472,7 @@ public final class Directives {
           "128mb",
           AT_START,
           NODE,
-          "Maximum bytes of writes in memory. Above this, writes wait for a checkpoint. A third of the heap at most.");
+          "Maximum bytes of writes in memory. Above this, writes wait for a checkpoint. Less than a third of the heap at most.");
 
   public static final Directive<Long> DISK_MIN_FREE =
       add(

@@ -9,14 +9,18 @@ public final class MemoryBounds {
   /** A node needs a heap of this many times the command budget. */
   public static final int HEAP_PER_BUDGET = 4;
 
-  /** A reply of this size still fits into one array. */
-  private static final long MAX_BUDGET_BYTES = 2000L << 20;
+  /** A reply of this size still fits into one message between peers. */
+  private static final long MAX_BUDGET_BYTES = 1L << 30;
+
+  /** What a node needs whatever its heap: cached entries, buffers and young objects. */
+  private static final long FIXED_BYTES = 48 << 20;
 
   private static final int SHARE = 16;
   private static final int BACKLOG_SHARE = 8;
   private static final int REPLIES_SHARE = 8;
   private static final int REPLY_SHARE = 4;
   private static final int OVERLAY_SHARE = 3;
+  private static final int MIN_OVERLAY_SHARE = 8;
   private static final int CLIENT_REPLY_SHARE = 128;
   private static final long MIN_CLIENT_REPLY_BYTES = 256 << 10;
 
@@ -58,10 +62,14 @@ public final class MemoryBounds {
   public static final int MAX_ARGUMENTS = Math.max(1 << 20, MAX_COMMAND_BYTES / 16);
 
   /**
-   * The limit for rows that are not in the state's file yet: a third of the heap. {@code
+   * The limit for rows that are not in the state's file yet: a third of the heap less 48 MB, and at
+   * least an eighth. A command that uses its whole budget must fit beside them. {@code
    * overlay-max-bytes} cannot raise it.
    */
-  public static final long MAX_OVERLAY_BYTES = Runtime.getRuntime().maxMemory() / OVERLAY_SHARE;
+  public static final long MAX_OVERLAY_BYTES =
+      Math.max(
+          Runtime.getRuntime().maxMemory() / MIN_OVERLAY_SHARE,
+          Runtime.getRuntime().maxMemory() / OVERLAY_SHARE - FIXED_BYTES);
 
   private MemoryBounds() {}
 }

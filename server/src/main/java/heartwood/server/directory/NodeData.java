@@ -335,7 +335,7 @@ public final class NodeData {
     long wanted = config.get(Directives.OVERLAY_MAX_BYTES);
     long limit = Math.min(wanted, MemoryBounds.MAX_OVERLAY_BYTES);
     if (limit < wanted) {
-      logger.info("overlay-max-bytes is limited to a third of the heap bytes={}", limit);
+      logger.info("overlay-max-bytes is limited by the heap bytes={}", limit);
     }
     return limit;
   }

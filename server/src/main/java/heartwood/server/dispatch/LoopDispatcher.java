@@ -135,6 +135,11 @@ public final class LoopDispatcher {
     return outcome;
   }
 
+  /** The memory that every member can afford for one command. Any thread. */
+  public long budgetBytes() {
+    return ways.applied().budgetBytes();
+  }
+
   private Outcome dispatchBegun(DispatchedClient client, Request request) {
     CommandTable commands = client.commands(table);
     CommandSpec spec = client.called(commands, request);

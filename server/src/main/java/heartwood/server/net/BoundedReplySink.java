@@ -20,7 +20,7 @@ class BoundedReplySink extends ByteBufReplySink {
 
   private static final long OVERFLOWN = 1L << 62;
 
-  private final int maxBytes;
+  private int maxBytes;
   private boolean isOverflown;
 
   /**
@@ -29,6 +29,11 @@ class BoundedReplySink extends ByteBufReplySink {
   BoundedReplySink(ByteBuf buffer, int maxBytes) {
     super(buffer, RespVersion.RESP2);
     this.maxBytes = maxBytes;
+  }
+
+  /** Sets another limit for the whole buffer. */
+  void limit(int bytes) {
+    maxBytes = bytes;
   }
 
   /** Whether something was dropped since the last call. */
@@ -106,7 +111,7 @@ class BoundedReplySink extends ByteBufReplySink {
   private boolean hasRoom(int length) {
     ByteBuf buffer = buffer();
     long wanted = (long) buffer.writerIndex() + length + FRAME_BYTES;
-    if (wanted <= buffer.capacity()) {
+    if (wanted <= Math.min(maxBytes, buffer.capacity())) {
       return true;
     }
     if (isOverflown || wanted > maxBytes) {

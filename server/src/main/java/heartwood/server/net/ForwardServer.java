@@ -7,12 +7,15 @@ import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.WaitTicket;
 import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,8 +153,12 @@ final class ForwardServer {
     replies
         .writeInt(length + ForwardFormat.REPLY_HEAD_BYTES - 4)
         .writeLong(client.id())
-        .writeInt(count)
-        .writeBytes(bytes, offset, length);
+        .writeInt(count);
+    if (length > SpareOutboxes.MAX_BYTES) {
+      flush(ByteBuffer.wrap(bytes, offset, length)); // A copy might not fit into memory.
+      return;
+    }
+    replies.writeBytes(bytes, offset, length);
     if (replies.readableBytes() >= MAX_GATHERED_BYTES) {
       flush();
     } else if (!isFlushDue) {
@@ -162,13 +169,25 @@ final class ForwardServer {
 
   private void flush() {
     isFlushDue = false;
+    flush(null);
+  }
+
+  /**
+   * @param tail the rest of the last reply, in an array that is never changed again
+   */
+  private void flush(@Nullable ByteBuffer tail) {
     if (!replies.isReadable()) {
       return;
     }
     Map<ForwardedClient, Integer> sent = Map.copyOf(replyBytes);
     replyBytes.clear();
     try {
-      PeerFrames.writeBody(channel, network.identity(), PeerFrames.REPLIES, replies.nioBuffer());
+      if (tail == null) {
+        PeerFrames.writeBody(channel, network.identity(), PeerFrames.REPLIES, replies.nioBuffer());
+      } else {
+        List<ByteBuffer> parts = List.of(ByteBuffer.wrap(ByteBufUtil.getBytes(replies)), tail);
+        channel.write(new FragmentWriter.Body(PeerFrames.REPLIES, parts), channel.voidPromise());
+      }
     } catch (RuntimeException | Error failure) {
       fail(failure);
     }

@@ -127,6 +127,12 @@ final class ForwardedClient extends NettyClient {
     return context;
   }
 
+  /** The forwarding node holds the reply too, and its heap may be the cluster's smallest. */
+  @Override
+  long maxReplyBytes() {
+    return Math.min(super.maxReplyBytes(), context.dispatcher().budgetBytes());
+  }
+
   @Override
   public long id() {
     return id;

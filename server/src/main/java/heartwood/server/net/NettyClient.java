@@ -1,5 +1,6 @@
 package heartwood.server.net;
 
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ErrorReplies;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,11 @@ abstract class NettyClient extends DispatchedClient {
 
   /** The context that the client shares with all others of its loop. */
   abstract LoopContext context();
+
+  /** The size of the largest reply that can reach this client. Any thread. */
+  long maxReplyBytes() {
+    return MemoryBounds.MAX_REPLY_BYTES;
+  }
 
   /**
    * Ends the client's wait for elements when the node is stopping. The client still gets an element

@@ -29,10 +29,6 @@ public final class Outboxes implements Replies {
   /** An outbox above this size is sent before the batch ends. */
   private static final int MAX_BYTES = 1 << 20;
 
-  /** A reply that fits the command budget also fits after the earlier replies of its outbox. */
-  private static final int MAX_BUFFER_BYTES =
-      (int) Math.min(Integer.MAX_VALUE - 64, MemoryBounds.MAX_REPLY_BYTES + 2L * MAX_BYTES);
-
   private static final int INITIAL_BYTES = 16 * 1024;
   private static final int INITIAL_RUNS = 64;
 
@@ -87,8 +83,15 @@ public final class Outboxes implements Replies {
     client = receiver;
     start = outbox.bytes.writerIndex();
     outbox.sink.version(version);
+    outbox.sink.limit(limitAfter(start, receiver));
     outbox.sink.takeOverflow();
     return outbox.sink;
+  }
+
+  /** A reply has its full limit, however many earlier replies are in its outbox. */
+  private static int limitAfter(int earlierBytes, NettyClient receiver) {
+    return (int)
+        Math.min(Integer.MAX_VALUE - 64, earlierBytes + receiver.maxReplyBytes() + MAX_BYTES);
   }
 
   @Override
@@ -163,6 +166,7 @@ public final class Outboxes implements Replies {
     NettyClient receiver = (NettyClient) to;
     Outbox outbox = small(receiver.context());
     outbox.sink.version(version);
+    outbox.sink.limit(limitAfter(0, receiver));
     outbox.isUnfinished = true;
     outbox.add(receiver, 0);
     if (receiver.deferred == null) {
@@ -276,7 +280,7 @@ public final class Outboxes implements Replies {
     Outbox(@Nullable SpareOutboxes home, int initialBytes, int initialRuns) {
       this.home = home;
       bytes = Unpooled.buffer(initialBytes);
-      sink = new BoundedReplySink(bytes, MAX_BUFFER_BYTES);
+      sink = new BoundedReplySink(bytes, MemoryBounds.MAX_REPLY_BYTES);
       clients = new NettyClient[initialRuns];
       ends = new int[initialRuns];
       operations = new int[initialRuns];

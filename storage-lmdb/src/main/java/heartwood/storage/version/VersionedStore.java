@@ -44,7 +44,7 @@ public final class VersionedStore implements Store {
   public static final int LAST_RULES = 3;
 
   /** A written overlay that is this much above its half of the limit is not kept for reuse. */
-  private static final long MAX_KEPT_EXCESS_BYTES = 16 << 20;
+  private static final long MAX_KEPT_EXCESS_BYTES = 8 << 20;
 
   /** The approximate size of a version without its key and value. */
   private static final int VERSION_BYTES = 16;

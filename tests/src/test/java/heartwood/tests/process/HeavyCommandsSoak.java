@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HeavyCommandsSoak {
-  private static final Duration BOUND = Duration.ofMinutes(5);
+  private static final Duration BOUND = Duration.ofMinutes(3);
   private static final String[] HEAPS = System.getProperty("heaps", "256,256,256").split(",", -1);
   private static final String KB = "x".repeat(1_000);
 
