@@ -60,6 +60,7 @@ class DeterminismTest {
           "heartwood.server.replication.Questions",
           "heartwood.server.replication.ReadLimit",
           "heartwood.server.replication.ReplicatedKeyspace",
+          "heartwood.server.replication.SlicedWrite",
           "heartwood.storage.version.CheckpointThread");
 
   private static final String NANO_TIME = "java.lang.System.nanoTime";
