@@ -35,6 +35,8 @@ final class PortCheck {
         requireFree("port", address.host(), config.get(Directives.PORT));
         requireFree("proxy-port", address.host(), config.get(Directives.PROXY_PORT));
         requireFree("sentinel-port", address.host(), config.get(Directives.SENTINEL_PORT));
+        requireFree(
+            "sentinel-replica-port", address.host(), config.get(Directives.SENTINEL_REPLICA_PORT));
       }
     }
     if (config.isGiven(Directives.ADMIN_PORT)) {

@@ -18,7 +18,12 @@ final class PortGuide {
    * @param isSingle whether the node has no peer port, so that it never redirects a client
    */
   static List<String> lines(
-      ServerConfig config, boolean isSingle, int port, int proxyPort, int sentinelPort) {
+      ServerConfig config,
+      boolean isSingle,
+      int port,
+      int proxyPort,
+      int sentinelPort,
+      int replicaPort) {
     List<String> lines = new ArrayList<>();
     if (!config.get(Directives.CLUSTER_ENABLED)) {
       lines.add(line(port, PLAIN));
@@ -35,6 +40,11 @@ final class PortGuide {
     if (sentinelPort != 0) {
       String name = config.get(Directives.SENTINEL_MASTER_NAME);
       lines.add(line(sentinelPort, "Sentinel clients, with the master name " + name));
+    }
+    if (replicaPort != 0) {
+      lines.add(line(replicaPort, "Sentinel clients that ask for a replica"));
+    } else if (sentinelPort != 0 && !isSingle) {
+      lines.add("ioredis and redis-rb need sentinel-replica-port to use this node as a replica");
     }
     return lines;
   }

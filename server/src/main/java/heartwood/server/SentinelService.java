@@ -9,37 +9,45 @@ import heartwood.server.command.node.NodePorts;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.dispatch.Leadership;
 import heartwood.server.net.ClientService;
 import heartwood.server.net.News;
+import heartwood.server.net.NodeNetwork;
 import heartwood.server.pubsub.Hub;
 import heartwood.server.pubsub.Message;
+import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.status.Isolation;
 import heartwood.server.status.MasterChoice;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers like Redis Sentinel, so that plain clients find a live node by themselves. Confined to
  * the raft loop after the start.
  */
 final class SentinelService {
+  private static final Logger logger = LoggerFactory.getLogger(SentinelService.class);
+
   private static final byte[] SWITCH = "+switch-master".getBytes(StandardCharsets.UTF_8);
 
   private final LiveConfig config;
   private final MasterChoice choice;
-  private final Runnable tellNews;
+  private final Isolation isolation;
+  private final NodeNetwork network;
   private final ClientService service = new ClientService(CommandTable.ofSentinel(), new Hub());
 
   /** The master that subscribers currently know, or null until one is chosen. */
   private @Nullable Member told;
 
-  /**
-   * @param tellNews tells the peers this node's choice at once
-   */
-  SentinelService(LiveConfig config, MasterChoice choice, Runnable tellNews) {
+  SentinelService(
+      LiveConfig config, MasterChoice choice, Isolation isolation, NodeNetwork network) {
     this.config = config;
     this.choice = choice;
-    this.tellNews = tellNews;
+    this.isolation = isolation;
+    this.network = network;
   }
 
   ClientService clients() {
@@ -55,9 +63,12 @@ final class SentinelService {
   }
 
   /** To be called once a tick. */
-  void tick(Configuration configuration) {
+  void tick(Configuration configuration, Leadership present) {
+    Isolation.Disconnect which = isolation.tick(present);
+    network.setSentinelIsolated(isolation.isIsolated());
+    maybeDisconnect(which);
     if (choice.look(configuration)) {
-      tellNews.run();
+      network.tellNews();
     }
     NodeId node = choice.node();
     Member master = node == null ? null : configuration.member(node);
@@ -67,6 +78,17 @@ final class SentinelService {
       }
       told = master;
     }
+  }
+
+  /** Without Sentinel ports, clients have nowhere else to go, so they keep their connections. */
+  private void maybeDisconnect(Isolation.Disconnect which) {
+    if (which == Isolation.Disconnect.NONE || !choice.hasSentinels()) {
+      return;
+    }
+    if (which == Isolation.Disconnect.ALL) {
+      logger.warn("no leader is reachable: disconnecting plain and Sentinel clients");
+    }
+    network.disconnectPlainClients(which == Isolation.Disconnect.ALL);
   }
 
   private void announceSwitch(Member from, Member to) {
@@ -87,11 +109,15 @@ final class SentinelService {
    */
   void heard(NodeId from, News news) {
     NamedMaster master = news.master();
-    choice.heardPort(from, news.sentinelPort());
+    FailedMembers failed = news.failed();
+    choice.heardPorts(from, new MasterChoice.Ports(news.sentinelPort(), news.replicaPort()));
+    if (failed != null) {
+      isolation.heard(failed);
+    }
     if (master != null) {
       choice.heard(master);
-    } else if (news.failed() != null) {
-      choice.heard(new NamedMaster(news.failed().term(), from));
+    } else if (failed != null) {
+      choice.heard(new NamedMaster(failed.term(), from));
     }
   }
 }

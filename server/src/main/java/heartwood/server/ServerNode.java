@@ -46,6 +46,7 @@ import heartwood.server.report.CommandMeter;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.SlowLog;
 import heartwood.server.status.ClusterPicture;
+import heartwood.server.status.Isolation;
 import heartwood.server.status.ListenerCounts;
 import heartwood.server.status.MasterChoice;
 import heartwood.server.status.NodeCounters;
@@ -300,11 +301,13 @@ public final class ServerNode implements AutoCloseable {
     masterChoice =
         new MasterChoice(
             self,
-            network::sentinelPort,
+            () -> new MasterChoice.Ports(network.sentinelPort(), network.replicaPort()),
             engine.leadership(),
             contacts,
             config.get(Directives.ELECTION_TIMEOUT_MS));
-    sentinel = new SentinelService(this.config, masterChoice, this::tellNews);
+    sentinel =
+        new SentinelService(
+            this.config, masterChoice, new Isolation(self, this::isolationGraceTicks), network);
     scrub =
         new StateScrub(
             self.toString(),
@@ -407,6 +410,16 @@ public final class ServerNode implements AutoCloseable {
         : usual;
   }
 
+  /**
+   * How long a node without a leader keeps its Sentinel clients. Their commands have stopped
+   * waiting by then, and the other nodes have had time to name another master.
+   */
+  private long isolationGraceTicks() {
+    long choiceMillis =
+        (long) MasterChoice.SILENT_TIMEOUTS * config.get(Directives.ELECTION_TIMEOUT_MS);
+    return (leaderWaitMillis() + choiceMillis) / TICK_MILLIS;
+  }
+
   private RaftStatus.Reads readsSoFar() {
     ReadCounters reads = node.readCounters();
     return new RaftStatus.Reads(
@@ -441,7 +454,13 @@ public final class ServerNode implements AutoCloseable {
         proxyPort(),
         peerPort(),
         engine.state().appliedIndex());
-    PortGuide.lines(config.current(), peerPort() == 0, port(), proxyPort(), sentinelPort())
+    PortGuide.lines(
+            config.current(),
+            peerPort() == 0,
+            port(),
+            proxyPort(),
+            sentinelPort(),
+            network.replicaPort())
         .forEach(logger::info);
   }
 
@@ -496,7 +515,8 @@ public final class ServerNode implements AutoCloseable {
         picture.failedMembers(),
         network.sentinelPort(),
         masterChoice.told(),
-        NodeSettings.maxBudgetBytes(config.current()));
+        NodeSettings.maxBudgetBytes(config.current()),
+        network.replicaPort());
   }
 
   private void onNews(NodeId from, News news) {
@@ -550,7 +570,7 @@ public final class ServerNode implements AutoCloseable {
     keyEvents.tick();
     network.tick();
     contacts.look(network::isConnected);
-    sentinel.tick(node.core().configuration());
+    sentinel.tick(node.core().configuration(), engine.leadership().present());
     handOver.giveWay(diskSpace.isLow());
   }
 

@@ -13,7 +13,7 @@ class PortGuideTest {
 
   @Test
   void aSingleNodeHasOnePortForAllClients() {
-    assertThat(PortGuide.lines(ServerConfig.defaults(), true, 6379, 0, 0))
+    assertThat(PortGuide.lines(ServerConfig.defaults(), true, 6379, 0, 0, 0))
         .singleElement()
         .asString()
         .startsWith("port 6379 is for plain clients")
@@ -22,18 +22,27 @@ class PortGuideTest {
 
   @Test
   void aMemberNamesTheClientsOfEachPort() throws ConfigException {
-    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 6380, 26_379))
+    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 6380, 26_379, 6382))
         .containsExactly(
             "port 6379 is for cluster clients (redis-cli -c, JedisCluster)",
             "port 6380 is for plain clients (redis-cli, Jedis, redis-py, BullMQ)",
-            "port 26379 is for Sentinel clients, with the master name mymaster");
+            "port 26379 is for Sentinel clients, with the master name mymaster",
+            "port 6382 is for Sentinel clients that ask for a replica");
+  }
+
+  @Test
+  void aMemberWithoutAReplicaPortSaysWhichClientsNeedOne() throws ConfigException {
+    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 6380, 26_379, 0))
+        .last()
+        .asString()
+        .startsWith("ioredis and redis-rb need sentinel-replica-port");
   }
 
   @Test
   void aMemberWithoutAProxyPortSaysWhatPlainClientsNeed() throws ConfigException {
-    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 0, 0).get(0))
+    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 0, 0, 0).get(0))
         .endsWith("plain clients need proxy-port or cluster-enabled no");
-    assertThat(PortGuide.lines(config(MEMBER + " --cluster-enabled no"), false, 6379, 0, 0))
+    assertThat(PortGuide.lines(config(MEMBER + " --cluster-enabled no"), false, 6379, 0, 0, 0))
         .containsExactly("port 6379 is for plain clients (redis-cli, Jedis, redis-py, BullMQ)");
   }
 

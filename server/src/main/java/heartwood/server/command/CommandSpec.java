@@ -182,7 +182,7 @@ public final class CommandSpec {
     if (!connection.state().isAuthenticated() && !has(CommandFlag.NO_AUTH)) {
       return "NOAUTH Authentication required.";
     }
-    if (isOfCluster && connection.personality() == Personality.PROXY) {
+    if (isOfCluster && connection.personality().isProxied()) {
       return "ERR This instance has cluster support disabled";
     }
     if (connection.state().isOnlyListening() && !LISTENING.contains(name())) {

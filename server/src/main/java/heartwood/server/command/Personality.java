@@ -9,6 +9,11 @@ public enum Personality {
   REDIRECT("cluster"),
   /** A single Redis master without a cluster: every node forwards commands to the leader. */
   PROXY("standalone"),
+  /**
+   * Serves like {@link #PROXY}, but says that it is a replica. Some clients check that after a
+   * Sentinel has named them a replica.
+   */
+  REPLICA("standalone"),
   /** A Redis Sentinel, which has no data but tells clients where the master is. */
   SENTINEL("sentinel");
 
@@ -21,6 +26,16 @@ public enum Personality {
   /** The personality of the port that the directive {@code port} names. */
   public static Personality ofPort(ServerConfig config) {
     return config.get(Directives.CLUSTER_ENABLED) ? REDIRECT : PROXY;
+  }
+
+  /** Whether the node forwards this connection's commands to the leader, and ignores slots. */
+  public boolean isProxied() {
+    return this == PROXY || this == REPLICA;
+  }
+
+  /** Whether the node calls itself a master on this connection. */
+  public boolean isMaster(boolean isLeader) {
+    return this == PROXY || (this == REDIRECT && isLeader);
   }
 
   /** Redis' name for it, in HELLO and INFO. */

@@ -56,6 +56,16 @@ public final class Directives {
           NODE,
           "Port that answers like Redis Sentinel, for plain clients that move to another node by"
               + " themselves; 0: none. Sentinel's usual port is 26379.");
+  public static final Directive<Integer> SENTINEL_REPLICA_PORT =
+      add(
+          "sentinel-replica-port",
+          port(),
+          "0",
+          AT_START,
+          NODE,
+          "Port that Sentinel names for this node as a replica: a proxy port that reports the role"
+              + " slave. 0: a node that listens only on loopback chooses one; others are named"
+              + " with their proxy port.");
   public static final Directive<String> SENTINEL_MASTER_NAME =
       add(
           "sentinel-master-name",

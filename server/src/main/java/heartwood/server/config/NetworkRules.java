@@ -24,6 +24,20 @@ public final class NetworkRules {
   }
 
   /**
+   * Whether the node chooses a replica port by itself. It does so only on loopback. Elsewhere a
+   * firewall could block that port, or fail to protect it.
+   *
+   * @param ownHost the address that the cluster announces for the node
+   */
+  public static boolean choosesReplicaPort(ServerConfig config, String ownHost) {
+    return config.get(Directives.SENTINEL_PORT) != 0
+        && config.get(Directives.SENTINEL_REPLICA_PORT) == 0
+        && isLoopback(ownHost)
+        && BindAddress.parse(config.get(Directives.BIND)).stream()
+            .allMatch(address -> isLoopback(address.host()));
+  }
+
+  /**
    * The reasons why a node must not start with this configuration, each as a sentence. Connections
    * between peers have no TLS, so connections to other machines need explicit permission.
    */

@@ -4,6 +4,7 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Request;
 import heartwood.resp.netty.FrameLimits;
 import heartwood.resp.netty.RespDecoder;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Personality;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
@@ -166,6 +167,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   /** Another client of this node; null if there is none with this id. */
   @Nullable SocketClient find(long id) {
     return server.find(id);
+  }
+
+  boolean turnsAway(CommandSpec spec) {
+    return server.turnsAway(spec);
   }
 
   OutputLimits.Limit outputLimit(OutputLimits.ClientClass clientClass) {

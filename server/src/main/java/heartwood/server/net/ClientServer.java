@@ -1,6 +1,7 @@
 package heartwood.server.net;
 
 import heartwood.resp.netty.FrameLimits;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Personality;
 import heartwood.server.command.node.ClientRegistry;
@@ -36,6 +37,9 @@ final class ClientServer implements ClientRegistry {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
+  /** The commands with which client libraries begin. redis-cli sends neither by default. */
+  private static final Set<String> HANDSHAKES = Set.of("hello", "client|setinfo");
+
   private final Sockets sockets;
   private final EventLoopGroup loops;
   private final Function<Channel, LoopContext> contexts;
@@ -50,6 +54,8 @@ final class ClientServer implements ClientRegistry {
 
   /** Clients that have closed their sending side and still wait for replies. */
   private final Set<SocketClient> leaving = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isRefusingHandshakes;
 
   /**
    * @param contexts finds the context of a channel's event loop
@@ -84,6 +90,27 @@ final class ClientServer implements ClientRegistry {
     for (SocketClient client : clients.values()) {
       if (!client.context().loop().isShuttingDown()) {
         client.loop().execute(client::stopWaiting);
+      }
+    }
+  }
+
+  void setRefusingHandshakes(boolean isRefusing) {
+    isRefusingHandshakes = isRefusing;
+  }
+
+  /**
+   * Whether a client that sends this command is disconnected. Lettuce asks the next Sentinel only
+   * if it cannot connect to this one. A reply that names no master is not enough.
+   */
+  boolean turnsAway(CommandSpec spec) {
+    return isRefusingHandshakes && HANDSHAKES.contains(spec.name());
+  }
+
+  /** See {@link NodeNetwork#disconnectPlainClients}. */
+  void disconnectPlain(boolean includesAll) {
+    for (SocketClient client : clients.values()) {
+      if (client.personality() != Personality.REDIRECT) {
+        client.loop().execute(() -> client.leaveIsolatedNode(includesAll));
       }
     }
   }

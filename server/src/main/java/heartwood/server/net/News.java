@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *                     Sentinel clients as the master; missing if it does not lead
  *   type 7  BUDGET    bytes(8)  the largest command budget that the sender accepts; missing if its
  *                     release has none
+ *   type 8  REPLICA   port(2)  where the sender says that it is a replica; missing: nowhere
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param sentinelPort 0 if there is none
  * @param master null if the sender does not lead
  * @param budgetBytes 0 if the sender's release has no command budget
+ * @param replicaPort 0 if there is none
  */
 public record News(
     long clockMillis,
@@ -54,7 +56,8 @@ public record News(
     @Nullable FailedMembers failed,
     int sentinelPort,
     @Nullable NamedMaster master,
-    long budgetBytes) {
+    long budgetBytes,
+    int replicaPort) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -62,6 +65,7 @@ public record News(
   private static final short SENTINEL = 5;
   private static final short MASTER = 6;
   private static final short BUDGET = 7;
+  private static final short REPLICA = 8;
 
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
@@ -79,6 +83,7 @@ public record News(
                 + HASH_BYTES
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
                 + (sentinelPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
+                + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
@@ -91,6 +96,9 @@ public record News(
     }
     if (sentinelPort != 0) {
       body.putShort(SENTINEL).putShort((short) Short.BYTES).putShort((short) sentinelPort);
+    }
+    if (replicaPort != 0) {
+      body.putShort(REPLICA).putShort((short) Short.BYTES).putShort((short) replicaPort);
     }
     if (master != null) {
       body.putShort(MASTER).putShort((short) MASTER_BYTES);
@@ -115,6 +123,7 @@ public record News(
     int clusterVersion = 0;
     FailedMembers failed = null;
     int sentinelPort = 0;
+    int replicaPort = 0;
     NamedMaster master = null;
     long budgetBytes = 0;
     try {
@@ -133,6 +142,8 @@ public record News(
           failed = decodeFailed(value);
         } else if (type == SENTINEL) {
           sentinelPort = Short.toUnsignedInt(value.getShort());
+        } else if (type == REPLICA) {
+          replicaPort = Short.toUnsignedInt(value.getShort());
         } else if (type == MASTER) {
           master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
         } else if (type == BUDGET) {
@@ -146,7 +157,14 @@ public record News(
       throw new MalformedException("news without the sender's clock");
     }
     return new News(
-        clockMillis, password, clusterVersion, failed, sentinelPort, master, budgetBytes);
+        clockMillis,
+        password,
+        clusterVersion,
+        failed,
+        sentinelPort,
+        master,
+        budgetBytes,
+        replicaPort);
   }
 
   private static FailedMembers decodeFailed(ByteBuffer value) {

@@ -16,6 +16,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
+import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.Backlog;
 import heartwood.server.dispatch.CommandEngine;
@@ -57,6 +58,11 @@ public final class NodeNetwork {
   private static final int TICKS_PER_LOOK_AT_CLIENTS = 100;
   private static final int TICKS_PER_NEWS = 100;
 
+  /** Ports that Linux does not give to outgoing connections by default. */
+  private static final int FIRST_HIGH_PORT = 61_000;
+
+  private static final int HIGH_PORTS = 65_536 - FIRST_HIGH_PORT;
+
   private final PeerNetwork peers;
   private final EventLoop raftLoop;
   private final EventLoopGroup clientLoops;
@@ -75,6 +81,7 @@ public final class NodeNetwork {
   private volatile int redirectPort;
   private volatile int proxyPort;
   private volatile int sentinelPort;
+  private volatile int replicaPort;
   private volatile int peerPort;
 
   /**
@@ -276,15 +283,31 @@ public final class NodeNetwork {
         proxyPort = maybeListen(address, initial.get(Directives.PROXY_PORT), Personality.PROXY);
         sentinelPort =
             maybeListen(address, initial.get(Directives.SENTINEL_PORT), Personality.SENTINEL);
+        replicaPort =
+            maybeListen(
+                address, initial.get(Directives.SENTINEL_REPLICA_PORT), Personality.REPLICA);
       } catch (UncheckedIOException e) {
         if (!address.isOptional()) {
           throw e;
         }
       }
     }
+    if (self.peerPort() != 0 && NetworkRules.choosesReplicaPort(initial, self.host())) {
+      replicaPort = listenOnChosenReplicaPort(new BindAddress(self.host(), false));
+    }
     NettyTransport links = transport;
     if (links != null) {
       raftLoop.execute(links::open);
+    }
+  }
+
+  /** Prefers the same port at each start, because some clients reconnect without asking again. */
+  private int listenOnChosenReplicaPort(BindAddress address) {
+    int usual = FIRST_HIGH_PORT + Math.floorMod(peers.identity().incarnation(), HIGH_PORTS);
+    try {
+      return listen(address, usual, Personality.REPLICA);
+    } catch (UncheckedIOException taken) {
+      return listen(address, 0, Personality.REPLICA);
     }
   }
 
@@ -345,6 +368,11 @@ public final class NodeNetwork {
     return sentinelPort;
   }
 
+  /** The port that Sentinel names for this node as a replica; 0: there is none. */
+  public int replicaPort() {
+    return replicaPort;
+  }
+
   public int peerPort() {
     return peerPort;
   }
@@ -361,6 +389,23 @@ public final class NodeNetwork {
 
   public ClientRegistry sentinelClients() {
     return sentinelClients;
+  }
+
+  /** Whether the sentinel port turns client libraries away: see {@link ClientServer#turnsAway}. */
+  public void setSentinelIsolated(boolean isIsolated) {
+    sentinelClients.setRefusingHandshakes(isIsolated);
+  }
+
+  /**
+   * Disconnects the clients of all ports but the redirect port, so that they ask Sentinel again.
+   *
+   * @param includesAll if false, only clients that need the cluster are disconnected
+   */
+  public void disconnectPlainClients(boolean includesAll) {
+    clients.disconnectPlain(includesAll);
+    if (includesAll) {
+      sentinelClients.disconnectPlain(true); // Some clients subscribe at only one Sentinel.
+    }
   }
 
   /**

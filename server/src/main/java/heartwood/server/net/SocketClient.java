@@ -3,6 +3,7 @@ package heartwood.server.net;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
@@ -71,6 +72,9 @@ final class SocketClient extends NettyClient implements Connection {
   private long overSoftSinceMillis;
 
   private boolean isClosing;
+
+  /** Whether the client has sent a command that is not only about its connection or this node. */
+  private boolean hasUsedCluster;
 
   /**
    * After the client has closed its sending side: how much it has read, and when that last changed.
@@ -236,7 +240,7 @@ final class SocketClient extends NettyClient implements Connection {
 
   @Override
   public boolean isProxied() {
-    return personality == Personality.PROXY;
+    return personality.isProxied();
   }
 
   @Override
@@ -378,6 +382,20 @@ final class SocketClient extends NettyClient implements Connection {
     }
   }
 
+  /**
+   * Disconnects the client because this node reaches no leader. A client that is frozen at a fixed
+   * revision stays: it needs no leader, and a new connection would not be frozen.
+   *
+   * @param includesAll if false, a client that has only inspected the node stays too
+   */
+  void leaveIsolatedNode(boolean includesAll) {
+    boolean isDependent = hasUsedCluster || state.subscriptions().isAny();
+    if ((includesAll || isDependent) && !(state.frozenAt() instanceof Moment.Resolved)) {
+      channel.flush();
+      cut("this node reaches no leader");
+    }
+  }
+
   private void cut(String reason) {
     logger.debug("client {} is cut off: {}", address, reason);
     channel.close();
@@ -425,6 +443,10 @@ final class SocketClient extends NettyClient implements Connection {
   @Override
   public void onCommand(CommandSpec spec) {
     lastCommand = spec;
+    hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
+    if (personality == Personality.SENTINEL && handler.turnsAway(spec)) {
+      cut("this node reaches no leader");
+    }
   }
 
   // ---- As commands see it ----

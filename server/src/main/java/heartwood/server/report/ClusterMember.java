@@ -111,6 +111,6 @@ public record ClusterMember(
 
   /** The port that a connection of a personality would use. */
   public int port(Personality personality) {
-    return personality == Personality.PROXY && proxyPort != 0 ? proxyPort : redirectPort;
+    return personality.isProxied() && proxyPort != 0 ? proxyPort : redirectPort;
   }
 }

@@ -16,4 +16,7 @@ public interface SentinelView {
 
   /** The port on which a member answers like Redis Sentinel; 0 if none is known. */
   int port(int member);
+
+  /** The port on which a member says that it is a replica; 0 if none is known. */
+  int replicaPort(int member);
 }

@@ -10,7 +10,7 @@ import heartwood.server.report.SentinelView;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,27 +28,29 @@ public final class MasterChoice implements SentinelView {
    * How many election timeouts a master may stay silent. It may only be busy, and replacing it
    * makes its clients reconnect.
    */
-  private static final int SILENT_TIMEOUTS = 3;
+  public static final int SILENT_TIMEOUTS = 3;
+
+  /** A node's ports for Sentinel clients; 0: it has none. */
+  public record Ports(int sentinel, int replica) {
+    private static final Ports NONE = new Ports(0, 0);
+  }
 
   private final NodeId self;
-  private final IntSupplier ownPort;
+  private final Supplier<Ports> ownPorts;
   private final LeadershipView leadership;
   private final PeerContacts contacts;
   private final long patienceNanos;
-  private final Map<Integer, Integer> ports = new ConcurrentHashMap<>();
+  private final Map<Integer, Ports> ports = new ConcurrentHashMap<>();
   private volatile @Nullable NamedMaster present;
 
-  /**
-   * @param ownPort this node's sentinel port, or 0 if it has none
-   */
   public MasterChoice(
       NodeId self,
-      IntSupplier ownPort,
+      Supplier<Ports> ownPorts,
       LeadershipView leadership,
       PeerContacts contacts,
       long electionTimeoutMillis) {
     this.self = self;
-    this.ownPort = ownPort;
+    this.ownPorts = ownPorts;
     this.leadership = leadership;
     this.contacts = contacts;
     this.patienceNanos = TimeUnit.MILLISECONDS.toNanos(SILENT_TIMEOUTS * electionTimeoutMillis);
@@ -99,9 +101,15 @@ public final class MasterChoice implements SentinelView {
     }
   }
 
-  /** Records a peer's sentinel port, which is 0 if it has none. Called on the raft loop. */
-  public void heardPort(NodeId peer, int port) {
-    ports.put(peer.number(), port);
+  /** Records a peer's ports. Called on the raft loop. */
+  public void heardPorts(NodeId peer, Ports heard) {
+    ports.put(peer.number(), heard);
+  }
+
+  /** Whether this node or a peer has a sentinel port, so that there may be Sentinel clients. */
+  public boolean hasSentinels() {
+    return ownPorts.get().sentinel() != 0
+        || ports.values().stream().anyMatch(each -> each.sentinel() != 0);
   }
 
   /** The master; null until this node has heard of one. */
@@ -124,6 +132,15 @@ public final class MasterChoice implements SentinelView {
 
   @Override
   public int port(int member) {
-    return member == self.number() ? ownPort.getAsInt() : ports.getOrDefault(member, 0);
+    return portsOf(member).sentinel();
+  }
+
+  @Override
+  public int replicaPort(int member) {
+    return portsOf(member).replica();
+  }
+
+  private Ports portsOf(int member) {
+    return member == self.number() ? ownPorts.get() : ports.getOrDefault(member, Ports.NONE);
   }
 }

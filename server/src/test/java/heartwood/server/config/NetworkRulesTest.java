@@ -11,6 +11,17 @@ import org.junit.jupiter.api.Test;
 class NetworkRulesTest {
 
   @Test
+  void aNodeChoosesAReplicaPortOnlyOnLoopback() {
+    ServerConfig local = ServerConfig.defaults().with(Directives.SENTINEL_PORT, 26_379);
+    ServerConfig open = local.with(Directives.BIND, List.of("*"));
+
+    assertThat(NetworkRules.choosesReplicaPort(local, "127.0.0.1")).isTrue();
+    assertThat(NetworkRules.choosesReplicaPort(local, "10.0.0.1")).isFalse();
+    assertThat(NetworkRules.choosesReplicaPort(open, "127.0.0.1")).isFalse();
+    assertThat(NetworkRules.choosesReplicaPort(ServerConfig.defaults(), "127.0.0.1")).isFalse();
+  }
+
+  @Test
   void protectedModeKeepsOthersOutUntilThereIsAPassword() throws Exception {
     assertThat(accepts("127.0.0.1")).isTrue();
     assertThat(accepts("::1")).isTrue();

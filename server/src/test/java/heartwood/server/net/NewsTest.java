@@ -23,12 +23,13 @@ class NewsTest {
           null,
           26_379,
           null,
-          64 << 20);
+          64 << 20,
+          0);
 
   @Test
   void newsComeBackAsTheyWere() {
-    News withoutPassword = new News(7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0);
-    News neverChanged = new News(8, null, 0, null, 0, null, 0);
+    News withoutPassword = new News(7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0, 0);
+    News neverChanged = new News(8, null, 0, null, 0, null, 0, 0);
 
     assertThat(News.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(News.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -37,7 +38,7 @@ class NewsTest {
 
   @Test
   void aLeaderNamesTheFailedMembers() {
-    News allWell = new News(7, null, 1, new FailedMembers(3, Set.of()), 0, null, 0);
+    News allWell = new News(7, null, 1, new FailedMembers(3, Set.of()), 0, null, 0, 0);
     News twoFailed =
         new News(
             7,
@@ -46,7 +47,8 @@ class NewsTest {
             new FailedMembers(1L << 40, Set.of(new NodeId(2), new NodeId(70_000))),
             65_535,
             new NamedMaster(1L << 40, new NodeId(70_000)),
-            1L << 33);
+            1L << 33,
+            65_534);
 
     assertThat(News.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(News.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -66,7 +68,7 @@ class NewsTest {
   @Test
   void newsThatAreCutShortAreRefused() {
     byte[] whole = NEWS.encode().array();
-    int withoutPassword = new News(7, null, 0, null, 26_379, null, 1).encode().remaining();
+    int withoutPassword = new News(7, null, 0, null, 26_379, null, 1, 0).encode().remaining();
     int withoutSentinel = withoutPassword - 6;
     int withoutBudget = withoutSentinel - 12;
     int withoutVersion = withoutBudget - 6;

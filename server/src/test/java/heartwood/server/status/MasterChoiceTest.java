@@ -24,7 +24,8 @@ class MasterChoiceTest {
   private final LeadershipView leadership = new LeadershipView(System.nanoTime());
   private final PeerContacts contacts = new PeerContacts(SELF, MEMBERS);
   private final MasterChoice choice =
-      new MasterChoice(SELF, () -> 26_379, leadership, contacts, 600_000);
+      new MasterChoice(
+          SELF, () -> new MasterChoice.Ports(26_379, 0), leadership, contacts, 600_000);
 
   private static Member member(NodeId node) {
     return new Member(node, "127.0.0.1", 7000 + node.number(), 7100 + node.number(), 0, 0);

@@ -28,7 +28,7 @@ final class ClusterSections {
   void replication(Connection connection, InfoLines lines) {
     Personality personality = connection.personality();
     Topology topology = node.cluster().topology(connection);
-    boolean isMaster = topology.leads() || personality == Personality.PROXY;
+    boolean isMaster = personality.isMaster(topology.leads());
     ClusterMember own = topology.own();
     lines.put("role", isMaster ? "master" : "slave");
     if (!isMaster) {
@@ -37,7 +37,7 @@ final class ClusterSections {
       ClusterMember leader = topology.owner();
       lines.put("proxied_to", leader.host() + ":" + leader.port(personality));
     }
-    List<ClusterMember> followers = ServerCommands.followers(topology);
+    List<ClusterMember> followers = isMaster ? ServerCommands.followers(topology) : List.of();
     lines.put("connected_slaves", followers.size());
     for (int i = 0; i < followers.size(); i++) {
       lines.put("slave" + i, follower(followers.get(i), personality));
@@ -56,7 +56,7 @@ final class ClusterSections {
   private static void putLeader(Topology topology, Personality personality, InfoLines lines) {
     ClusterMember own = topology.own();
     ClusterMember leader = topology.owner();
-    boolean isLinked = !topology.isSelf(leader) && topology.isServing();
+    boolean isLinked = ServerCommands.isLinked(topology);
     lines.put("master_host", leader.host());
     lines.put("master_port", leader.port(personality));
     lines.put("master_link_status", isLinked ? "up" : "down");
@@ -65,7 +65,7 @@ final class ClusterSections {
     lines.put("slave_read_repl_offset", own.appliedIndex());
     lines.put("slave_repl_offset", own.appliedIndex());
     lines.put("slave_priority", 100);
-    lines.put("slave_read_only", true);
+    lines.put("slave_read_only", !personality.isProxied());
     lines.put("replica_announced", true);
   }
 

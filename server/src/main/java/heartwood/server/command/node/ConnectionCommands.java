@@ -213,7 +213,7 @@ final class ConnectionCommands {
   private void introduce(Connection connection, ReplySink reply) {
     Personality personality = connection.personality();
     boolean isSentinel = personality == Personality.SENTINEL; // A Sentinel reports no role.
-    boolean isMaster = personality == Personality.PROXY || node.cluster().topology().leads();
+    boolean isMaster = personality.isMaster(node.cluster().topology().leads());
     reply.map(isSentinel ? 6 : 7);
     reply.bulk("server");
     reply.bulk("redis");

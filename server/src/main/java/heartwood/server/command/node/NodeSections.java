@@ -47,7 +47,8 @@ final class NodeSections {
   private int port(Connection connection) {
     String address = connection.localAddress();
     int local = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    if (connection.personality() == Personality.SENTINEL) {
+    if (connection.personality() == Personality.SENTINEL
+        || connection.personality() == Personality.REPLICA) {
       return local;
     }
     // With cluster-enabled no, a node can have two proxy ports.

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * SENTINEL, and ROLE and INFO as a Redis Sentinel answers them.
  *
- * <p>Clients find one master under the configured name, and the other members as its replicas. Each
- * address is a proxy port, which accepts every command.
+ * <p>Clients find one master under the configured name, and the other members as its replicas. The
+ * master's address is a proxy port. A replica's address is its replica port, or its proxy port if
+ * it has none. All of these accept every command.
  */
 final class SentinelCommands {
   private final NodePorts node;
@@ -127,7 +128,9 @@ final class SentinelCommands {
         topology.members().stream().filter(member -> !member.equals(master)).toList();
     reply.array(others.size());
     for (ClusterMember other : others) {
-      facts("slave", SentinelFacts.address(other), other, SentinelFacts.port(other))
+      int replicaPort = sentinel.replicaPort(other.number());
+      int port = replicaPort == 0 ? SentinelFacts.port(other) : replicaPort;
+      facts("slave", other.host() + ":" + port, other, port)
           .with("master-link-down-time", 0)
           .with("master-link-status", isReached(other) ? "ok" : "err")
           .with("master-host", master.host())

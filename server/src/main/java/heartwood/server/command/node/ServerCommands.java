@@ -36,19 +36,20 @@ final class ServerCommands {
 
   /**
    * ROLE: a leader replies with {@code master}, its offset and its followers, a follower with
-   * {@code slave} and its leader. On the proxy port, every node is a master.
+   * {@code slave} and its leader. On the proxy port, every node is a master, and on the replica
+   * port none is.
    */
   private void role(Arguments args, Connection connection, ReplySink reply) {
     Personality personality = connection.personality();
     Topology topology = node.cluster().topology(connection);
     ClusterMember own = topology.own();
-    if (!topology.leads() && personality == Personality.REDIRECT) {
+    if (!personality.isMaster(topology.leads())) {
       ClusterMember leader = topology.owner();
       reply.array(5);
       reply.bulk("slave");
       reply.bulk(leader.host());
       reply.integer(leader.port(personality));
-      reply.bulk(linkState(topology, leader));
+      reply.bulk(linkState(topology));
       reply.integer(own.appliedIndex());
       return;
     }
@@ -66,12 +67,16 @@ final class ServerCommands {
   }
 
   /** Redis' name for the state of a follower's link to its leader. */
-  private static String linkState(Topology topology, ClusterMember leader) {
+  private static String linkState(Topology topology) {
     if (topology.own().health() == ClusterMember.Health.LOADING) {
       return "sync";
     }
-    boolean isLinked = !topology.isSelf(leader) && topology.isServing();
-    return isLinked ? "connected" : "connect";
+    return isLinked(topology) ? "connected" : "connect";
+  }
+
+  /** Whether a node that calls itself a replica reaches its leader, which may be itself. */
+  static boolean isLinked(Topology topology) {
+    return topology.leads() || (!topology.isSelf(topology.owner()) && topology.isServing());
   }
 
   /** The followers that this node can reach as their leader. Empty on a follower. */

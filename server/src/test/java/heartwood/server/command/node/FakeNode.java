@@ -173,6 +173,11 @@ public final class FakeNode
   }
 
   @Override
+  public int replicaPort(int member) {
+    return member == 3 ? 7503 : 0;
+  }
+
+  @Override
   public Topology topology() {
     return topology;
   }

@@ -81,6 +81,24 @@ class SentinelCommandsTest {
   }
 
   @Test
+  void aMemberWithAReplicaPortIsNamedWithThatPort() {
+    assertThat(node.send(client, "SENTINEL REPLICAS mymaster"))
+        .contains(lines("$4 name $14 127.0.0.3:7503 $2 ip $9 127.0.0.3 $4 port $4 7503"));
+  }
+
+  @Test
+  void theReplicaPortSaysSlaveEvenOnTheLeader() {
+    FakeConnection reader = node.connect(Personality.REPLICA);
+
+    assertThat(node.send(reader, "ROLE"))
+        .startsWith(lines("*5 $5 slave $9 127.0.0.1 :7101 $9 connected"));
+    assertThat(node.send(reader, "INFO"))
+        .contains("role:slave", "master_link_status:up", "connected_slaves:0")
+        .contains("redis_mode:standalone", "cluster_enabled:0");
+    assertThat(node.send(reader, "HELLO 3")).contains(lines("$4 role $7 replica"));
+  }
+
+  @Test
   void itIntroducesItselfAsASentinel() {
     assertThat(node.send(client, "PING")).isEqualTo("+PONG\r\n");
     assertThat(node.send(client, "ROLE")).isEqualTo(lines("*2 $8 sentinel *1 $8 mymaster"));

@@ -1,0 +1,180 @@
+package heartwood.tests.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.resp.Reply;
+import heartwood.server.ServerNode;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.server.config.MemberAddress;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.ClusterLayout;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.Replied;
+import heartwood.tests.rig.SteadyFlags;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Sentinel clients find replicas, and leave a node that is running but reaches no leader. */
+@Tag("slow")
+class SentinelRolesTest {
+  private static final Duration BOUND = Duration.ofMinutes(1);
+  private static final String NAME = "mymaster";
+
+  private final ClusterLayout layout =
+      ClusterLayout.withSentinelPorts(3, SteadyFlags.with("--election-timeout-ms", "500"));
+  private final List<ServerNode> nodes = new ArrayList<>();
+
+  @BeforeEach
+  void start() throws ConfigException {
+    for (MemberAddress member : layout.members()) {
+      nodes.add(ServerNode.start(ConfigReader.read(layout.flags(member)), null));
+    }
+    Await.until(
+        "every node takes MULTI",
+        BOUND,
+        () ->
+            nodes.stream()
+                .allMatch(node -> RawConnection.errorOf(call(node.proxyPort(), "MULTI")) == null));
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(ServerNode::close);
+    layout.delete();
+  }
+
+  @Test
+  void lettuceLeavesAMasterThatWasRemoved() {
+    RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(NAME).withTimeout(BOUND);
+    ServerNode master = awaitMaster();
+    nodes.stream()
+        .sorted(Comparator.comparing(node -> !node.equals(master))) // The worst order.
+        .forEach(node -> uri.withSentinel("127.0.0.1", node.sentinelPort()));
+    RedisClient client = RedisClient.create(uri.build());
+    try (var connection = client.connect()) {
+      var commands = connection.sync();
+      ApplicationLoop application = new ApplicationLoop("lettuce", () -> commands.incr("counter"));
+      application.start();
+      try {
+        application.awaitSuccesses(10);
+        remove(master);
+        stopWaitingForLeaders(master);
+        Await.until(
+            "the removed node has no leader",
+            BOUND,
+            () -> Replied.text(call(master.port(), "INFO", "raft")).contains("raft_has_leader:0"));
+
+        application.awaitSuccesses(10);
+      } finally {
+        application.stop();
+      }
+      application.requireOnlyWhatTheCertaintyRuleAllows();
+    } finally {
+      client.shutdown(Duration.ZERO, BOUND);
+    }
+  }
+
+  @Test
+  void aNodeWithoutAMajorityKeepsOnlyTheClientsThatItCanServe() throws IOException {
+    ServerNode node = nodes.get(0);
+    try (RawConnection idle = open(node.proxyPort(), "PING");
+        RawConnection subscriber = open(node.proxyPort(), "SUBSCRIBE", "news");
+        RawConnection atSentinel = open(node.sentinelPort(), "SUBSCRIBE", "+switch-master");
+        RawConnection staleReader = open(node.port(), "READONLY");
+        RawConnection pastReader = open(node.proxyPort(), "SET", "k", "v")) {
+      pastReader.call("CLIENT", "ASOF", "@" + Replied.lastRevision(pastReader));
+      assertThat(Replied.text(pastReader.call("GET", "k"))).isEqualTo("v");
+
+      nodes.subList(1, 3).forEach(ServerNode::close);
+      stopWaitingForLeaders(node);
+
+      requireClosed(idle, subscriber, atSentinel);
+      try (RawConnection operator = open(node.proxyPort(), "RAFT", "EXPLAIN");
+          RawConnection lateWriter = open(node.proxyPort(), "SET", "k", "w");
+          RawConnection lateSubscriber = open(node.proxyPort(), "SUBSCRIBE", "news")) {
+        requireClosed(lateWriter, lateSubscriber);
+        assertThat(Replied.text(operator.call("INFO", "raft"))).contains("raft_has_leader:0");
+      }
+      assertThat(masterAddress(node)).isNotInstanceOf(Reply.Array.class);
+      assertThatThrownBy(() -> call(node.sentinelPort(), "HELLO", "3"))
+          .hasCauseInstanceOf(EOFException.class);
+      assertThat(Replied.text(staleReader.call("GET", "k"))).isEqualTo("v");
+      assertThat(Replied.text(pastReader.call("GET", "k"))).isEqualTo("v");
+    }
+  }
+
+  @Test
+  void ioredisReadsFromAReplica() {
+    call(awaitMaster().proxyPort(), "SET", "k", "v");
+
+    assertThat(NodeScript.run("sentinel.js", "slave", nodes.get(0).sentinelPort(), "k"))
+        .contains("k=v");
+  }
+
+  private static void requireClosed(RawConnection... connections) {
+    for (RawConnection connection : connections) {
+      assertThatThrownBy(connection::receive).isInstanceOf(EOFException.class);
+    }
+  }
+
+  /** Until now the wait was long, so that a slow machine could not disconnect any client. */
+  private static void stopWaitingForLeaders(ServerNode node) {
+    call(node.port(), "CONFIG", "SET", "leader-wait-ms", "0");
+  }
+
+  private void remove(ServerNode node) {
+    int number = nodes.indexOf(node) + 1;
+    int otherPort = nodes.get(number % nodes.size()).proxyPort();
+    Await.until(
+        "node " + number + " is removed",
+        BOUND,
+        () -> {
+          String error = RawConnection.errorOf(call(otherPort, "RAFT", "REMOVE", "" + number));
+          return error == null || error.endsWith("is not a member");
+        });
+  }
+
+  private ServerNode awaitMaster() {
+    Await.until(
+        "all nodes name a master",
+        BOUND,
+        () ->
+            nodes.stream()
+                .map(SentinelRolesTest::masterAddress)
+                .allMatch(Reply.Array.class::isInstance));
+    int port = Integer.parseInt(Replied.texts(masterAddress(nodes.get(0))).get(1));
+    return nodes.stream().filter(node -> node.proxyPort() == port).findFirst().orElseThrow();
+  }
+
+  private static Reply masterAddress(ServerNode node) {
+    return call(node.sentinelPort(), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
+  }
+
+  private static Reply call(int port, String... words) {
+    try (RawConnection connection = RawConnection.open(port, BOUND)) {
+      return connection.call(words);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Opens a connection, and sends its first command. */
+  private static RawConnection open(int port, String... words) throws IOException {
+    RawConnection connection = RawConnection.open(port, BOUND);
+    connection.call(words);
+    return connection;
+  }
+}
