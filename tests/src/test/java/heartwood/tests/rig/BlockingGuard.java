@@ -31,7 +31,7 @@ public final class BlockingGuard implements BlockHoundIntegration {
   private static final List<String> ALLOWED =
       List.of(
           // A follower syncs small writes itself while its disk is quick: see docs/raft.md.
-          "heartwood.raft.node.LogWriter.lambda$run",
+          "heartwood.raft.node.LogWriter.run",
           // Polling yields the CPU, and waits for nothing.
           "java.lang.Thread.yield",
           // These read /proc and /sys, which no disk serves.
@@ -69,7 +69,8 @@ public final class BlockingGuard implements BlockHoundIntegration {
     mark(builder, "org.lmdbjava.Env", "txnWrite|sync|copy");
     mark(builder, "heartwood.storage.lmdb.LmdbLogStore", "read|write|compact|reset|repair");
     // BlockHound allows logging by default, but a full pipe or a stalled disk blocks it.
-    builder.disallowBlockingCallsInside("ch.qos.logback.core.OutputStreamAppender", "append");
+    builder.disallowBlockingCallsInside(
+        "ch.qos.logback.core.UnsynchronizedAppenderBase", "doAppend");
     mark(builder, "ch.qos.logback.core.OutputStreamAppender", "subAppend");
   }
 
