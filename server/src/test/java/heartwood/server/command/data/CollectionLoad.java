@@ -191,7 +191,10 @@ enum CollectionLoad {
     }
   },
 
-  /** The lower half is pending. Ann has ten of those entries, at both ends. */
+  /**
+   * The lower half is pending. Ann has ten of those entries, at both ends. New groups and consumers
+   * go to another stream, because XINFO lists them.
+   */
   STREAM(
       "stream",
       """
@@ -216,12 +219,11 @@ enum CollectionLoad {
       1 XDEL k ^
       1 XSETID k @
       1 XTRIM k MINID $
-      1 XGROUP CREATECONSUMER k other c%
-      1 XGROUP DELCONSUMER k other c%
+      1 XGROUP CREATECONSUMER spare g c%
       1 XGROUP SETID k other #
       1 XCLAIM k g c# 0 #; XGROUP DELCONSUMER k g c#
-      1 XGROUP CREATE k new% 0
-      1 XGROUP DESTROY k new%
+      1 XGROUP CREATE spare new% 0
+      1 XGROUP CREATE k new% 0; XGROUP DESTROY k new%
       N XGROUP CREATE k h 0; XREADGROUP GROUP h c COUNT & STREAMS k >; XGROUP DESTROY k h
       """) {
     @Override
@@ -230,6 +232,7 @@ enum CollectionLoad {
       return Stream.of(
               each(size, "XADD k # f v"),
               Stream.of("XGROUP CREATE k g 0", "XGROUP CREATE k other $"),
+              Stream.of("XGROUP CREATE spare g 0 MKSTREAM"),
               Stream.of(read.formatted("ann", 1)),
               each(size / 2 / BATCH, read.formatted("busy", BATCH)),
               Stream.of(read.formatted("ann", 9)))

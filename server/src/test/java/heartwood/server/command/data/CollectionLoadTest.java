@@ -28,7 +28,7 @@ class CollectionLoadTest {
 
     Set<String> timed = new HashSet<>();
     for (CollectionLoad.Case each : load.cases()) {
-      Round round = templates.round(each, 0, 1);
+      Round round = templates.round(each, 1);
       round.preparation().forEach(this::run);
       timed.add(run(round.commands().get(0)));
     }

@@ -7,6 +7,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.data.CollectionTemplates.Round;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Cursor;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
@@ -62,7 +63,7 @@ final class CollectionSample implements AutoCloseable {
     redis = RealRedis.start();
   }
 
-  /** Builds the collection, without history, and writes it to LMDB. */
+  /** Builds the collection and writes it to LMDB. */
   void fill() {
     run(load.fill(size));
     checkpoint();
@@ -98,15 +99,14 @@ final class CollectionSample implements AutoCloseable {
     }
     long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begin;
     server.endEntry();
-    store.raiseHorizon(Long.MAX_VALUE);
     while (store.maybeCheckpoint() || store.maybeMerge()) {}
     store.refresh();
     redis.pipelineUnparsed(lines);
     return nanos;
   }
 
-  Micros time(CollectionLoad.Case of, int roundNumber, int count) {
-    Round round = templates.round(of, roundNumber, count);
+  Micros time(CollectionLoad.Case of, int count) {
+    Round round = templates.round(of, count);
     runEntry(round.preparation());
     redis.send("CONFIG", "RESETSTAT");
     long nanos = runEntry(round.commands());
@@ -126,9 +126,16 @@ final class CollectionSample implements AutoCloseable {
     return reply.startsWith("-") && Character.isLetter(reply.charAt(1));
   }
 
+  /** Leaves all rows in LMDB alone, with its pages mapped, so that both sizes are read alike. */
   private void checkpoint() {
-    server.endEntry();
-    store.checkpoint();
+    for (int i = 0; i < 3; i++) { // A written overlay answers reads until it is reused.
+      server.call(words("INCR checkpoints"));
+      server.endEntry();
+      store.checkpoint();
+    }
+    try (Cursor cursor = store.read().scan(new byte[] {1}, new byte[] {0x40})) {
+      while (cursor.next()) {}
+    }
   }
 
   private static byte[][] words(String line) {

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  *   #   the number of an element in the lower half; successive ones are far apart
  *   ^   the number of an element in the upper half
  *   ?   the index or rank of the element #
- *   %   how many commands the case has made, so that one case can undo another
+ *   %   a number that was never used before
  *   $   the number of the second element, then of the third, and so on
  *   &amp;   a twentieth of the size
  *   =   padding that makes an element 100 bytes long
@@ -55,26 +55,25 @@ final class CollectionTemplates {
     return load.churn(size / CollectionLoad.PART).toList();
   }
 
-  /** The commands of a case in the round with the given number. */
-  Round round(Case of, int number, int count) {
+  Round round(Case of, int count) {
     Round round = new Round(new ArrayList<>(), new ArrayList<>());
-    for (int i = number * count; i < (number + 1) * count; i++) {
+    for (int i = 0; i < count; i++) {
       int element = (int) (++madeCount * STRIDE % (size / 2));
       for (String each : of.preparation()) {
-        round.preparation.add(expand(each, element, i));
+        round.preparation.add(expand(each, element));
       }
-      round.commands.add(expand(of.command(), element, i));
+      round.commands.add(expand(of.command(), element));
     }
     return round;
   }
 
-  private String expand(String template, int element, int inCase) {
+  private String expand(String template, int element) {
     lastInOrder += template.contains("$") ? 1 : 0;
     return numbered(template, element)
         .replace("$", Integer.toString(FIRST_NUMBER + lastInOrder))
         .replace("^", Integer.toString(FIRST_NUMBER + size / 2 + element))
         .replace("?", Integer.toString(element))
-        .replace("%", Integer.toString(inCase))
+        .replace("%", Long.toString(madeCount))
         .replace("&", Integer.toString(size / CollectionLoad.PART))
         .replace("!", SMALL_SETS)
         .replace("@", Long.toString(++lastMillis));
