@@ -133,7 +133,7 @@ enum CollectionLoad {
     }
   },
 
-  /** The lower half has the score 0, for ranges by bytes. */
+  /** The lower half has the score 0, for ranges by bytes. No pop reaches the part. */
   SORTED_SET(
       "sorted-set",
       """
@@ -180,7 +180,7 @@ enum CollectionLoad {
       return Stream.of(
               batches("ZADD k", 0, size / 2, "0 m#"),
               batches("ZADD k", size / 2, size, "# m#"),
-              batches("ZADD part", 0, size / PART, "# m#"),
+              batches("ZADD part", size / 4, size / 4 + size / PART, "# m#"),
               smallSets())
           .flatMap(lines -> lines);
     }
