@@ -21,7 +21,7 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
   private static final int WRITTEN_BYTES_A_STEP = 4;
 
   /** The sink does not charge for the header of an array, and a script can nest many. */
-  private static final int BYTES_A_TABLE = 16;
+  private static final int BYTES_A_VALUE = 16;
 
   /** Two reads can run beside the apply thread. Together they get one budget. */
   private static final int READS_A_BUDGET = 2;
@@ -82,14 +82,17 @@ final class SharedBudget implements ScriptBudget, RevisionMeter.ScriptMemory {
 
   @Override
   public void onReplyValue(boolean isTable) {
-    if (isTable) {
-      meter.hold(BYTES_A_TABLE);
+    if (isTable || !keyspace.isWriting()) {
+      meter.hold(BYTES_A_VALUE);
     }
   }
 
   @Override
   public void onReplyString(int length) {
     meter.scan(length);
+    if (!keyspace.isWriting()) {
+      meter.hold(length); // Only the sink of a write charges for the reply.
+    }
   }
 
   /** The sink charges for an error without its text, which a script can make long. */

@@ -184,6 +184,14 @@ class ScriptBudgetTest {
   }
 
   @Test
+  void theReplyOfAReadCounts() {
+    String script = "local s, t = ('x'):rep(1000), {} for i = 1, 1000 do t[i] = s end return t";
+    setBudget(1 << 20);
+
+    assertThat(eval("EVAL_RO", script)).matches(OVER_BUDGET);
+  }
+
+  @Test
   void aReadGetsHalfOfTheBudget() {
     setBudget(1 << 20);
 
