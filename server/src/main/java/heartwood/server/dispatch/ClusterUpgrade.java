@@ -109,7 +109,7 @@ final class ClusterUpgrade {
     proposed = version;
     if (version < RevisionMeter.SINCE_VERSION) {
       writes.proposeVersion(version);
-    } else {
+    } else if (proposedBudgetTerm != node.core().currentTerm()) { // Else it waits to be applied.
       proposeBudget(version, budgetBytes); // No command of this version runs without a budget.
     }
   }
