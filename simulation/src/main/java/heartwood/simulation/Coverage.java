@@ -43,10 +43,6 @@ public final class Coverage {
           "pause",
           "read: at a follower",
           "read: by a lease",
-          "rewind: abandoned job swept",
-          "rewind: job in an opened state",
-          "rewind: restored",
-          "rewind: unchanged",
           "snapshot installed",
           "state lost and given anew",
           "write failure");
@@ -54,6 +50,10 @@ public final class Coverage {
   /** Additional events that must happen in runs that simulate complete nodes. */
   public static final List<String> RARE_OF_NODES =
       List.of(
+          "rewind: abandoned job swept",
+          "rewind: job in an opened state",
+          "rewind: restored",
+          "rewind: unchanged",
           "checkpoint slice",
           "clock set",
           "command called by a script",

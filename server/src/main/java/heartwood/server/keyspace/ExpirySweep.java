@@ -6,6 +6,8 @@ import java.util.List;
 
 /** Deletes expired keys and fields, in the present revision. Confined to the keyspace's thread. */
 public final class ExpirySweep {
+  private static final long MAX_BYTES = 4 << 20;
+
   private final Keyspace keyspace;
   private final long stampMillis;
 
@@ -46,7 +48,7 @@ public final class ExpirySweep {
         ExpiryIndex.FIELDS.due(keyspace.reads(), each.namespace, stampMillis, budgetFields);
     int swept = 0;
     for (byte[] rawKey : due) {
-      if (swept == budgetFields) {
+      if (swept == budgetFields || isLarge()) {
         break;
       }
       KeyEntry entry = listed(rawKey, each);
@@ -56,6 +58,11 @@ public final class ExpirySweep {
     }
     keyspace.writer().countExpiredFields(swept);
     return swept;
+  }
+
+  /** Each hash gets a new directory row, which holds its whole name, however long. */
+  private boolean isLarge() {
+    return keyspace.rules() >= 3 && keyspace.writes().bytes() > MAX_BYTES;
   }
 
   private KeyEntry listed(byte[] rawKey, NamespaceCounts namespaceCounts) {

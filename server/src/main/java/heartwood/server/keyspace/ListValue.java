@@ -195,7 +195,8 @@ public final class ListValue {
     if (removed == 0) {
       return;
     }
-    if (Remainder.isCheaperToCopy(kept, removed)) {
+    if (Remainder.hasFewerElements(kept, removed)
+        && (keyspace.rules() < 3 || isCopySmaller(bytesOf(from, to), removed))) {
       moveToNewObject(from, to, kept, (index, element) -> true);
       return;
     }
@@ -203,6 +204,17 @@ public final class ListValue {
     tree.drop(ListEnd.LEFT, from);
     tree.drop(ListEnd.RIGHT, size - to);
     save(kept);
+  }
+
+  private long bytesOf(long from, long to) {
+    long[] bytes = {0};
+    forEach(from, to, element -> bytes[0] += element.remaining());
+    return bytes[0];
+  }
+
+  /** Removed elements share their rows, unless they are long. */
+  private static boolean isCopySmaller(long keptBytes, long removed) {
+    return Remainder.hasFewerBytes(keptBytes, removed / 4);
   }
 
   /**
@@ -292,7 +304,8 @@ public final class ListValue {
     long count = matches.getCount();
     long lowest = matches.getMin();
     long highest = matches.getMax();
-    if (!Remainder.isCheaperToCopy(size() - count, count)) {
+    if (!Remainder.hasFewerElements(size() - count, count)
+        || !isCopySmaller(bytesOf(0, size()) - count * value.remaining(), count)) {
       return removeInPlace(end, end == ListEnd.LEFT ? lowest : highest, count, value);
     }
     moveToNewObject(

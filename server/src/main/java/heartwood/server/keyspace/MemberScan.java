@@ -67,21 +67,28 @@ final class MemberScan {
 
   /** Visits at least {@code count} rows, or all that are left, and returns the next cursor or 0. */
   long page(long cursorValue, long count, Visitor visitor) {
+    return page(cursorValue, count, Long.MAX_VALUE, visitor);
+  }
+
+  /** A page that also ends once its rows have {@code maxBytes}. */
+  long page(long cursorValue, long count, long maxBytes, Visitor visitor) {
     if (cursorValue >>> (64 - UNUSED_BITS) != 0) {
       return 0;
     }
     byte[] from = KeyLayout.memberPosition(objectId, kind, cursorValue << UNUSED_BITS);
     long visited = 0;
+    long bytes = 0;
     long last = -1;
     try (Cursor cursor = keyspace.reads().scan(from, end)) {
       while (cursor.next()) {
         ByteBuffer rawKey = cursor.key();
         long here = rawKey.getLong(rawKey.position() + KeyLayout.ELEMENT_HEAD) >>> UNUSED_BITS;
-        if (visited >= count && here != last) {
+        if ((visited >= count || bytes >= maxBytes) && here != last) {
           return here;
         }
         last = here;
         visited++;
+        bytes += cursor.value().remaining();
         if (filter.passes(cursor.value())) {
           visitor.row(rawKey, cursor.value());
         }

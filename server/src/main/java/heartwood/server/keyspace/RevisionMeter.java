@@ -46,6 +46,9 @@ public final class RevisionMeter {
     long dropGarbage();
   }
 
+  /** The objects of an open value, besides its name and its payload. */
+  private static final int OPEN_KEY_BYTES = 400;
+
   private long budgetBytes = DEFAULT_BUDGET_BYTES;
 
   /** The largest budget that this node's heap allows. It differs between nodes. */
@@ -176,6 +179,11 @@ public final class RevisionMeter {
   public void collect(long bytes) {
     collectedBytes += bytes;
     check();
+  }
+
+  /** Counts a key that stays open beside many others until the innermost running command ends. */
+  public void collectOpenKey(KeyEntry entry) {
+    collect((long) OPEN_KEY_BYTES + 2L * entry.key.length + entry.payloadLength());
   }
 
   /** What the running commands have collected, for {@link #dropCollectedSince}. */

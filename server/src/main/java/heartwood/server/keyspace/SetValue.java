@@ -52,6 +52,9 @@ public final class SetValue {
   private static final int MAX_LONG_DIGITS = 20;
   private static final int PAGE_ROWS = 512;
 
+  /** The members of a page are copied, so a page is also limited in bytes. */
+  private static final int PAGE_BYTES = 128 << 10;
+
   private final Keyspace keyspace;
   private final KeyEntry entry;
 
@@ -146,7 +149,9 @@ public final class SetValue {
    */
   public void removeDrawn(List<byte[]> drawn) {
     long kept = size() - drawn.size();
-    if (keyspace.rules() < 3 || !Remainder.isCheaperToCopy(kept, drawn.size())) {
+    if (keyspace.rules() < 3
+        || !Remainder.hasFewerElements(kept, drawn.size())
+        || !Remainder.hasFewerBytes(bytesWithout(drawn), drawn.size())) {
       drawn.forEach(this::remove);
       return;
     }
@@ -169,6 +174,12 @@ public final class SetValue {
     if (next[0] != drawn.size()) {
       throw new IllegalStateException("drawn members are not in the order of their rows");
     }
+  }
+
+  private long bytesWithout(List<byte[]> drawn) {
+    long[] bytes = {-drawn.stream().mapToLong(member -> member.length).sum()};
+    scan().all(each(member -> bytes[0] += member.length));
+    return bytes[0];
   }
 
   private boolean hasText() {
@@ -202,7 +213,9 @@ public final class SetValue {
     long cursor = 0;
     do {
       members.clear();
-      cursor = scan.page(cursor, PAGE_ROWS, (rawKey, row) -> members.add(memberOf(rawKey, row)));
+      cursor =
+          scan.page(
+              cursor, PAGE_ROWS, PAGE_BYTES, (rawKey, row) -> members.add(memberOf(rawKey, row)));
       for (byte[] member : members) {
         if (!visitor.test(member)) {
           return;

@@ -168,13 +168,22 @@ public final class SortedSetValue {
       return;
     }
     keyspace.writer().touch(entry);
-    if (Remainder.isCheaperToCopy(kept, removed)) {
+    if (Remainder.hasFewerElements(kept, removed)
+        && Remainder.hasFewerBytes(bytesWithout(from, to), removed)) {
       moveToNewObjectWithout(from, to);
       return;
     }
     order.removeRanks(
         from, to, each -> keyspace.writer().deleteElement(entry, rawKey(each.member())));
     entry.setSize(kept);
+  }
+
+  /** A member is stored twice: in its own row and in the order. */
+  private long bytesWithout(long from, long to) {
+    long[] bytes = {0};
+    order.forEach(0, from, false, each -> bytes[0] += 2L * each.member().length);
+    order.forEach(to, size() - to, false, each -> bytes[0] += 2L * each.member().length);
+    return bytes[0];
   }
 
   private void moveToNewObjectWithout(long from, long to) {

@@ -37,6 +37,9 @@ public final class StreamGroup {
   private static final byte FORMAT = 1 << 4;
   private static final int PAGE_ROWS = 512;
 
+  /** The memory of a decoded group or consumer, besides its name. */
+  private static final int OPEN_BYTES = 256;
+
   private final Keyspace keyspace;
   private final StreamValue stream;
   private final byte[] name;
@@ -77,10 +80,16 @@ public final class StreamGroup {
     try (Cursor cursor = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
       while (cursor.next()) {
         keyspace.budget().onRow();
+        collect(keyspace, cursor);
         groups.add(decode(keyspace, stream, cursor.key(), cursor.value()));
       }
     }
     return groups;
+  }
+
+  /** Counts a group or a consumer that is kept in memory. */
+  private static void collect(Keyspace keyspace, Cursor row) {
+    keyspace.meter().collect((long) OPEN_BYTES + row.key().remaining() + row.value().remaining());
   }
 
   private static StreamGroup decode(
@@ -245,6 +254,7 @@ public final class StreamGroup {
     try (Cursor cursor = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
       while (cursor.next()) {
         keyspace.budget().onRow();
+        collect(keyspace, cursor);
         all.add(keep(StreamConsumer.decode(cursor.key(), cursor.value())));
       }
     }
@@ -294,7 +304,7 @@ public final class StreamGroup {
       StreamConsumer consumer, StreamId from, long max, PendingVisitor visitor) {
     ByteBuffer wanted = ByteBuffer.wrap(consumer.name());
     long[] rest = {max};
-    if (rest[0] > 0 && consumer.isFullyIndexed()) {
+    if (rest[0] > 0 && keyspace.rules() >= 3 && consumer.isFullyIndexed()) {
       index.forEach(
           consumer, from, id -> visitor.visit(requireNonNull(pending(id))) && --rest[0] > 0);
     } else if (rest[0] > 0) {

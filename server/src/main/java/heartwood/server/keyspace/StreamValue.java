@@ -283,6 +283,9 @@ public final class StreamValue {
     if (copiedRows > (keyspace.rules() < 3 ? size() / 2 : size() - kept.count)) {
       return;
     }
+    if (keyspace.rules() >= 3 && !Remainder.hasFewerBytes(kept.bytes, size() - kept.count)) {
+      return;
+    }
     long oldObject = entry.objectId();
     // The rows of groups follow those of entries.
     byte[] from =
@@ -303,10 +306,12 @@ public final class StreamValue {
   private final class KeptEntries {
     @Nullable StreamEntry first;
     long count;
+    long bytes;
     long lastBlockCount;
 
     long add(StreamEntry earlier) {
       first = earlier;
+      bytes += earlier.byteCount();
       lastBlockCount += head.isInLastBlock(earlier.place()) ? 1 : 0;
       return ++count;
     }

@@ -12,13 +12,18 @@ import org.jspecify.annotations.Nullable;
  * {@link #beginWatch}.
  */
 public final class WrittenKeys {
-  /** The most names to hold. An entry that writes more keys counts as writing all keys. */
-  private static final int MAX_NAMES = 10_000;
+  /** The memory for names. An entry that writes more keys counts as writing all keys. */
+  private static final int MAX_BYTES = 2 << 20;
+
+  /** The memory of a name besides its bytes. */
+  private static final int NAME_BYTES = 128;
 
   private final AtomicInteger watchCount = new AtomicInteger();
 
   /** Null if any key may have been written. */
   private @Nullable Set<ByteBuffer> names = new HashSet<>();
+
+  private long bytes;
 
   /** Opens a watch. Any thread. */
   public void beginWatch() {
@@ -35,13 +40,14 @@ public final class WrittenKeys {
     watchCount.decrementAndGet();
     Set<ByteBuffer> written = names;
     names = new HashSet<>();
+    bytes = 0;
     return written;
   }
 
   void add(byte[] key) {
     if (watchCount.get() > 0 && names != null) {
-      names.add(ByteBuffer.wrap(key));
-      names = names.size() > MAX_NAMES ? null : names;
+      bytes += names.add(ByteBuffer.wrap(key)) ? NAME_BYTES + key.length : 0;
+      names = bytes > MAX_BYTES ? null : names;
     }
   }
 

@@ -228,6 +228,15 @@ class HeavyCommandsSoak {
     assertThat(number("SCARD", "s")).isEqualTo(3_000);
   }
 
+  @Test
+  void aSetOfHugeMembersIsWalkedInSmallPages() throws IOException {
+    for (int i = 0; i < 300; i++) {
+      client.call("SADD", "s", i + KB.repeat(1_000));
+    }
+
+    assertThat(number("SDIFFSTORE", "d", "s", "s")).isZero();
+  }
+
   // ---- Tombstones, complexity and tables ----
 
   @Test

@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.DiscardException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
@@ -64,8 +65,11 @@ final class LcsCommand {
           "ERR If you want both the length and indexes, please just use IDX.");
     }
     if ((a.length + 1L) * (b.length + 1L) > MAX_CELLS) {
-      throw new CommandException(
-          "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
+      String error = "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len";
+      // Redis has a higher limit, so a transaction must not go on as if LCS had run.
+      throw keyspace.isWriting() && keyspace.meter().isOn()
+          ? new DiscardException(error)
+          : new CommandException(error);
     }
 
     keyspace.budget().willVisit((a.length + 1L) * (b.length + 1L) / CELLS_A_ROW);

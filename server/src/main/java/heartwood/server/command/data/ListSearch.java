@@ -25,11 +25,14 @@ record ListSearch(long rank, long count, long maxLength) {
   /** Limits the number of matches, which are held in memory until the reply's length is known. */
   private static final int MAX_MATCHES = 4 << 20;
 
+  /** The memory of a match. A write has the command budget in place of the limit above. */
+  private static final int MATCH_BYTES = 24;
+
   /** LPOS key element [RANK rank] [COUNT num-matches] [MAXLEN len]. */
   static void lpos(Arguments args, Keyspace keyspace, ReplySink reply) {
     ListSearch search = parse(args);
     ListValue list = keyspace.list(args.bytes(1));
-    List<Long> matches = search.run(list, args.slice(2));
+    List<Long> matches = search.run(list, args.slice(2), keyspace);
     if (search.count != NO_COUNT) {
       reply.array(matches.size());
       matches.forEach(reply::integer);
@@ -65,7 +68,8 @@ record ListSearch(long rank, long count, long maxLength) {
     return new ListSearch(rank, count, maxLength);
   }
 
-  private List<Long> run(ListValue list, ByteBuffer wanted) {
+  private List<Long> run(ListValue list, ByteBuffer wanted, Keyspace keyspace) {
+    boolean isMetered = keyspace.isWriting() && keyspace.meter().isOn();
     List<Long> matches = new ArrayList<>();
     long max = count == 0 ? Long.MAX_VALUE : Math.max(1, count);
     long[] skipped = {Math.abs(rank) - 1};
@@ -78,7 +82,9 @@ record ListSearch(long rank, long count, long maxLength) {
             skipped[0]--;
             return true;
           }
-          if (matches.size() == MAX_MATCHES) {
+          if (isMetered) {
+            keyspace.meter().collect(MATCH_BYTES);
+          } else if (matches.size() == MAX_MATCHES) {
             throw new CommandException("ERR too many matches: give a lower COUNT");
           }
           matches.add(index);

@@ -111,7 +111,9 @@ final class ScoreCombination {
   static List<ScoredSource> sources(Arguments args, int from, int to, Keyspace keyspace) {
     List<ScoredSource> sources = new ArrayList<>();
     for (int i = from; i < to; i++) {
-      sources.add(ScoredSource.open(keyspace, args.bytes(i)));
+      ScoredSource source = ScoredSource.open(keyspace, args.bytes(i));
+      keyspace.meter().collectOpenKey(source.entry());
+      sources.add(source);
     }
     return sources;
   }

@@ -121,7 +121,9 @@ final class SetAlgebraCommands {
   private static List<SetValue> sets(Arguments args, int from, int to, Keyspace keyspace) {
     List<SetValue> sets = new ArrayList<>();
     for (int i = from; i < to; i++) {
-      sets.add(keyspace.set(args.bytes(i)));
+      SetValue set = keyspace.set(args.bytes(i));
+      keyspace.meter().collectOpenKey(set.entry());
+      sets.add(set);
     }
     return sets;
   }

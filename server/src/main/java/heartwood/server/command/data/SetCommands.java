@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 
 /** Commands on one set, and SMOVE. {@link SetAlgebraCommands} has those that combine sets. */
 final class SetCommands {
+  /** The memory that a popped member needs besides its bytes. */
+  private static final int POPPED_BYTES = 24;
+
   private SetCommands() {}
 
   static void register(CommandTable table) {
@@ -100,7 +103,7 @@ final class SetCommands {
     FoundBytes bytes = new FoundBytes(keyspace);
     Consumer<byte[]> taking =
         member -> {
-          bytes.add(member.length);
+          bytes.add(member.length + (keyspace.rules() < 3 ? 0L : POPPED_BYTES));
           popped.add(member);
         };
     if (count >= set.size()) {

@@ -17,6 +17,9 @@ final class SortCommands {
   /** The minimum memory that a value needs while it waits to be returned or stored. */
   private static final int VALUE_BYTES = 16;
 
+  /** The memory of a parsed pattern, for each of its two arguments. */
+  private static final int PATTERN_BYTES = 64;
+
   private SortCommands() {}
 
   static void register(CommandTable table) {
@@ -29,7 +32,7 @@ final class SortCommands {
    * destination]: replies with the elements in order or, with STORE, with their number.
    */
   private static void sort(Arguments args, Keyspace keyspace, ReplySink reply) {
-    SortRequest request = SortRequest.parse(args, true);
+    SortRequest request = parse(args, true, keyspace);
     List<byte[]> elements = SortedElements.of(request, keyspace.find(args.bytes(1)), keyspace);
     if (request.destination() == 0) {
       reply(request, elements, keyspace, reply);
@@ -40,7 +43,7 @@ final class SortCommands {
 
   /** SORT_RO: SORT without STORE. */
   private static void sortRo(Arguments args, Keyspace keyspace, ReplySink reply) {
-    SortRequest request = SortRequest.parse(args, false);
+    SortRequest request = parse(args, false, keyspace);
     KeyEntry entry = keyspace.find(args.bytes(1));
     reply(request, SortedElements.of(request, entry, keyspace), keyspace, reply);
   }
@@ -107,5 +110,10 @@ final class SortCommands {
       }
     }
     return values;
+  }
+
+  private static SortRequest parse(Arguments args, boolean mayStore, Keyspace keyspace) {
+    keyspace.meter().collect((long) args.count() * PATTERN_BYTES); // There may be a million GETs.
+    return SortRequest.parse(args, mayStore);
   }
 }

@@ -119,6 +119,7 @@ final class StreamReadCommands {
     List<StreamId> after = new ArrayList<>();
     for (int i = 0; i < request.keyCount(); i++) {
       streams.add(keyspace.stream(args.bytes(request.key(i))));
+      keyspace.meter().collectOpenKey(streams.get(i).entry());
       after.add(request.requireAfter(args, i, streams.get(i)));
     }
     List<Part> parts = new ArrayList<>();

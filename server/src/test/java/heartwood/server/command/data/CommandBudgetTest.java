@@ -12,6 +12,7 @@ import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.HeapTooSmallException;
+import heartwood.server.keyspace.WrittenKeys;
 import heartwood.storage.version.VersionedStore;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -102,6 +103,66 @@ class CommandBudgetTest extends SteppedServer {
     run("SET k " + "x".repeat(1_000));
 
     assertThat(exec(List.of("LCS k k LEN", "DEL k"))).isEqualTo(OVER_BUDGET);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SUNIONSTORE d%s", "ZUNIONSTORE d 5000%s", "SINTERSTORE d%s"})
+  void theKeysThatACommandKeepsOpenCountAgainstTheBudget(String command) {
+    run("SADD a m");
+
+    assertThat(call(command.formatted(" a".repeat(5_000)))).isEqualTo(OVER_BUDGET);
+  }
+
+  @Test
+  void theConsumersOfAStreamCountAgainstTheBudget() {
+    run("XGROUP CREATE s g 0 MKSTREAM");
+    for (int i = 0; i < 110; i++) {
+      run("XGROUP CREATECONSUMER s g " + i + TEN_KB);
+    }
+
+    assertThat(exec(List.of("XPENDING s g", "DEL s"))).isEqualTo(OVER_BUDGET);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ZADD k 0 m%d|ZADD k 1 %s|ZREMRANGEBYSCORE k 0 0",
+        "RPUSH k m|RPUSH k %s|LREM k 0 m",
+        "RPUSH k m|RPUSH k %s|LTRIM k 1100 -1",
+        "XADD k * f v|XADD k * f %s|XTRIM k MAXLEN 120",
+        "XADD k * f v|XADD k * f %s|XADD k MAXLEN ~ 120 * f v"
+      })
+  void manySmallElementsAreRemovedWithoutCopyingLargeOnes(String smallLargeAndRemoval) {
+    String[] commands = smallLargeAndRemoval.split("\\|", -1);
+    for (int i = 0; i < 1_100; i++) {
+      run(commands[0].formatted(i));
+    }
+    for (int i = 0; i < 120; i++) {
+      run(commands[1].formatted(i + TEN_KB));
+    }
+
+    assertThat(call(commands[2])).doesNotStartWith("-");
+  }
+
+  @Test
+  void aLimitOfLcsThatRedisDoesNotHaveDiscardsTheTransaction() {
+    run("SET k " + TEN_KB);
+
+    assertThat(exec(List.of("LCS k k LEN", "DEL k"))).startsWith("-ERR Insufficient memory");
+    assertThat(call("EXISTS k")).isEqualTo("1");
+  }
+
+  @Test
+  void longNamesOfWrittenKeysAreNotAllKept() {
+    WrittenKeys written = new WrittenKeys();
+    server.keyspace.changes().recordIn(written);
+    written.beginWatch();
+
+    for (int i = 0; i < 300; i++) {
+      run("SET " + i + TEN_KB + " v");
+    }
+
+    assertThat(written.endWatch()).isNull();
   }
 
   @Test
