@@ -157,8 +157,10 @@ class DashboardTest {
 
       showChange(client, browser, "RPUSH long" + " e".repeat(150), "RPOP long");
       browser.awaitText("#value-summary", "List, 150 elements; the first 100 are shown");
-      assertThat(browser.evaluate("document.querySelector('#restore').disabled"))
-          .isEqualTo("false");
+      Await.until( // Before the change, the current value had the same summary.
+          "Restore is enabled",
+          BOUND,
+          () -> browser.evaluate("document.querySelector('#restore').disabled").equals("false"));
       assertThat(browser.errors()).isEmpty();
     }
   }

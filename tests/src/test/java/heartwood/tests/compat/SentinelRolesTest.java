@@ -126,7 +126,14 @@ class SentinelRolesTest {
 
   private static void requireClosed(RawConnection... connections) {
     for (RawConnection connection : connections) {
-      assertThatThrownBy(connection::receive).isInstanceOf(EOFException.class);
+      assertThatThrownBy(() -> skipMessages(connection)).isInstanceOf(EOFException.class);
+    }
+  }
+
+  /** A leader that stops hands over first, which the sentinel port announces to its subscribers. */
+  private static void skipMessages(RawConnection connection) throws IOException {
+    while (true) {
+      assertThat(Replied.texts(connection.receive())).startsWith("message", "+switch-master");
     }
   }
 
