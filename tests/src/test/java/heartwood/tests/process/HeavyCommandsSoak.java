@@ -201,7 +201,11 @@ class HeavyCommandsSoak {
 
     assertThat(number("ZREMRANGEBYSCORE", "z", "-inf", "+inf")).isEqualTo(1_800_000);
     assertThat(number("DEL", "s", "small")).isEqualTo(2);
-    assertThat(errorOf(client.call("REWIND", "MATCH", "*", "TO", before))).isEmpty();
+    String cursor = "0";
+    do {
+      Reply page = client.call("REWIND", "MATCH", "*", "TO", before, "CURSOR", cursor);
+      cursor = Replied.text(Replied.elements(page).get(1));
+    } while (!cursor.equals("0"));
 
     assertThat(number("SCARD", "s")).isEqualTo(1_800_000);
     assertThat(number("ZRANK", "z", "m1799999")).isEqualTo(1_799_999);
