@@ -3,6 +3,7 @@ package heartwood.server.command;
 import heartwood.server.config.ClusterVersion;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param name in lower case; a subcommand's is {@code container|subcommand}
  * @param group Redis' name for the command's group, and the name of the file
  * @param arity the number of arguments, including the name. A negative number is a minimum
+ * @param dataOption the option, in lower case, that makes a write return data
+ * @param secrets the words that passwords follow, each with the number of arguments to hide
  * @param cursorArgument the argument that is a cursor, for commands that reply in pages; 0: none
  * @param hasPast whether a command that reads the keyspace can also read the past
  * @param replacedBy the replacement of a deprecated command
@@ -28,6 +31,9 @@ public record CommandFacts(
     int arity,
     String since,
     Set<CommandFlag> flags,
+    Set<CommandTrait> traits,
+    @Nullable String dataOption,
+    Map<String, Integer> secrets,
     Set<AclCategory> categories,
     List<KeySpec> keySpecs,
     int cursorArgument,
@@ -49,6 +55,9 @@ public record CommandFacts(
         -1,
         "1.0.0",
         flags,
+        Set.of(),
+        null,
+        Map.of(),
         Set.of(),
         List.of(),
         0,

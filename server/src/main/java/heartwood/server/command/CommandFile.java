@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * line between blocks:
  *
  * <pre>
- *   hset id=512 arity=-4 since=2.0.0 flags=write,denyoom,fast
+ *   hset id=512 arity=-4 since=2.0.0 flags=write,denyoom,fast traits=quick
  *     keys RW update at 1
  *     syntax key data={field value}...
  *     complexity O(N) in the number of fields named
@@ -30,8 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * ACL categories follow from the flags and the group; {@code acl=} replaces the group's part.
  * {@code cursor=2} says that argument 2 is a cursor, {@code past=no} that a command cannot read the
- * past, {@code cluster=1} that the cluster must have version 1: see {@link ClusterVersion}. {@link
- * KeySpecReader} and {@link SyntaxReader} explain the other lines.
+ * past, {@code cluster=1} that the cluster must have version 1: see {@link ClusterVersion}. {@code
+ * traits=} lists {@link CommandTrait}s. {@code data_option=get} says that a write returns data if
+ * it has the option GET. {@code secrets=auth:2} hides the two arguments after AUTH in logs; without
+ * a number it hides all that follow. {@link KeySpecReader} and {@link SyntaxReader} explain the
+ * other lines.
  */
 final class CommandFile {
   private static final Map<String, AclCategory> CATEGORY_OF_GROUP =
@@ -105,7 +108,7 @@ final class CommandFile {
         throw new IllegalArgumentException(name + ": two lines of " + field[0]);
       }
     }
-    Set<CommandFlag> flags = flags(head.get("flags"));
+    Set<CommandFlag> flags = words(CommandFlag.class, head.get("flags"));
     String deprecated = body.get("deprecated");
     String tips = body.get("tips");
     String syntax = body.get("syntax");
@@ -118,6 +121,9 @@ final class CommandFile {
             Integer.parseInt(required(name, head, "arity")),
             required(name, head, "since"),
             flags,
+            words(CommandTrait.class, head.get("traits")),
+            head.get("data_option"),
+            secrets(head.get("secrets")),
             categories(flags, head.get("acl")),
             List.copyOf(keySpecs),
             Integer.parseInt(head.getOrDefault("cursor", "0")),
@@ -138,14 +144,21 @@ final class CommandFile {
     return value;
   }
 
-  private static Set<CommandFlag> flags(@Nullable String list) {
-    EnumSet<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
-    if (list != null) {
-      for (String word : list.split(",", -1)) {
-        flags.add(CommandFlag.valueOf(word.toUpperCase(Locale.ROOT)));
-      }
+  private static <E extends Enum<E>> Set<E> words(Class<E> type, @Nullable String list) {
+    EnumSet<E> found = EnumSet.noneOf(type);
+    for (String word : list == null ? new String[0] : list.split(",", -1)) {
+      found.add(Enum.valueOf(type, word.toUpperCase(Locale.ROOT)));
     }
-    return flags;
+    return found;
+  }
+
+  private static Map<String, Integer> secrets(@Nullable String list) {
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    for (String secret : list == null ? new String[0] : list.split(",", -1)) {
+      String[] parts = secret.split(":", -1);
+      counts.put(parts[0], parts.length == 1 ? Integer.MAX_VALUE : Integer.parseInt(parts[1]));
+    }
+    return counts;
   }
 
   private Set<AclCategory> categories(Set<CommandFlag> flags, @Nullable String explicit) {
@@ -156,9 +169,7 @@ final class CommandFile {
         categories.add(ofGroup);
       }
     } else if (!explicit.equals("-")) {
-      for (String word : explicit.split(",", -1)) {
-        categories.add(AclCategory.valueOf(word.toUpperCase(Locale.ROOT)));
-      }
+      categories.addAll(words(AclCategory.class, explicit));
     }
     if (categories.contains(AclCategory.SCRIPTING)) {
       categories.remove(AclCategory.READ); // As in Redis, also for EVAL_RO.

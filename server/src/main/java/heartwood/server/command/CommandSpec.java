@@ -12,7 +12,6 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.report.AuditLog;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,33 +20,6 @@ import org.jspecify.annotations.Nullable;
  * it. Complete when the table is filled, then immutable and thread-safe.
  */
 public final class CommandSpec {
-  /** The groups of commands that run other commands, which may or may not write. */
-  private static final Set<String> CALLERS_OF_OTHERS = Set.of("transactions", "scripting");
-
-  /** What a client with subscriptions can run in RESP2. */
-  private static final Set<String> LISTENING =
-      Set.of(
-          "subscribe",
-          "unsubscribe",
-          "psubscribe",
-          "punsubscribe",
-          "ssubscribe",
-          "sunsubscribe",
-          "ping",
-          "quit",
-          "reset");
-
-  /**
-   * Writes whose cost depends only on the size of the request. Redis' "fast" flag does not
-   * guarantee that: LPOP has it, yet may remove millions of elements. Reads need no such list,
-   * because long reads move to another thread.
-   */
-  private static final Set<String> QUICK_WRITES =
-      Set.of(
-          "set", "setex", "psetex", "setnx", "incr", "incrby", "decr", "decrby", "expire",
-          "pexpire", "hset", "hmset", "hsetnx", "hincrby", "lpush", "rpush", "sadd", "zadd",
-          "zincrby");
-
   private final CommandFacts facts;
   private final CommandAction action;
   private final int onlyKey;
@@ -69,10 +41,9 @@ public final class CommandSpec {
    * @param carried the commands that an internal command carries
    */
   CommandSpec(CommandFacts facts, CommandAction action, @Nullable CarriedCommands carried) {
-    boolean mayCallOthers = CALLERS_OF_OTHERS.contains(facts.group()); // no write flag in Redis
-    if ((action instanceof Write) != facts.flags().contains(CommandFlag.WRITE)
-        && !(action instanceof Family)
-        && !mayCallOthers) {
+    boolean isWrite =
+        facts.flags().contains(CommandFlag.WRITE) || facts.traits().contains(CommandTrait.LOGGED);
+    if ((action instanceof Write) != isWrite && !(action instanceof Family)) {
       throw new IllegalStateException(
           facts.name()
               + " is registered as "
@@ -85,12 +56,7 @@ public final class CommandSpec {
     this.carried = carried;
     this.onlyKey = facts.keySpecs().size() == 1 ? facts.keySpecs().get(0).onlyKey() : -1;
     this.isQuick =
-        action instanceof OnKeyspace
-            && carried == null
-            && !mayCallOthers
-            && (action instanceof Write
-                ? QUICK_WRITES.contains(facts.name())
-                : facts.flags().contains(CommandFlag.FAST));
+        action instanceof OnKeyspace && (isWrite ? has(CommandTrait.QUICK) : has(CommandFlag.FAST));
     this.isOfCluster = facts.group().equals("cluster");
     this.isAudited =
         action instanceof ChangeMembers
@@ -133,17 +99,34 @@ public final class CommandSpec {
    * Whether the command may reply with data from its keys. This includes scripts that also write.
    */
   public boolean mayRead() {
-    return isRead() || facts.group().equals("scripting");
+    return isRead() || has(CommandTrait.RUNS_SCRIPT);
   }
 
   public boolean has(CommandFlag flag) {
     return facts.flags().contains(flag);
   }
 
+  public boolean has(CommandTrait trait) {
+    return facts.traits().contains(trait);
+  }
+
+  /** Whether the reply to a request may be as large as a value. */
+  public boolean returnsData(Request request) {
+    if (!isWrite() || mayRead() || carried != null || has(CommandTrait.RETURNS_DATA)) {
+      return true; // Transactions and scripts may read, too.
+    }
+    String option = facts.dataOption();
+    for (int i = Math.abs(facts.arity()); option != null && i < request.count(); i++) {
+      if (Words.equal(request, i, option)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the command may add data, so it is refused while there is no room for more. */
   public boolean mayAddData() {
-    boolean isScript = isWrite() && facts.group().equals("scripting"); // no denyoom flag in Redis
-    return has(CommandFlag.DENYOOM) || (isScript && !name().equals("script|flush"));
+    return has(CommandFlag.DENYOOM) || has(CommandTrait.ADDS_DATA);
   }
 
   /** What an internal command carries; null for the commands of clients. */
@@ -185,7 +168,7 @@ public final class CommandSpec {
     if (isOfCluster && connection.personality().isProxied()) {
       return "ERR This instance has cluster support disabled";
     }
-    if (connection.state().isOnlyListening() && !LISTENING.contains(name())) {
+    if (connection.state().isOnlyListening() && !has(CommandTrait.WHILE_SUBSCRIBED)) {
       return "ERR Can't execute '"
           + name()
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"

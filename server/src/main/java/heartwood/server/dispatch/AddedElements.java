@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTrait;
 import heartwood.server.command.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,25 +14,10 @@ import java.util.regex.Pattern;
  * Confined to the raft loop.
  */
 final class AddedElements {
-  /** Commands that may add elements to keys that they do not name, or in another database. */
-  private static final Set<String> ADDING_ANYWHERE = Set.of("copy", "move", "swapdb", "rewind");
-
-  /** Commands that add one element for each argument after the key. */
-  private static final Set<String> PUSHES = Set.of("lpush", "rpush");
-
-  /** Commands that add a member for each score among their arguments, unless the member exists. */
-  private static final Set<String> SCORING = Set.of("zadd", "zincrby", "geoadd");
-
   /** The usual form of a score. */
   private static final Pattern SCORE = Pattern.compile("\\d+(\\.\\d+)?");
 
   private static final int MAX_SCORE_BYTES = 24;
-
-  /** Commands after which a stream may have new entries for blocked clients. */
-  private static final Set<String> ADDING_ENTRIES = Set.of("xadd", "xgroup|setid");
-
-  /** Commands that add only to a non-empty list, on which no client is blocked. */
-  private static final Set<String> NEEDING_A_LIST = Set.of("lpushx", "rpushx", "linsert");
 
   /**
    * The data types that have blocking commands. A blocking command can take only elements of its
@@ -44,7 +30,7 @@ final class AddedElements {
   /** The keys at which a command may create a non-empty value. */
   List<WaitedKey> keys(CommandSpec spec, Arguments args, int database) {
     List<WaitedKey> keys = new ArrayList<>();
-    if (NEEDING_A_LIST.contains(spec.name())) {
+    if (spec.has(CommandTrait.EXTENDS_ONLY)) {
       return keys;
     }
     spec.findKeys(args, positions);
@@ -52,9 +38,9 @@ final class AddedElements {
       List<String> flags = positions.spec(i).flags();
       if (flags.contains("insert")
           || flags.contains("OW")
-          || SCORING.contains(spec.name())
-          || ADDING_ENTRIES.contains(spec.name())
-          || isScript(spec)) {
+          || spec.has(CommandTrait.ADDS_SCORES)
+          || spec.has(CommandTrait.ADDS_ENTRIES)
+          || spec.has(CommandTrait.RUNS_SCRIPT)) {
         keys.add(WaitedKey.at(positions.position(i), args, database));
       }
     }
@@ -73,10 +59,10 @@ final class AddedElements {
 
   /** How many elements a command adds, unless its key has another type. */
   static int most(CommandSpec spec, Arguments args) {
-    if (isPush(spec)) {
+    if (spec.has(CommandTrait.PUSHES)) {
       return args.count() - 2;
     }
-    return SCORING.contains(spec.name()) ? (args.count() - 2) / 2 : 1;
+    return spec.has(CommandTrait.ADDS_SCORES) ? (args.count() - 2) / 2 : 1;
   }
 
   /**
@@ -84,33 +70,19 @@ final class AddedElements {
    * client.
    */
   static boolean isSure(CommandSpec spec, Arguments args) {
-    return isPush(spec) || setsOneScore(spec, args);
-  }
-
-  private static boolean isPush(CommandSpec spec) {
-    return PUSHES.contains(spec.name());
+    return spec.has(CommandTrait.PUSHES) || setsOneScore(spec, args);
   }
 
   private static boolean setsOneScore(CommandSpec spec, Arguments args) {
-    return SCORING.contains(spec.name())
+    return spec.has(CommandTrait.ADDS_SCORES)
         && args.count() == 4
         && args.length(2) <= MAX_SCORE_BYTES
         && SCORE.matcher(args.text(2)).matches();
   }
 
-  /** Whether a command may also add elements to keys that it does not name. */
-  static boolean isAnywhere(CommandSpec spec) {
-    return ADDING_ANYWHERE.contains(spec.name()) || isScript(spec);
-  }
-
   /** Whether a blocking command may take what another command adds. */
   static boolean mayTake(CommandSpec blocking, CommandSpec adding) {
-    String group = adding.facts().group();
-    String added = group.equals("geo") ? "sorted-set" : group;
+    String added = adding.has(CommandTrait.ADDS_SCORES) ? "sorted-set" : adding.facts().group();
     return !GROUPS_WITH_CLIENTS.contains(added) || blocking.facts().group().equals(added);
-  }
-
-  private static boolean isScript(CommandSpec spec) {
-    return spec.facts().group().equals("scripting");
   }
 }

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.CommandTrait;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.transaction.QueuedCommand;
@@ -78,7 +79,7 @@ final class ExecPath {
       if (command.isOnKeyspace()) {
         command.database(database);
         tracking.beforeRead(client, spec, command.arguments());
-      } else if (spec.name().equals("select")) {
+      } else if (spec.has(CommandTrait.SELECTS_DATABASE)) {
         database = selected(command.arguments(), database);
       }
       // PUBLISH is not a write, but here its message is delivered through the log.

@@ -17,6 +17,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandFlag;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.CommandTrait;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Moment;
@@ -26,7 +27,6 @@ import heartwood.server.command.WaitCommand;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandMeter;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +46,6 @@ public final class LoopDispatcher {
 
   /** A client with this many unanswered bytes is not read from until all are answered. */
   private static final int MAX_UNANSWERED_BYTES = 1 << 20;
-
-  /** These run at once, and drop the transaction that their client has begun. */
-  private static final Set<String> ENDS_OF_TRANSACTIONS = Set.of("reset", "quit");
 
   /** What the dispatcher did with a command. */
   public enum Outcome {
@@ -163,7 +160,7 @@ public final class LoopDispatcher {
       return refuseForVersion(client, spec, request);
     }
     client.onCommand(spec);
-    if (ENDS_OF_TRANSACTIONS.contains(spec.name())) {
+    if (spec.has(CommandTrait.ENDS_TRANSACTION)) {
       transactions.end(client);
     } else if (spec.action() instanceof InTransaction || transaction.isOpen()) {
       return transactions.take(client, spec, request);
@@ -435,7 +432,7 @@ public final class LoopDispatcher {
    */
   private boolean enterPaced(
       DispatchedClient client, Lane lane, CommandSpec spec, Request request) {
-    boolean hasData = ReplyPace.hasData(spec, request);
+    boolean hasData = spec.returnsData(request);
     if ((hasData && !client.pace().allowsAnother()) || !client.canEnter(lane)) {
       return false;
     }

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTrait;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class RefusedMulti {
    * @param spec the command that the request calls; null if there is none
    */
   @Nullable String replyTo(Request request, @Nullable CommandSpec spec) {
-    if (spec != null && (spec.name().equals("reset") || spec.name().equals("quit"))) {
+    if (spec != null && spec.has(CommandTrait.ENDS_TRANSACTION)) {
       return null;
     }
     if (isWord(request, "exec")) {

@@ -1,9 +1,6 @@
 package heartwood.server.dispatch;
 
-import heartwood.resp.Request;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.config.MemoryBounds;
-import java.util.Set;
 
 /**
  * Limits how many commands of one client may be unanswered at a time if their replies carry data
@@ -18,50 +15,8 @@ final class ReplyPace {
   private static final int FIRST_ALLOWED = 4;
   private static final int MAX_ALLOWED = 1024;
 
-  private static final Set<String> WRITES_WITH_DATA =
-      Set.of(
-          "getset",
-          "getdel",
-          "getex",
-          "hgetdel",
-          "hgetex",
-          "lpop",
-          "rpop",
-          "lmpop",
-          "lmove",
-          "rpoplpush",
-          "spop",
-          "zpopmin",
-          "zpopmax",
-          "zmpop",
-          "xreadgroup",
-          "xclaim",
-          "xautoclaim");
-
   private int allowed = FIRST_ALLOWED;
   private int onTheirWay;
-
-  /** Whether the reply to a request may be as large as a value. */
-  static boolean hasData(CommandSpec spec, Request request) {
-    if (!spec.isWrite() || spec.mayRead() || spec.carried() != null) {
-      return true; // Transactions and scripts may read, too.
-    }
-    return WRITES_WITH_DATA.contains(spec.name())
-        || (request.count() > 3 && spec.name().equals("set") && hasWordGet(request));
-  }
-
-  /** Whether a SET has the GET option, in any position and ignoring case. */
-  private static boolean hasWordGet(Request request) {
-    for (int i = 3; i < request.count(); i++) {
-      if (request.length(i) == 3
-          && (request.byteAt(i, 0) | 0x20) == 'g'
-          && (request.byteAt(i, 1) | 0x20) == 'e'
-          && (request.byteAt(i, 2) | 0x20) == 't') {
-        return true;
-      }
-    }
-    return false;
-  }
 
   boolean allowsAnother() {
     return onTheirWay < allowed;

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTrait;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
@@ -28,7 +29,7 @@ final class SlicedPath {
   }
 
   boolean takes(CommandSpec spec) {
-    return spec.id() == SlicedRewind.REWIND
+    return spec.has(CommandTrait.SLICED)
         && ways.applied().clusterVersion() >= SlicedRewind.CLUSTER_VERSION;
   }
 

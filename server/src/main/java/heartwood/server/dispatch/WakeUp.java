@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTrait;
 import heartwood.server.replication.BlockedTry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
@@ -123,7 +124,7 @@ final class WakeUp {
         unsure.add(key);
       }
     }
-    mayAddAnywhere |= AddedElements.isAnywhere(spec);
+    mayAddAnywhere |= spec.has(CommandTrait.ADDS_ANYWHERE);
     if (isGroupWaiting) {
       unsure.addAll(added.allKeys(spec, arguments, database)); // The group may be gone.
     }

@@ -2,6 +2,7 @@ package heartwood.server.net;
 
 import heartwood.resp.netty.FrameLimits;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTrait;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Personality;
 import heartwood.server.command.node.ClientRegistry;
@@ -36,9 +37,6 @@ import org.jspecify.annotations.Nullable;
 final class ClientServer implements ClientRegistry {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
-
-  /** The commands with which client libraries begin. redis-cli sends neither by default. */
-  private static final Set<String> HANDSHAKES = Set.of("hello", "client|setinfo");
 
   private final Sockets sockets;
   private final EventLoopGroup loops;
@@ -103,7 +101,7 @@ final class ClientServer implements ClientRegistry {
    * if it cannot connect to this one. A reply that names no master is not enough.
    */
   boolean turnsAway(CommandSpec spec) {
-    return isRefusingHandshakes && HANDSHAKES.contains(spec.name());
+    return isRefusingHandshakes && spec.has(CommandTrait.HANDSHAKE);
   }
 
   /** See {@link NodeNetwork#disconnectPlainClients}. */

@@ -27,7 +27,6 @@ class ReplyPaceTest {
     DataCommands.register(table);
     Arguments request = Arguments.of(command.split(" "));
 
-    assertThat(ReplyPace.hasData(requireNonNull(table.lookup(request)), request))
-        .isEqualTo(isPaced);
+    assertThat(requireNonNull(table.lookup(request)).returnsData(request)).isEqualTo(isPaced);
   }
 }
