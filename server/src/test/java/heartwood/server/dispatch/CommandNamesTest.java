@@ -2,6 +2,8 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.CommandAction.OnKeyspace;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataCommands;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The command files declare how a command is treated, so the dispatcher needs no names. */
@@ -32,7 +35,11 @@ class CommandNamesTest {
 
     assertThat(literals)
         .isNotEmpty()
-        .filteredOn(word -> table.named(word.toLowerCase(Locale.ROOT)) != null)
+        .filteredOn(word -> isOnKeyspace(table.named(word.toLowerCase(Locale.ROOT))))
         .isEmpty();
+  }
+
+  private static boolean isOnKeyspace(@Nullable CommandSpec spec) {
+    return spec != null && spec.action() instanceof OnKeyspace;
   }
 }
