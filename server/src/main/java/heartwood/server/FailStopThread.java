@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe.
  */
-final class FailStopThread extends TurnThread {
+final class FailStopThread extends SerialThread {
   private static final long SLOW_NANOS = 500_000;
 
   private final Consumer<Throwable> onFailure;

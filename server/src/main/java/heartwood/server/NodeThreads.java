@@ -1,7 +1,7 @@
 package heartwood.server;
 
 import heartwood.server.command.script.ScriptThread;
-import heartwood.server.net.Sockets;
+import heartwood.server.net.socket.Sockets;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.Executor;
@@ -51,7 +51,7 @@ record NodeThreads(
     return new NodeThreads(
         raft,
         clientLoops == 0 ? raft : sockets.group(name + "-clients", clientLoops),
-        new TurnThread(task -> daemon(task, name + "-log"), SLOW_SYNC_NANOS),
+        new SerialThread(task -> daemon(task, name + "-log"), SLOW_SYNC_NANOS),
         new FailStopThread(task -> forScripts(task, name + "-apply"), onApplyFailure),
         single(name + "-snapshot"),
         single(name + "-log-reads"),

@@ -5,19 +5,19 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.node.NodeCommands;
-import heartwood.server.command.node.NodePorts;
+import heartwood.server.command.node.NodeServices;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.net.ClientService;
-import heartwood.server.net.News;
 import heartwood.server.net.NodeNetwork;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.pubsub.Message;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
-import heartwood.server.status.Isolation;
+import heartwood.server.status.IsolationDetector;
 import heartwood.server.status.MasterChoice;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +35,16 @@ final class SentinelService {
 
   private final LiveConfig config;
   private final MasterChoice choice;
-  private final Isolation isolation;
+  private final IsolationDetector isolation;
   private final NodeNetwork network;
-  private final ClientService service = new ClientService(CommandTable.ofSentinel(), new Hub());
+  private final ClientService service =
+      new ClientService(CommandTable.ofSentinel(), new SubscriberRegistry());
 
   /** The master that subscribers currently know, or null until one is chosen. */
   private @Nullable Member told;
 
   SentinelService(
-      LiveConfig config, MasterChoice choice, Isolation isolation, NodeNetwork network) {
+      LiveConfig config, MasterChoice choice, IsolationDetector isolation, NodeNetwork network) {
     this.config = config;
     this.choice = choice;
     this.isolation = isolation;
@@ -57,18 +58,18 @@ final class SentinelService {
   /**
    * @param node the node's services, with the client registry of the sentinel port
    */
-  void register(NodePorts node) {
+  void register(NodeServices node) {
     PubSubCommands.registerSubscribing(service.commands(), service.hub());
     NodeCommands.registerAtSentinel(service.commands(), node, choice);
   }
 
   /** To be called once a tick. */
   void tick(Configuration configuration, Leadership present) {
-    Isolation.Disconnect which = isolation.tick(present);
+    IsolationDetector.Disconnect which = isolation.tick(present);
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
     if (choice.look(configuration)) {
-      network.tellNews();
+      network.sendGossip();
     }
     NodeId node = choice.node();
     Member master = node == null ? null : configuration.member(node);
@@ -81,14 +82,14 @@ final class SentinelService {
   }
 
   /** Without Sentinel ports, clients have nowhere else to go, so they keep their connections. */
-  private void maybeDisconnect(Isolation.Disconnect which) {
-    if (which == Isolation.Disconnect.NONE || !choice.hasSentinels()) {
+  private void maybeDisconnect(IsolationDetector.Disconnect which) {
+    if (which == IsolationDetector.Disconnect.NONE || !choice.hasSentinels()) {
       return;
     }
-    if (which == Isolation.Disconnect.ALL) {
+    if (which == IsolationDetector.Disconnect.ALL) {
       logger.warn("no leader is reachable: disconnecting plain and Sentinel clients");
     }
-    network.disconnectPlainClients(which == Isolation.Disconnect.ALL);
+    network.disconnectPlainClients(which == IsolationDetector.Disconnect.ALL);
   }
 
   private void announceSwitch(Member from, Member to) {
@@ -107,10 +108,10 @@ final class SentinelService {
    * Handles a peer's news. A leader that runs an earlier release names no master, so it is treated
    * as the master itself.
    */
-  void heard(NodeId from, News news) {
-    NamedMaster master = news.master();
-    FailedMembers failed = news.failed();
-    choice.heardPorts(from, new MasterChoice.Ports(news.sentinelPort(), news.replicaPort()));
+  void heard(NodeId from, PeerGossip gossip) {
+    NamedMaster master = gossip.master();
+    FailedMembers failed = gossip.failed();
+    choice.heardPorts(from, new MasterChoice.Ports(gossip.sentinelPort(), gossip.replicaPort()));
     if (failed != null) {
       isolation.heard(failed);
     }

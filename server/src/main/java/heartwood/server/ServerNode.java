@@ -12,11 +12,12 @@ import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadCounters;
 import heartwood.server.admin.AdminServer;
+import heartwood.server.auth.PasswordSharing;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.node.NodeCommands;
 import heartwood.server.command.node.NodeIdentity;
-import heartwood.server.command.node.NodePorts;
+import heartwood.server.command.node.NodeServices;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
 import heartwood.server.config.ClusterVersion;
@@ -32,28 +33,28 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.StateScrub;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.dispatch.DataRoom;
 import heartwood.server.dispatch.EngineThreads;
+import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.fault.Faults;
-import heartwood.server.net.News;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.Outboxes;
 import heartwood.server.net.ProxyCaller;
-import heartwood.server.net.Sockets;
 import heartwood.server.net.TrafficCounters;
+import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.net.socket.Sockets;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.SlowLog;
-import heartwood.server.status.ClusterPicture;
-import heartwood.server.status.Isolation;
+import heartwood.server.status.ClusterState;
+import heartwood.server.status.IsolationDetector;
 import heartwood.server.status.ListenerCounts;
 import heartwood.server.status.MasterChoice;
 import heartwood.server.status.NodeCounters;
 import heartwood.server.status.NodeProbe;
-import heartwood.server.status.NodeWatch;
 import heartwood.server.status.OwnAddress;
 import heartwood.server.status.PeerContacts;
+import heartwood.server.status.StatusCollector;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import java.nio.file.Path;
@@ -103,13 +104,13 @@ public final class ServerNode implements AutoCloseable {
   private final DiskSpace diskSpace;
   private final CommandEngine engine;
   private final RaftNode node;
-  private final HandOver handOver;
+  private final LeadershipTransfer handOver;
   private final PeerContacts contacts;
-  private final ClusterPicture picture;
+  private final ClusterState clusterState;
   private final StateScrub scrub;
   private final NodeCounters counters;
   private final NodeNetwork network;
-  private final KeyEventFeed keyEvents;
+  private final NotificationFeed keyEvents;
   private final MasterChoice masterChoice;
   private final SentinelService sentinel;
   private final AdminServer admin;
@@ -193,7 +194,7 @@ public final class ServerNode implements AutoCloseable {
   /** Only the peer port needs the name. */
   private static void awaitOwnName(ServerConfig config, String host, int peerPort) {
     if (peerPort != 0 || config.get(Directives.CLUSTER_PORT) != 0) {
-      OwnName.await(host);
+      HostNameWait.await(host);
     }
   }
 
@@ -234,7 +235,7 @@ public final class ServerNode implements AutoCloseable {
             data.directory(),
             clock::millis,
             this::otherMembers,
-            () -> raftLoop.execute(this::tellNews));
+            () -> raftLoop.execute(this::sendGossip));
     SlowLog slowLog = new SlowLog(this.config, clock);
     CommandMeter meter = new CommandMeter(slowLog);
     TrafficCounters traffic = new TrafficCounters();
@@ -249,7 +250,7 @@ public final class ServerNode implements AutoCloseable {
             nodeClock,
             new EngineThreads(raftLoop, threads.apply(), threads.readers()),
             NodeSettings.dispatch(config, this::leaderWaitMillis),
-            new DataRoom(diskSpace::refusal, diskSpace::isTight),
+            new FreeSpace(diskSpace::refusal, diskSpace::isTight),
             seed,
             this::onStateFailure);
     ReplicatedKeyspace state = engine.state();
@@ -275,15 +276,15 @@ public final class ServerNode implements AutoCloseable {
             data.snapshots(state, this::onStateFailure),
             probe.state(state),
             data.configuration(),
-            probe.transport(network.transport(this::onUnreachable, () -> news(clock))),
+            probe.transport(network.transport(this::onUnreachable, () -> gossip(clock))),
             new NodeExecutors(
                 raftLoop, threads.log(), threads.apply(), threads.snapshot(), threads.logReads()),
             new Listener(),
             NodeSettings.lease(config, nodeClock));
     engine.attachTo(node);
-    handOver = new HandOver(self, node, engine.leadership(), raftLoop);
-    picture =
-        new ClusterPicture(
+    handOver = new LeadershipTransfer(self, node, engine.leadership(), raftLoop);
+    clusterState =
+        new ClusterState(
             data.identity().clusterId(),
             selfMember,
             new OwnAddress(config.current(), this::port, this::proxyPort),
@@ -307,7 +308,10 @@ public final class ServerNode implements AutoCloseable {
             config.get(Directives.ELECTION_TIMEOUT_MS));
     sentinel =
         new SentinelService(
-            this.config, masterChoice, new Isolation(self, this::isolationGraceTicks), network);
+            this.config,
+            masterChoice,
+            new IsolationDetector(self, this::isolationGraceTicks),
+            network);
     scrub =
         new StateScrub(
             self.toString(),
@@ -344,19 +348,19 @@ public final class ServerNode implements AutoCloseable {
         peer -> node.core().configuration().isMember(peer),
         this::onPart,
         this::onMessage,
-        this::onNews);
+        this::onGossip);
     PubSubCommands.register(table, engine.exchange().hub());
     TrackingCommands.register(table, engine.copies(), network.clients());
-    keyEvents = new KeyEventFeed(engine, node, this.config);
-    NodePorts ports =
-        new NodePorts(
+    keyEvents = new NotificationFeed(engine, node, this.config);
+    NodeServices ports =
+        new NodeServices(
             new NodeIdentity(
-                ClusterPicture.redisId(data.identity().clusterId(), self.toString()),
-                ClusterPicture.redisId(data.identity().clusterId(), "shard"),
+                ClusterState.redisId(data.identity().clusterId(), self.toString()),
+                ClusterState.redisId(data.identity().clusterId(), "shard"),
                 UUID.randomUUID().toString().replace("-", "") + "00000000",
                 VERSION,
                 clock.millis()),
-            picture,
+            clusterState,
             counters,
             network.clients(),
             this.config,
@@ -368,14 +372,14 @@ public final class ServerNode implements AutoCloseable {
     faults =
         new Faults(
             config.get(Directives.DEV), self.toString(), network.faults(), this::askForVotes);
-    NodeWatch watch =
-        new NodeWatch(
+    StatusCollector watch =
+        new StatusCollector(
             config.get(Directives.CLUSTER_ID),
             VERSION,
             self,
             node,
             data.log(),
-            picture,
+            clusterState,
             counters,
             engine.leadership(),
             contacts,
@@ -392,7 +396,7 @@ public final class ServerNode implements AutoCloseable {
             config.current(),
             sockets,
             watch,
-            picture,
+            clusterState,
             counters,
             faults,
             new ProxyCaller(sockets, config.current(), network::plainPort));
@@ -507,32 +511,32 @@ public final class ServerNode implements AutoCloseable {
     engine.onPeerHeard();
   }
 
-  private News news(Clock clock) {
-    return new News(
+  private PeerGossip gossip(Clock clock) {
+    return new PeerGossip(
         clock.millis(),
         password.told(),
         config.get(Directives.CLUSTER_VERSION_MAX),
-        picture.failedMembers(),
+        clusterState.failedMembers(),
         network.sentinelPort(),
         masterChoice.told(),
         NodeSettings.maxBudgetBytes(config.current()),
         network.replicaPort());
   }
 
-  private void onNews(NodeId from, News news) {
-    engine.onNews(from, news.clockMillis(), news.clusterVersion(), news.budgetBytes());
-    sentinel.heard(from, news);
-    if (news.failed() != null) {
-      picture.heard(news.failed());
+  private void onGossip(NodeId from, PeerGossip gossip) {
+    engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
+    sentinel.heard(from, gossip);
+    if (gossip.failed() != null) {
+      clusterState.heard(gossip.failed());
     }
-    PasswordChange change = news.password();
+    PasswordChange change = gossip.password();
     if (change != null) {
       password.heard(from, change);
     }
   }
 
-  private void tellNews() {
-    network.tellNews();
+  private void sendGossip() {
+    network.sendGossip();
   }
 
   private Set<NodeId> otherMembers() {
@@ -773,11 +777,11 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void onRoleChanged(Role role, long term, @Nullable NodeId leaderId) {
       if (role == Role.CANDIDATE) {
-        picture.onElection();
+        clusterState.onElection();
       }
       Member leader = leaderId == null ? null : node.core().configuration().member(leaderId);
       if (leader != null && !leader.equals(engine.leadership().present().lastLeader())) {
-        picture.onLeaderChange();
+        clusterState.onLeaderChange();
       }
       engine.onRoleChanged(role, term, leaderId);
     }

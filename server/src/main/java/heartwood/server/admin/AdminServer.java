@@ -5,7 +5,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.fault.Faults;
 import heartwood.server.net.ProxyCaller;
-import heartwood.server.net.Sockets;
+import heartwood.server.net.socket.Sockets;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;

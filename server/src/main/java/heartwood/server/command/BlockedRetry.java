@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandAction.Write;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.WrongTypeException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,8 @@
 package heartwood.server.command;
 
+import heartwood.server.command.spec.CommandDescription;
+import heartwood.server.command.spec.CommandFile;
+import heartwood.server.command.spec.SyntaxText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +21,7 @@ public final class CommandReference {
     for (String group : groups) {
       text.append("### ").append(title(group)).append("\n\n");
       text.append("| command | what it does |\n|---|---|\n");
-      for (CommandFacts command : CommandFile.read(group)) {
+      for (CommandDescription command : CommandFile.read(group)) {
         appendRow(command, text);
       }
       text.append('\n');
@@ -26,7 +29,7 @@ public final class CommandReference {
     return text.toString();
   }
 
-  private static void appendRow(CommandFacts command, StringBuilder text) {
+  private static void appendRow(CommandDescription command, StringBuilder text) {
     String name = command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
     String syntax = SyntaxText.of(command.arguments());
     String call = syntax.isEmpty() ? name : name + " " + syntax;

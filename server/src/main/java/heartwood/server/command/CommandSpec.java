@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import heartwood.server.command.spec.AsciiWords;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandAction.ChangeMembers;
@@ -9,6 +11,10 @@ import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.CommandDescription;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.report.AuditLog;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * it. Complete when the table is filled, then immutable and thread-safe.
  */
 public final class CommandSpec {
-  private final CommandFacts facts;
+  private final CommandDescription facts;
   private final CommandAction action;
   private final int onlyKey;
   private final boolean isOfCluster;
@@ -33,14 +39,14 @@ public final class CommandSpec {
   /** Runs in place of this command if a request names no key to write. */
   private @Nullable CommandSpec reader;
 
-  CommandSpec(CommandFacts facts, CommandAction action) {
+  CommandSpec(CommandDescription facts, CommandAction action) {
     this(facts, action, null);
   }
 
   /**
    * @param carried the commands that an internal command carries
    */
-  CommandSpec(CommandFacts facts, CommandAction action, @Nullable CarriedCommands carried) {
+  CommandSpec(CommandDescription facts, CommandAction action, @Nullable CarriedCommands carried) {
     boolean isWrite =
         facts.flags().contains(CommandFlag.WRITE) || facts.traits().contains(CommandTrait.LOGGED);
     if ((action instanceof Write) != isWrite && !(action instanceof Family)) {
@@ -117,7 +123,7 @@ public final class CommandSpec {
     }
     String option = facts.dataOption();
     for (int i = Math.abs(facts.arity()); option != null && i < request.count(); i++) {
-      if (Words.equal(request, i, option)) {
+      if (AsciiWords.equal(request, i, option)) {
         return true;
       }
     }
@@ -165,7 +171,7 @@ public final class CommandSpec {
     if (!connection.state().isAuthenticated() && !has(CommandFlag.NO_AUTH)) {
       return "NOAUTH Authentication required.";
     }
-    if (isOfCluster && connection.personality().isProxied()) {
+    if (isOfCluster && connection.portKind().isProxied()) {
       return "ERR This instance has cluster support disabled";
     }
     if (connection.state().isOnlyListening() && !has(CommandTrait.WHILE_SUBSCRIBED)) {
@@ -202,7 +208,7 @@ public final class CommandSpec {
   public boolean findKeys(Request request, KeyPositions keys) {
     keys.clear();
     if (action instanceof ReadPast past) {
-      return PastRead.findKeys(past.commands(), request, keys);
+      return HistoryRead.findKeys(past.commands(), request, keys);
     }
     boolean valid = true;
     for (int i = 0; i < facts.keySpecs().size(); i++) {
@@ -246,7 +252,7 @@ public final class CommandSpec {
     }
   }
 
-  public CommandFacts facts() {
+  public CommandDescription facts() {
     return facts;
   }
 

@@ -10,6 +10,10 @@ import heartwood.server.command.CommandAction.OnConnection;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
+import heartwood.server.command.spec.AsciiWords;
+import heartwood.server.command.spec.CommandDescription;
+import heartwood.server.command.spec.CommandFile;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.KeyEventFlags;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,10 +64,10 @@ public final class CommandTable {
           "history",
           "raft");
 
-  /** The commands that only a {@link Personality#SENTINEL} has. */
+  /** The commands that only a {@link PortKind#SENTINEL} has. */
   static final String SENTINEL_GROUP = "sentinel";
 
-  /** The groups that contain commands available on a {@link Personality#SENTINEL} port. */
+  /** The groups that contain commands available on a {@link PortKind#SENTINEL} port. */
   private static final List<String> GROUPS_AT_SENTINEL =
       List.of("connection", "pubsub", "server", SENTINEL_GROUP);
 
@@ -73,7 +77,7 @@ public final class CommandTable {
   private static final int MAX_SHOWN_BYTES = 128;
   private static final int ROOM_FOR_INTERNAL_IDS = 100;
 
-  private final Map<String, CommandFacts> facts = new HashMap<>();
+  private final Map<String, CommandDescription> facts = new HashMap<>();
   private final TreeMap<String, CommandSpec> commands = new TreeMap<>();
   private final WordIndex index = new WordIndex();
   private final CommandSpec[] byId;
@@ -91,7 +95,7 @@ public final class CommandTable {
   private CommandTable(List<String> groups) {
     int maxId = 0;
     for (String group : groups) {
-      for (CommandFacts command : CommandFile.read(group)) {
+      for (CommandDescription command : CommandFile.read(group)) {
         if (facts.put(command.name(), command) != null) {
           throw new IllegalStateException(command.name() + ": described twice");
         }
@@ -202,7 +206,7 @@ public final class CommandTable {
       Set<CommandFlag> flags,
       CommandAction action,
       CarriedCommands carried) {
-    CommandFacts facts = CommandFacts.internal(id, clusterVersion, name, flags);
+    CommandDescription facts = CommandDescription.internal(id, clusterVersion, name, flags);
     byId[id] = new CommandSpec(facts, action, carried);
   }
 
@@ -245,7 +249,7 @@ public final class CommandTable {
     if (subcommand == null || subcommand != named("config|set") || request.count() != 4) {
       return subcommand;
     }
-    if (Words.equal(request, 2, KeyEventFlags.NAME)) {
+    if (AsciiWords.equal(request, 2, KeyEventFlags.NAME)) {
       return requireId(SET_KEY_EVENTS);
     }
     return HistorySettingsText.isConfigSet(request) ? named("timeline|set") : subcommand;
@@ -318,12 +322,12 @@ public final class CommandTable {
    * Finds a command by its name in lower case. A subcommand's name is {@code container|subcommand}.
    */
   public @Nullable CommandSpec named(String name) {
-    CommandFacts described = facts.get(name);
+    CommandDescription described = facts.get(name);
     return described == null ? null : byId[described.id()];
   }
 
-  private CommandFacts described(String name) {
-    CommandFacts described = facts.get(name);
+  private CommandDescription described(String name) {
+    CommandDescription described = facts.get(name);
     if (described == null) {
       throw new IllegalStateException(name + ": no command file describes it");
     }

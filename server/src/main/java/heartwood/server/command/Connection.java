@@ -24,7 +24,7 @@ public interface Connection extends Caller {
   String localAddress();
 
   /** Any thread. */
-  Personality personality();
+  PortKind portKind();
 
   /** Any thread. */
   boolean isTls();

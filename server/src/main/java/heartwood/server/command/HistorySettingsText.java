@@ -3,6 +3,7 @@ package heartwood.server.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.resp.Request;
+import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.keyspace.HistorySettings;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +30,8 @@ public final class HistorySettingsText {
 
   /** Whether a CONFIG SET request sets exactly one setting, and it is one of these. */
   static boolean isConfigSet(Request request) {
-    return request.count() == 4 && NAMES.stream().anyMatch(name -> Words.equal(request, 2, name));
+    return request.count() == 4
+        && NAMES.stream().anyMatch(name -> AsciiWords.equal(request, 2, name));
   }
 
   /**

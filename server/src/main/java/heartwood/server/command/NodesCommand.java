@@ -1,8 +1,8 @@
 package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.pubsub.Question;
-import heartwood.server.pubsub.Tally;
+import heartwood.server.pubsub.PubSubRequest;
+import heartwood.server.pubsub.SubscriberCounts;
 import java.util.function.BiConsumer;
 
 /**
@@ -16,7 +16,7 @@ public interface NodesCommand {
    *
    * @param reply gets the sum of all answers
    */
-  record Asked(Question question, BiConsumer<Tally, ReplySink> reply) {}
+  record Asked(PubSubRequest question, BiConsumer<SubscriberCounts, ReplySink> reply) {}
 
   Asked ask(Arguments args);
 }

@@ -1,6 +1,7 @@
 package heartwood.server.command;
 
 import heartwood.resp.Request;
+import heartwood.server.command.spec.AsciiWords;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class WordIndex {
     if (4 * (count + 1) > words.length) {
       grow();
     }
-    int slot = Words.hash(word) & (words.length - 1);
+    int slot = AsciiWords.hash(word) & (words.length - 1);
     while (specs[slot] != null) {
       slot = (slot + 1) & (words.length - 1);
     }
@@ -28,9 +29,9 @@ final class WordIndex {
   }
 
   @Nullable CommandSpec find(Request request, int argument) {
-    int slot = Words.hash(request, argument) & (words.length - 1);
+    int slot = AsciiWords.hash(request, argument) & (words.length - 1);
     while (specs[slot] != null) {
-      if (Words.equal(request, argument, words[slot])) {
+      if (AsciiWords.equal(request, argument, words[slot])) {
         return specs[slot];
       }
       slot = (slot + 1) & (words.length - 1);

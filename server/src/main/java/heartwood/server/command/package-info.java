@@ -18,9 +18,8 @@
  * family, and register it there. Begin with {@code CommandTable}, then read {@code
  * command.data.HashCommands} beside {@code hash.commands}.
  *
- * <p>A node has three {@link heartwood.server.command.Personality personalities}, one for each
- * port: a member of a Redis Cluster of one shard, a plain master that knows no cluster, and a
- * Sentinel.
+ * <p>A node has three {@link heartwood.server.command.PortKind personalities}, one for each port: a
+ * member of a Redis Cluster of one shard, a plain master that knows no cluster, and a Sentinel.
  *
  * <p>This package and those below do not depend on Raft, Netty or LMDB. Commands never block.
  */

@@ -13,7 +13,7 @@ import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.dispatch.MembershipDesk;
+import heartwood.server.dispatch.MembershipRequests;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.storage.Applied;
 import heartwood.storage.DirectoryLock;
@@ -172,7 +172,7 @@ public final class NodeData {
   /** The address of this node in the configuration, or null. */
   public static @Nullable Member addressOf(ServerConfig config) {
     MemberAddress told = ListenAddress.own(config);
-    return told == null ? null : MembershipDesk.member(told);
+    return told == null ? null : MembershipRequests.member(told);
   }
 
   private static NodeData reopenMarked(ServerConfig config, Path directory) {
@@ -392,7 +392,7 @@ public final class NodeData {
     }
     List<Member> members = new ArrayList<>();
     for (MemberAddress address : addresses) {
-      members.add(MembershipDesk.member(address));
+      members.add(MembershipRequests.member(address));
     }
     return Configuration.of(members);
   }
@@ -462,7 +462,7 @@ public final class NodeData {
     Member self = self(config);
     return hasPlaceholder(config, self)
         ? config
-        : ListenAddress.complete(config, MembershipDesk.address(self));
+        : ListenAddress.complete(config, MembershipRequests.address(self));
   }
 
   /**

@@ -6,11 +6,11 @@ package heartwood.server.directory;
 public final class UnusableDirectoryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  UnusableDirectoryException(String message) {
+  public UnusableDirectoryException(String message) {
     super(message);
   }
 
-  UnusableDirectoryException(String message, Throwable cause) {
+  public UnusableDirectoryException(String message, Throwable cause) {
     super(message, cause);
   }
 }

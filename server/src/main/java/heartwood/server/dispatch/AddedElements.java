@@ -2,8 +2,8 @@ package heartwood.server.dispatch;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTrait;
-import heartwood.server.command.KeyPositions;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.command.spec.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

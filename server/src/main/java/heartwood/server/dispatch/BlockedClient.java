@@ -4,9 +4,9 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.replication.BlockedTry;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.ScheduledRetry;
 import heartwood.server.replication.WaitTicket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client in a blocking command that takes elements, such as BLPOP. Confined to the raft loop,
- * except where {@link BlockedTry} says otherwise.
+ * except where {@link ScheduledRetry} says otherwise.
  */
-final class BlockedClient implements BlockedTry {
+final class BlockedClient implements ScheduledRetry {
   /** How a wait ends without an element. */
   enum Ending {
     TIMEOUT,
@@ -111,8 +111,8 @@ final class BlockedClient implements BlockedTry {
     return TRY_HEAD_BYTES + batch.writeLength();
   }
 
-  Ask ask() {
-    return new Ask(client(), batch.version(0), batch.isSilent(0));
+  RaftLoopRequest ask() {
+    return new RaftLoopRequest(client(), batch.version(0), batch.isSilent(0));
   }
 
   @Override

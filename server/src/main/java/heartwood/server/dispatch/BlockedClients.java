@@ -66,7 +66,7 @@ final class BlockedClients {
   private final NodeClock clock;
   private final Executor raftLoop;
   private final Executor apply;
-  private final OperationEnds ends;
+  private final BatchCompletion ends;
   private final WritePath writes;
   private final ReplicatedKeyspace state;
   private final CommandSpec retrySpec;
@@ -77,7 +77,7 @@ final class BlockedClients {
   private final Map<DispatchedClient, BlockedClient> clients =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
-  private final WaitingLines lines = new WaitingLines();
+  private final WaitQueues lines = new WaitQueues();
 
   /** Clients that will be checked in this turn of the loop. */
   private final List<BlockedClient> unchecked = new ArrayList<>();
@@ -98,7 +98,7 @@ final class BlockedClients {
       NodeClock clock,
       Executor raftLoop,
       Executor apply,
-      OperationEnds ends,
+      BatchCompletion ends,
       WritePath writes,
       ReplicatedKeyspace state,
       CommandTable table) {
@@ -272,7 +272,7 @@ final class BlockedClients {
 
   /** The most bytes that {@link #triesFor} may add to an entry. */
   int maxTryBytes() {
-    return clients.isEmpty() ? 0 : WakeUp.MAX_TRY_BYTES + longestTryBytes;
+    return clients.isEmpty() ? 0 : RetryPlanner.MAX_TRY_BYTES + longestTryBytes;
   }
 
   /**
@@ -291,7 +291,7 @@ final class BlockedClients {
     if (clients.isEmpty() && readers.count() == 0) {
       return List.of();
     }
-    WakeUp wakeUp = new WakeUp(lines, readers, added, groupClientCount > 0);
+    RetryPlanner wakeUp = new RetryPlanner(lines, readers, added, groupClientCount > 0);
     for (BlockedClient next : List.copyOf(due)) {
       if (!next.isInEntry && next.client().isGone()) {
         drop(next);

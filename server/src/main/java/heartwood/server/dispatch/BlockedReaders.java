@@ -38,7 +38,7 @@ final class BlockedReaders {
   private final NodeClock clock;
   private final Executor raftLoop;
   private final Executor apply;
-  private final OperationEnds ends;
+  private final BatchCompletion ends;
   private final WritePath writes;
   private final ReplicatedKeyspace state;
 
@@ -53,7 +53,7 @@ final class BlockedReaders {
       NodeClock clock,
       Executor raftLoop,
       Executor apply,
-      OperationEnds ends,
+      BatchCompletion ends,
       WritePath writes,
       ReplicatedKeyspace state) {
     this.node = node;
@@ -271,10 +271,10 @@ final class BlockedReaders {
   }
 
   private void answer(List<Reader> readers, Consumer<ReplySink> reply) {
-    List<Ask> asks = new ArrayList<>(readers.size());
+    List<RaftLoopRequest> asks = new ArrayList<>(readers.size());
     for (Reader each : readers) {
       CommandBatch batch = each.batch;
-      asks.add(new Ask(each.client, batch.version(0), batch.isSilent(0)));
+      asks.add(new RaftLoopRequest(each.client, batch.version(0), batch.isSilent(0)));
     }
     ends.answer(asks, reply);
   }

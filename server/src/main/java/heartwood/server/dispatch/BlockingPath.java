@@ -23,24 +23,24 @@ import heartwood.server.report.CommandMeter;
  */
 final class BlockingPath {
   private final LoopThreads threads;
-  private final CommandWays ways;
+  private final Routes routes;
   private final CommandMeter meter;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
-  private final LoopAnswers answers;
+  private final LocalReplies answers;
   private final HeldClients held;
   private final Forwarding forwarding;
-  private final Backlog backlog;
+  private final PendingBytes backlog;
 
   BlockingPath(
       CommandEngine engine,
       LoopThreads threads,
-      LoopAnswers answers,
+      LocalReplies answers,
       HeldClients held,
       Forwarding forwarding,
-      Backlog backlog) {
+      PendingBytes backlog) {
     this.threads = threads;
-    this.ways = engine.ways();
+    this.routes = engine.routes();
     this.meter = engine.meter();
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
@@ -86,11 +86,11 @@ final class BlockingPath {
     long now = leaderWait.nowNanos();
     client.enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request), backlog);
     if (!client.isWaitingForElements()) {
-      client.block(new ElementWait(now, asked.timeoutMillis()));
+      client.block(new BlockingCommandState(now, asked.timeoutMillis()));
     }
     if (isLeader) {
       CommandBatch batch = batchOf(client, spec, arguments);
-      threads.raftLoop().execute(() -> ways.blocked().add(batch, asked, ticket, now));
+      threads.raftLoop().execute(() -> routes.blocked().add(batch, asked, ticket, now));
     } else {
       forwarding.forward(client, spec, request);
     }
@@ -112,7 +112,7 @@ final class BlockingPath {
   /** Dispatches a blocking command that a leader has returned, with its remaining timeout. */
   Outcome takeAgain(
       DispatchedClient client, CommandSpec spec, Request request, TransactionPath.Route route) {
-    ElementWait wait = requireNonNull(client.elementWait());
+    BlockingCommandState wait = requireNonNull(client.elementWait());
     if (wait.ending == Ending.ERROR) {
       return answers.error(client, ErrorReplies.UNBLOCKED);
     }
@@ -135,7 +135,7 @@ final class BlockingPath {
     if (client.presentWait() != wait) {
       return;
     }
-    ElementWait forElements = client.elementWait();
+    BlockingCommandState forElements = client.elementWait();
     if (forElements != null) {
       forElements.ending = withError ? Ending.ERROR : Ending.TIMEOUT;
     }
@@ -151,8 +151,8 @@ final class BlockingPath {
    * submitted.
    */
   private void unblockHere(DispatchedClient client, boolean withError) {
-    if (!ways.waits().tryUnblock(client, withError)) {
-      ways.blocked().unblock(client, withError);
+    if (!routes.waits().tryUnblock(client, withError)) {
+      routes.blocked().unblock(client, withError);
     }
   }
 

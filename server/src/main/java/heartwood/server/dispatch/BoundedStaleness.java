@@ -24,7 +24,7 @@ final class BoundedStaleness {
   private final NodeClock clock;
   private final Executor raftLoop;
   private final Executor apply;
-  private final OperationEnds ends;
+  private final BatchCompletion ends;
   private final LongSupplier maxMillis;
   private final AtomicBoolean isAsking = new AtomicBoolean();
   private final LongAdder refused = new LongAdder();
@@ -40,7 +40,7 @@ final class BoundedStaleness {
       NodeClock clock,
       Executor raftLoop,
       Executor apply,
-      OperationEnds ends,
+      BatchCompletion ends,
       LongSupplier maxMillis) {
     this.node = node;
     this.clock = clock;

@@ -11,7 +11,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.keyspace.JobLimits;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.pubsub.Exchange;
+import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.LongReads;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -41,22 +41,22 @@ public final class CommandEngine {
   private final NodeClock clock;
   private final EngineThreads threads;
   private final DispatchSettings settings;
-  private final DataRoom room;
+  private final FreeSpace room;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LogClock logClock;
   private final KeyspaceCounters counters = new KeyspaceCounters();
   private final LongReads longReads;
   private final ReplicatedKeyspace state;
-  private final Exchange exchange;
+  private final MessageExchange exchange;
   private final TrackingTable copies;
-  private final OperationEnds ends;
+  private final BatchCompletion ends;
   private final WritePath writes;
-  private final SweepPace sweepPace;
+  private final SweepThrottle sweepPace;
 
   private RaftNode node;
-  private CommandWays ways;
-  private TimeWish timeWish;
+  private Routes routes;
+  private LogTimeAdvancer logTimeAdvancer;
   private ClusterUpgrade upgrade;
 
   private volatile JobLimits jobLimits = JobLimits.DEFAULT;
@@ -82,7 +82,7 @@ public final class CommandEngine {
       NodeClock clock,
       EngineThreads threads,
       DispatchSettings settings,
-      DataRoom room,
+      FreeSpace room,
       long seed,
       Consumer<Throwable> onStateFailure) {
     this.self = self;
@@ -114,14 +114,14 @@ public final class CommandEngine {
             counters,
             this::onTimeWanted,
             longReads);
-    exchange = new Exchange(this::leaderTerm);
+    exchange = new MessageExchange(this::leaderTerm);
     state.attachTo(exchange, ErrorReplies.NOT_EXECUTED);
     copies = new TrackingTable(settings.maxTrackedKeys());
     state.attachTo(copies);
     leadership.onChange(this::maybeForgetCopies);
     logClock.reached(state.stampMillis());
     state.applied().onProgress(() -> logClock.reached(state.applied().present().stampMillis()));
-    ends = new OperationEnds(state, replies, leadership);
+    ends = new BatchCompletion(state, replies, leadership);
     writes =
         new WritePath(
             threads.apply(),
@@ -131,10 +131,10 @@ public final class CommandEngine {
             state.applied()::clusterVersion,
             ends,
             seed);
-    sweepPace = new SweepPace(state);
+    sweepPace = new SweepThrottle(state);
     node = null;
-    ways = null;
-    timeWish = null;
+    routes = null;
+    logTimeAdvancer = null;
     upgrade = null;
   }
 
@@ -157,7 +157,7 @@ public final class CommandEngine {
 
   /** Reads wait for an entry with this stamp or a later one. Apply thread. */
   private void onTimeWanted(long atLeastMillis) {
-    threads.raftLoop().execute(() -> timeWish.want(atLeastMillis));
+    threads.raftLoop().execute(() -> logTimeAdvancer.want(atLeastMillis));
   }
 
   /** Sets the Raft node that replicates the clients' writes. */
@@ -169,21 +169,22 @@ public final class CommandEngine {
     BlockedClients blocked =
         new BlockedClients(newNode, clock, raftLoop, apply, ends, writes, state, table);
     writes.attachTo(newNode, blocked);
-    timeWish = new TimeWish(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
+    logTimeAdvancer =
+        new LogTimeAdvancer(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
     upgrade = new ClusterUpgrade(self, newNode, writes, state, settings, clock::monotonicNanos);
-    ways =
-        new CommandWays(
+    routes =
+        new Routes(
             writes,
             new ReadPath(newNode, apply, ends, settings.readsAtFollowers(), leaderWait),
             new BoundedStaleness(
                 newNode, clock, raftLoop, apply, ends, settings.maxStalenessMillis()),
-            new WaitingClients(newNode, self, clock, raftLoop, apply, ends),
+            new ReplicationWaits(newNode, self, clock, raftLoop, apply, ends),
             blocked,
             new SliceQueue(
                 table.requireId(SlicedRewind.SLICE),
                 step -> raftLoop.execute(() -> writes.submit(step)),
                 room.refusal()),
-            new MembershipDesk(newNode, self, apply, ends),
+            new MembershipRequests(newNode, self, apply, ends),
             ends,
             state.applied());
   }
@@ -195,7 +196,7 @@ public final class CommandEngine {
 
   /** Makes the dispatcher for an event loop. */
   public LoopDispatcher dispatcher(
-      Executor loop, Forwarding forwarding, ReplyScratch scratch, Backlog backlog) {
+      Executor loop, Forwarding forwarding, ReplyScratch scratch, PendingBytes backlog) {
     return new LoopDispatcher(
         this,
         new LoopThreads(loop, threads.raftLoop(), threads.apply()),
@@ -208,11 +209,11 @@ public final class CommandEngine {
 
   /** Must be called once a tick, after the Raft node's tick. */
   public void tick() {
-    ways.reads().tick();
-    timeWish.tick();
+    routes.reads().tick();
+    logTimeAdvancer.tick();
     upgrade.tick();
-    ways.waits().check();
-    ways.blocked().tick();
+    routes.waits().check();
+    routes.blocked().tick();
     writes.maybePropose();
     boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {
@@ -247,7 +248,7 @@ public final class CommandEngine {
    * Records a peer's wall-clock time, and the highest cluster version and command budget that it
    * accepts. Called on the raft loop.
    */
-  public void onNews(NodeId from, long wallMillis, int clusterVersion, long budgetBytes) {
+  public void onGossip(NodeId from, long wallMillis, int clusterVersion, long budgetBytes) {
     logClock.heard(from, wallMillis);
     upgrade.heard(from, clusterVersion, budgetBytes);
   }
@@ -262,7 +263,7 @@ public final class CommandEngine {
 
   /** To be called after each message of a peer, since the peer may hold more entries now. */
   public void onPeerHeard() {
-    ways.waits().check();
+    routes.waits().check();
   }
 
   public void onRoleChanged(Role role, long term, @Nullable NodeId leaderId) {
@@ -280,8 +281,8 @@ public final class CommandEngine {
       writes.proposeTime(0); // A new leader's first entry sets log time.
     }
     if (former.isSelf() && role != Role.LEADER) {
-      ways.waits().onLeadershipLost();
-      ways.blocked().onLeadershipLost();
+      routes.waits().onLeadershipLost();
+      routes.blocked().onLeadershipLost();
     }
   }
 
@@ -332,7 +333,7 @@ public final class CommandEngine {
   }
 
   /** Pub/sub on this node. */
-  public Exchange exchange() {
+  public MessageExchange exchange() {
     return exchange;
   }
 
@@ -359,12 +360,12 @@ public final class CommandEngine {
 
   /** The number of clients that are blocked on this leader. */
   public int waitingCount() {
-    return ways.waits().count() + ways.blocked().count();
+    return routes.waits().count() + routes.blocked().count();
   }
 
   /** How many reads after READONLY were refused because the state was too old. */
   public long refusedStaleReads() {
-    return ways.staleReads().refusedCount();
+    return routes.staleReads().refusedCount();
   }
 
   CommandTable table() {
@@ -387,7 +388,7 @@ public final class CommandEngine {
     return leaderWait;
   }
 
-  CommandWays ways() {
-    return ways;
+  Routes routes() {
+    return routes;
   }
 }

@@ -57,7 +57,7 @@ public abstract class DispatchedClient implements Client {
   private long lastWait;
 
   /** The client's current blocking command, or null. It is kept across a change of leader. */
-  private @Nullable ElementWait elementWait;
+  private @Nullable BlockingCommandState elementWait;
 
   private int unansweredCount;
 
@@ -74,7 +74,7 @@ public abstract class DispatchedClient implements Client {
   private long unansweredBytes;
 
   /** The account that counts those bytes. */
-  private @Nullable Backlog backlog;
+  private @Nullable PendingBytes backlog;
 
   /**
    * Whether the only unanswered command is a query that the dispatcher sent on behalf of a held
@@ -84,7 +84,7 @@ public abstract class DispatchedClient implements Client {
 
   private @Nullable Answer answer;
 
-  private final ReplyPace pace = new ReplyPace();
+  private final ReplyBackpressure pace = new ReplyBackpressure();
   private final RefusedMulti refusedMulti = new RefusedMulti();
   private final Transaction transaction = new Transaction();
 
@@ -247,7 +247,7 @@ public abstract class DispatchedClient implements Client {
   }
 
   /** Takes back a command that was not executed, after those that came back before. */
-  public final void takeBack(Unexecuted command) {
+  public final void takeBack(UnexecutedCommand command) {
     if (isGone()) {
       return; // The client is gone, and waits for no reply.
     }
@@ -294,7 +294,7 @@ public abstract class DispatchedClient implements Client {
   }
 
   /** Marks the client as blocked in a command that waits for elements. */
-  final void block(ElementWait forElements) {
+  final void block(BlockingCommandState forElements) {
     elementWait = forElements;
     block();
   }
@@ -305,7 +305,7 @@ public abstract class DispatchedClient implements Client {
     wait = 0;
   }
 
-  final @Nullable ElementWait elementWait() {
+  final @Nullable BlockingCommandState elementWait() {
     return elementWait;
   }
 
@@ -368,7 +368,7 @@ public abstract class DispatchedClient implements Client {
 
   /** Removes the client's bytes from the backlog, once it is answered or has disconnected. */
   public final void discharge() {
-    Backlog charged = backlog;
+    PendingBytes charged = backlog;
     if (charged != null) {
       charged.release(unansweredBytes);
     }
@@ -439,7 +439,7 @@ public abstract class DispatchedClient implements Client {
     return unansweredBytes;
   }
 
-  final void enter(Lane newLane, long bytes, Backlog charged) {
+  final void enter(Lane newLane, long bytes, PendingBytes charged) {
     lane = newLane;
     unansweredCount++;
     unansweredBytes += bytes;
@@ -448,7 +448,7 @@ public abstract class DispatchedClient implements Client {
   }
 
   /** Limits how many commands whose replies carry data may be unanswered. */
-  final ReplyPace pace() {
+  final ReplyBackpressure pace() {
     return pace;
   }
 

@@ -8,7 +8,7 @@ import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.CommandTrait;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.transaction.QueuedCommand;
@@ -33,21 +33,21 @@ final class ExecPath {
   private static final byte[] NO_REPLIES = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final TransactionCommands internal;
-  private final LoopAnswers answers;
+  private final LocalReplies answers;
   private final HeldClients held;
-  private final CommandWays ways;
+  private final Routes routes;
   private final TrackingPath tracking;
   private final TransactionPath.Route route;
 
   ExecPath(
       CommandTable table,
-      CommandWays ways,
-      LoopAnswers answers,
+      Routes routes,
+      LocalReplies answers,
       HeldClients held,
       TrackingPath tracking,
       TransactionPath.Route route) {
     this.internal = TransactionCommands.of(table);
-    this.ways = ways;
+    this.routes = routes;
     this.answers = answers;
     this.held = held;
     this.tracking = tracking;
@@ -147,7 +147,7 @@ final class ExecPath {
       try {
         command.spec().run(command.arguments(), client.connection(), reply);
       } catch (HeldException later) {
-        held.holdForMoment(client, ways.applied().present());
+        held.holdForMoment(client, routes.applied().present());
         return false;
       } catch (RuntimeException e) {
         logger.error("command failed: {}", command.spec(), e);

@@ -14,16 +14,16 @@ import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandFlag;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.CommandTrait;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.HeldException;
+import heartwood.server.command.HistoryRead;
 import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Moment;
 import heartwood.server.command.MomentFinder;
-import heartwood.server.command.PastRead;
 import heartwood.server.command.WaitCommand;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandMeter;
@@ -60,15 +60,15 @@ public final class LoopDispatcher {
   private final CommandMeter meter;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
-  private final CommandWays ways;
+  private final Routes routes;
   private final Forwarding forwarding;
-  private final Backlog backlog;
+  private final PendingBytes backlog;
 
-  private final Gathering gathering;
+  private final BatchAccumulator accumulator;
   private final HeldClients held;
   private final SlotRules slots;
-  private final LoopAnswers answers;
-  private final PastPath past;
+  private final LocalReplies answers;
+  private final HistoryReadPath past;
   private final TrackingPath tracking;
   private final TransactionPath transactions;
   private final BlockingPath blocking;
@@ -87,26 +87,26 @@ public final class LoopDispatcher {
       LoopThreads threads,
       Forwarding forwarding,
       ReplyScratch scratch,
-      Backlog backlog) {
+      PendingBytes backlog) {
     this.threads = threads;
     this.table = engine.table();
     this.meter = engine.meter();
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
-    this.ways = engine.ways();
+    this.routes = engine.routes();
     this.forwarding = forwarding;
     this.backlog = backlog;
-    gathering = new Gathering(threads, ways);
-    held = new HeldClients(threads.loop(), leadership, ways.applied(), leaderWait);
+    accumulator = new BatchAccumulator(threads, routes);
+    held = new HeldClients(threads.loop(), leadership, routes.applied(), leaderWait);
     slots = new SlotRules(engine.settings().allowsCrossSlot());
-    answers = new LoopAnswers(scratch, gathering, backlog, meter);
-    past = new PastPath(engine, slots, answers, gathering, held, forwarding, backlog);
+    answers = new LocalReplies(scratch, accumulator, backlog, meter);
+    past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding, backlog);
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
     sliced = new SlicedPath(engine, threads, backlog);
     transactions =
         new TransactionPath(
-            table, ways, leadership, slots, answers, held, tracking, backlog, this::route);
+            table, routes, leadership, slots, answers, held, tracking, backlog, this::route);
   }
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
@@ -134,7 +134,7 @@ public final class LoopDispatcher {
 
   /** The memory that every member can afford for one command. Any thread. */
   public long budgetBytes() {
-    return ways.applied().budgetBytes();
+    return routes.applied().budgetBytes();
   }
 
   private Outcome dispatchBegun(DispatchedClient client, Request request) {
@@ -156,7 +156,7 @@ public final class LoopDispatcher {
     if (refusal != null) {
       return transactions.refuse(client, spec, refusal);
     }
-    if (commands == table && spec.facts().clusterVersion() > ways.applied().clusterVersion()) {
+    if (commands == table && spec.facts().clusterVersion() > routes.applied().clusterVersion()) {
       return refuseForVersion(client, spec, request);
     }
     client.onCommand(spec);
@@ -168,7 +168,7 @@ public final class LoopDispatcher {
     if (spec.action() instanceof OnConnection action) {
       return runHere(client, spec, action, request);
     }
-    if (CommandBatch.commandBytes(request) > ways.applied().maxCommandBytes()) {
+    if (CommandBatch.commandBytes(request) > routes.applied().maxCommandBytes()) {
       return reject(client, spec, ErrorReplies.TOO_LARGE);
     }
     if (spec.action() instanceof ReadPast) {
@@ -225,7 +225,7 @@ public final class LoopDispatcher {
    * answered first.
    */
   public Outcome refuse(DispatchedClient client, String message) {
-    if (LoopAnswers.mustWait(client) || client.hasReturned()) {
+    if (LocalReplies.mustWait(client) || client.hasReturned()) {
       return Outcome.HELD;
     }
     answers.begin(client).error(message);
@@ -314,12 +314,12 @@ public final class LoopDispatcher {
   private boolean mayReadHere(DispatchedClient client, CommandSpec spec) {
     return spec.isRead()
         && client.isProxied()
-        && ways.reads().isWanted()
+        && routes.reads().isWanted()
         && client.canEnter(Lane.READ);
   }
 
   private Outcome write(DispatchedClient client, CommandSpec spec, Request request) {
-    String refusal = ways.writes().refusal(spec);
+    String refusal = routes.writes().refusal(spec);
     if (refusal != null) {
       return reject(client, spec, refusal);
     }
@@ -332,7 +332,7 @@ public final class LoopDispatcher {
     if (!enterPaced(client, Lane.LOG, spec, request)) {
       return Outcome.HELD;
     }
-    CommandBatch batch = gathering.batch(Lane.LOG, client.term());
+    CommandBatch batch = accumulator.batch(Lane.LOG, client.term());
     if (tracking.mustSign(client, spec)) {
       batch.addWrite(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));
     } else {
@@ -350,9 +350,9 @@ public final class LoopDispatcher {
       if (!enterPaced(client, Lane.LOG, spec, request)) {
         return Outcome.HELD;
       }
-      gathering.batch(Lane.LOG, client.term()).addRead(client, spec, request);
+      accumulator.batch(Lane.LOG, client.term()).addRead(client, spec, request);
     } else if (enter(client, Lane.READ, request)) {
-      gathering.batch(Lane.READ, client.term()).addRead(client, spec, request);
+      accumulator.batch(Lane.READ, client.term()).addRead(client, spec, request);
     } else {
       return Outcome.HELD;
     }
@@ -361,11 +361,11 @@ public final class LoopDispatcher {
 
   private Outcome stale(DispatchedClient client, CommandSpec spec, Request request) {
     boolean mayWait = client.lane() == Lane.BOUNDED;
-    Lane lane = !mayWait && ways.staleReads().allows() ? Lane.LOCAL : Lane.BOUNDED;
+    Lane lane = !mayWait && routes.staleReads().allows() ? Lane.LOCAL : Lane.BOUNDED;
     if (!enter(client, lane, request)) {
       return Outcome.HELD;
     }
-    gathering.batch(lane, client.term()).addRead(client, spec, request);
+    accumulator.batch(lane, client.term()).addRead(client, spec, request);
     return Outcome.TAKEN;
   }
 
@@ -376,11 +376,11 @@ public final class LoopDispatcher {
       return Outcome.HELD;
     }
     decode(request);
-    Wait wait;
+    ReplicationWait wait;
     try {
       wait =
-          new Wait(
-              new Ask(client, client.version(), client.isSilent()),
+          new ReplicationWait(
+              new RaftLoopRequest(client, client.version(), client.isSilent()),
               command,
               command.wanted(arguments),
               leaderWait.nowNanos(),
@@ -391,7 +391,7 @@ public final class LoopDispatcher {
     client.enter(Lane.WAIT, 0, backlog);
     client.block();
     meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
-    threads.raftLoop().execute(() -> ways.waits().add(wait));
+    threads.raftLoop().execute(() -> routes.waits().add(wait));
     return Outcome.TAKEN;
   }
 
@@ -411,10 +411,10 @@ public final class LoopDispatcher {
     } catch (CommandException e) {
       return reject(client, spec, e.reply());
     }
-    Ask ask = new Ask(client, client.version(), client.isSilent());
+    RaftLoopRequest ask = new RaftLoopRequest(client, client.version(), client.isSilent());
     client.enter(Lane.WAIT, 0, backlog);
     meter.ran(spec, arguments, client, 0, null);
-    threads.raftLoop().execute(() -> ways.membership().submit(ask, asked));
+    threads.raftLoop().execute(() -> routes.membership().submit(ask, asked));
     return Outcome.TAKEN;
   }
 
@@ -427,8 +427,8 @@ public final class LoopDispatcher {
   }
 
   /**
-   * Enters a lane that cannot delay commands with large replies, so {@link ReplyPace} limits them
-   * here.
+   * Enters a lane that cannot delay commands with large replies, so {@link ReplyBackpressure}
+   * limits them here.
    */
   private boolean enterPaced(
       DispatchedClient client, Lane lane, CommandSpec spec, Request request) {
@@ -455,7 +455,7 @@ public final class LoopDispatcher {
 
   private Outcome runHere(
       DispatchedClient client, CommandSpec spec, OnConnection action, Request request) {
-    if (LoopAnswers.mustWait(client) || mustComeAlone(client, spec)) {
+    if (LocalReplies.mustWait(client) || mustComeAlone(client, spec)) {
       return Outcome.HELD;
     }
     if (spec.hasKeys()
@@ -485,7 +485,7 @@ public final class LoopDispatcher {
     try {
       spec.run(arguments, client.connection(), reply);
     } catch (HeldException later) {
-      held.holdForMoment(client, ways.applied().present());
+      held.holdForMoment(client, routes.applied().present());
       return Outcome.HELD;
     } catch (RuntimeException e) {
       logger.error("command failed: {}", spec, e);
@@ -535,7 +535,7 @@ public final class LoopDispatcher {
    * @param isTooLate whether the command has kept coming back for the whole time that it may wait
    *     for a leader
    */
-  Outcome dispatchAgain(DispatchedClient client, Unexecuted command, boolean isTooLate) {
+  Outcome dispatchAgain(DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
     if (!client.mayGoUnder(leadership.present().term(), this)) {
       return Outcome.HELD;
     }
@@ -543,7 +543,7 @@ public final class LoopDispatcher {
     CommandSpec spec = command.spec();
     Request request = command.request();
     if (made != null || spec == null || request == null) {
-      if (LoopAnswers.mustWait(client)) {
+      if (LocalReplies.mustWait(client)) {
         return Outcome.HELD;
       }
       if (made != null) {
@@ -551,7 +551,7 @@ public final class LoopDispatcher {
       }
       return Outcome.TAKEN;
     }
-    PastRead asked = command.past();
+    HistoryRead asked = command.past();
     return client
         .connection()
         .state()

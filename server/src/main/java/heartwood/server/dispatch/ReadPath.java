@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 final class ReadPath {
   private final RaftNode node;
   private final Executor apply;
-  private final OperationEnds ends;
+  private final BatchCompletion ends;
   private final BooleanSupplier isWanted;
   private final LeaderWait leaderWait;
   private final ArrayDeque<Asked> parked = new ArrayDeque<>();
@@ -36,7 +36,7 @@ final class ReadPath {
   ReadPath(
       RaftNode node,
       Executor apply,
-      OperationEnds ends,
+      BatchCompletion ends,
       BooleanSupplier isWanted,
       LeaderWait leaderWait) {
     this.node = node;

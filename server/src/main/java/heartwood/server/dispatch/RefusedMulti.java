@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTrait;
+import heartwood.server.command.spec.CommandTrait;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

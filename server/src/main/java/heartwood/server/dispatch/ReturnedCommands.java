@@ -25,10 +25,10 @@ final class ReturnedCommands {
    * Commands that came back while earlier ones are unanswered. They still count as unanswered
    * themselves.
    */
-  private final ArrayDeque<Unexecuted> arrived = new ArrayDeque<>();
+  private final ArrayDeque<UnexecutedCommand> arrived = new ArrayDeque<>();
 
   /** Commands to be dispatched next. */
-  private final ArrayDeque<Unexecuted> waiting = new ArrayDeque<>();
+  private final ArrayDeque<UnexecutedCommand> waiting = new ArrayDeque<>();
 
   /** How often commands came back since the last reply. */
   private int rounds;
@@ -50,7 +50,7 @@ final class ReturnedCommands {
     return waiting.size();
   }
 
-  void add(Unexecuted command) {
+  void add(UnexecutedCommand command) {
     arrived.addLast(command);
     maybeBegin();
   }

@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTrait;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
@@ -17,20 +17,20 @@ import heartwood.server.replication.SlicedWrite;
  */
 final class SlicedPath {
   private final CommandEngine engine;
-  private final CommandWays ways;
+  private final Routes routes;
   private final LoopThreads threads;
-  private final Backlog backlog;
+  private final PendingBytes backlog;
 
-  SlicedPath(CommandEngine engine, LoopThreads threads, Backlog backlog) {
+  SlicedPath(CommandEngine engine, LoopThreads threads, PendingBytes backlog) {
     this.engine = engine;
-    this.ways = engine.ways();
+    this.routes = engine.routes();
     this.threads = threads;
     this.backlog = backlog;
   }
 
   boolean takes(CommandSpec spec) {
     return spec.has(CommandTrait.SLICED)
-        && ways.applied().clusterVersion() >= SlicedRewind.CLUSTER_VERSION;
+        && routes.applied().clusterVersion() >= SlicedRewind.CLUSTER_VERSION;
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
@@ -42,11 +42,11 @@ final class SlicedPath {
     asked.term(client.term());
     asked.addWrite(client, spec, request);
     CommandBatch first =
-        new SlicedWrite(asked, ways.slices())
+        new SlicedWrite(asked, routes.slices())
             .step(
                 engine.table().requireId(SlicedRewind.BEGIN),
                 SlicedRewind.begin(request, engine.jobLimits()));
-    threads.raftLoop().execute(() -> ways.writes().submit(first));
+    threads.raftLoop().execute(() -> routes.writes().submit(first));
     return Outcome.TAKEN;
   }
 }

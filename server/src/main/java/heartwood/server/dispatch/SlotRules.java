@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.KeyPositions;
+import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.Slots;
 import java.util.function.BooleanSupplier;
 

@@ -3,8 +3,8 @@ package heartwood.server.dispatch;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.KeyPositions;
-import heartwood.server.command.tracking.SignedWrites;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.command.tracking.AttributedWrites;
 import heartwood.server.keyspace.KeyspaceChanges;
 import heartwood.server.tracking.Tracking;
 import heartwood.server.tracking.TrackingTable;
@@ -16,13 +16,13 @@ import heartwood.server.tracking.TrackingTable;
 final class TrackingPath {
   private final TrackingTable copies;
   private final LeadershipView leadership;
-  private final SignedWrites signed;
+  private final AttributedWrites signed;
   private final KeyPositions keys = new KeyPositions();
 
   TrackingPath(CommandTable table, TrackingTable copies, LeadershipView leadership) {
     this.copies = copies;
     this.leadership = leadership;
-    this.signed = SignedWrites.of(table);
+    this.signed = AttributedWrites.of(table);
   }
 
   /** To be called before a command is sent on its way. A second call changes nothing. */
@@ -57,6 +57,6 @@ final class TrackingPath {
 
   Request sign(DispatchedClient client, CommandSpec spec, Request request) {
     long author = client.connection().state().tracking().author();
-    return SignedWrites.sign(author, spec, client.database(), request);
+    return AttributedWrites.sign(author, spec, client.database(), request);
   }
 }

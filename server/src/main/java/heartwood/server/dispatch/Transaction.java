@@ -28,8 +28,8 @@ final class Transaction {
 
   private final List<QueuedCommand> commands = new ArrayList<>();
   private final Map<WatchedName, WatchedKey> watched = new LinkedHashMap<>();
-  private final Backlog.Share commandBytes = new Backlog.Share();
-  private final Backlog.Share watchedBytes = new Backlog.Share();
+  private final PendingBytes.Share commandBytes = new PendingBytes.Share();
+  private final PendingBytes.Share watchedBytes = new PendingBytes.Share();
   private int slot = SlotRules.NONE;
   private boolean hasSeveralSlots;
 
@@ -59,7 +59,7 @@ final class Transaction {
   /**
    * @param commandSlot the slot of the command's keys, or {@link SlotRules#NONE}
    */
-  void add(CommandSpec spec, Request command, int commandSlot, Backlog backlog) {
+  void add(CommandSpec spec, Request command, int commandSlot, PendingBytes backlog) {
     commands.add(new QueuedCommand(spec, command));
     commandBytes.add(CommandBatch.commandBytes(command), backlog);
     hasSeveralSlots |= commandSlot >= 0 && slot >= 0 && commandSlot != slot;
@@ -80,7 +80,7 @@ final class Transaction {
   }
 
   /** Watches a key. If it is watched already, the earlier revision counts. */
-  void watch(WatchedKey key, Backlog backlog) {
+  void watch(WatchedKey key, PendingBytes backlog) {
     WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
     if (watched.putIfAbsent(name, key) == null) {
       watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, backlog);

@@ -7,10 +7,10 @@ import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.InTransaction.Step;
-import heartwood.server.command.CommandFlag;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.WatchedKey;
 import heartwood.server.dispatch.DispatchedClient.Lane;
@@ -50,34 +50,34 @@ final class TransactionPath {
   }
 
   private final CommandSpec versions;
-  private final LoopAnswers answers;
+  private final LocalReplies answers;
   private final WritePath writes;
   private final SlotRules slots;
   private final LeadershipView leadership;
-  private final Backlog backlog;
+  private final PendingBytes backlog;
   private final AppliedView applied;
   private final Route route;
   private final ExecPath exec;
 
   TransactionPath(
       CommandTable table,
-      CommandWays ways,
+      Routes routes,
       LeadershipView leadership,
       SlotRules slots,
-      LoopAnswers answers,
+      LocalReplies answers,
       HeldClients held,
       TrackingPath tracking,
-      Backlog backlog,
+      PendingBytes backlog,
       Route route) {
     this.versions = TransactionCommands.of(table).versions();
-    this.writes = ways.writes();
-    this.applied = ways.applied();
+    this.writes = routes.writes();
+    this.applied = routes.applied();
     this.leadership = leadership;
     this.slots = slots;
     this.answers = answers;
     this.backlog = backlog;
     this.route = route;
-    this.exec = new ExecPath(table, ways, answers, held, tracking, route);
+    this.exec = new ExecPath(table, routes, answers, held, tracking, route);
   }
 
   /** Takes MULTI, EXEC, DISCARD, WATCH or UNWATCH, and what comes between MULTI and EXEC. */
@@ -109,7 +109,7 @@ final class TransactionPath {
           ? refuseWhole(client, spec, ErrorReplies.CROSS_SLOT)
           : exec.take(client);
     }
-    if (LoopAnswers.mustWait(client)) {
+    if (LocalReplies.mustWait(client)) {
       return Outcome.HELD; // These commands take effect at once, so they must not run twice.
     }
     Moment frozenAt = client.frozenAt();
@@ -165,7 +165,7 @@ final class TransactionPath {
   }
 
   private Outcome refuseWhole(DispatchedClient client, CommandSpec exec, String error) {
-    if (LoopAnswers.mustWait(client)) {
+    if (LocalReplies.mustWait(client)) {
       return Outcome.HELD;
     }
     end(client);
@@ -204,7 +204,7 @@ final class TransactionPath {
 
   /** Queues a command, or refuses it and with it the whole transaction. */
   private Outcome queue(DispatchedClient client, CommandSpec spec, Request request) {
-    if (LoopAnswers.mustWait(client)) {
+    if (LocalReplies.mustWait(client)) {
       return Outcome.HELD;
     }
     int slot = slotOf(client, spec, request);

@@ -7,7 +7,7 @@ import heartwood.server.command.SlicedRewind;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.EntryProposal;
-import heartwood.server.replication.EntryProposal.Fate;
+import heartwood.server.replication.EntryProposal.Outcome;
 import heartwood.server.replication.EntryProposal.Tries;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class WritePath {
   private final BooleanSupplier isStateFull;
   private final Supplier<@Nullable String> refusalOfData;
   private final IntSupplier clusterVersion;
-  private final OperationEnds ends;
+  private final BatchCompletion ends;
   private final SplitMix64 seeds;
 
   private final ArrayDeque<CommandBatch> open = new ArrayDeque<>();
@@ -75,7 +75,7 @@ final class WritePath {
       BooleanSupplier isStateFull,
       Supplier<@Nullable String> refusalOfData,
       IntSupplier clusterVersion,
-      OperationEnds ends,
+      BatchCompletion ends,
       long seed) {
     this.apply = apply;
     this.clockMillis = clockMillis;
@@ -108,7 +108,7 @@ final class WritePath {
     // A committed entry can still be in the list behind an orphan, but its batches are being
     // applied.
     boolean rides = batch.writeCount() == 0 && open.isEmpty() && !isOver(batch);
-    if (rides && last != null && last.fate() == Fate.OPEN) {
+    if (rides && last != null && last.outcome() == Outcome.OPEN) {
       last.attach(batch);
       return;
     }
@@ -139,19 +139,19 @@ final class WritePath {
 
   /** Whether an entry that raises the version or sets the budget is proposed and not finished. */
   boolean isRaising() {
-    return lastRaise != null && lastRaise.fate() == Fate.OPEN;
+    return lastRaise != null && lastRaise.outcome() == Outcome.OPEN;
   }
 
   /**
    * Whether the last entry that was to raise the version or set the budget will never be applied.
    */
   boolean hasFailedToRaise() {
-    return lastRaise != null && lastRaise.fate() == Fate.NOT_EXECUTED;
+    return lastRaise != null && lastRaise.outcome() == Outcome.NOT_EXECUTED;
   }
 
   /** Whether an entry that advances log time is proposed and not finished. */
   boolean isMovingTime() {
-    return lastTime != null && lastTime.fate() == Fate.OPEN;
+    return lastTime != null && lastTime.outcome() == Outcome.OPEN;
   }
 
   /** Proposes an entry that makes every node remove the same expired keys and deleted rows. */
@@ -161,7 +161,7 @@ final class WritePath {
 
   /** Whether a sweep is proposed and not finished. Clients are served between two sweeps. */
   boolean isSweeping() {
-    return lastSweep != null && lastSweep.fate() == Fate.OPEN;
+    return lastSweep != null && lastSweep.outcome() == Outcome.OPEN;
   }
 
   /** Proposes the open batches, if the log can take an entry soon and the state has room. */
@@ -289,7 +289,7 @@ final class WritePath {
     Iterator<EntryProposal> lastFirst = proposed.descendingIterator();
     while (lastFirst.hasNext()) {
       EntryProposal each = lastFirst.next();
-      if (each.fate() == Fate.OPEN) {
+      if (each.outcome() == Outcome.OPEN) {
         each.followUp(action);
         return;
       }
@@ -303,9 +303,9 @@ final class WritePath {
       // because later entries are already being applied and answered.
       tellUnknown(proposal);
     }
-    while (!proposed.isEmpty() && proposed.getFirst().fate() != Fate.OPEN) {
+    while (!proposed.isEmpty() && proposed.getFirst().outcome() != Outcome.OPEN) {
       EntryProposal done = proposed.removeFirst();
-      if (done.fate() != Fate.COMMITTED && !done.hasFailedAfterCommit()) {
+      if (done.outcome() != Outcome.COMMITTED && !done.hasFailedAfterCommit()) {
         tell(done);
       }
     }
@@ -318,7 +318,7 @@ final class WritePath {
   private void tell(EntryProposal failed) {
     List<CommandBatch> batches = failed.batches();
     long term = batches.isEmpty() ? 0 : batches.get(0).term();
-    if (failed.fate() == Fate.UNKNOWN && (term == 0 || term != endedTerm)) {
+    if (failed.outcome() == Outcome.UNKNOWN && (term == 0 || term != endedTerm)) {
       tellUnknown(failed);
       return;
     }

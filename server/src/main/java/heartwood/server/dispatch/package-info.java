@@ -6,7 +6,7 @@
  *   LoopDispatcher ──batch─► WritePath ──entry─► log ──► ReplicatedKeyspace ──► replies
  *        ├── reads ─► ReadPath ─► a round, a lease, or a question to the leader ─┤
  *        ├── after READONLY: at once, or by BoundedStaleness ────────────────────┤
- *        ├── reads of the past, on any node: PastPath ───────────────────────────┤
+ *        ├── reads of the past, on any node: HistoryReadPath ───────────────────────────┤
  *        │                                    reads of many rows: LongReads, a thread beside
  *        └── at once: commands about the connection, redirects, errors
  * </pre>
@@ -25,8 +25,8 @@
  *       failure is reported once the outcome of everything proposed before it is known: {@code
  *       WritePath}.
  *   <li>Other reads are answered in the order in which the event loop handed them over. A batch
- *       that fails, or is ready early, waits for its turn ({@code ReadLine}), also behind reads
- *       that wait for log time ({@code WaitingReads}).
+ *       that fails, or is ready early, waits for its turn ({@code ReadReplyOrder}), also behind
+ *       reads that wait for log time ({@code WaitingReads}).
  *   <li>A read that runs on another thread keeps its place among the replies: {@code
  *       Replies.defer}.
  *   <li>One link at a time answers the commands that a client had forwarded: {@code Forwarder}.
@@ -41,17 +41,17 @@
  *
  * <pre>
  *   SlotRules      which slot a command's keys have
- *   PastRouting    which node can answer for a moment of the past
+ *   HistoryReadRouting    which node can answer for a moment of the past
  *   Gathering      the batches of one turn of the event loop
- *   LoopAnswers    replies that the event loop makes itself
+ *   LocalReplies    replies that the event loop makes itself
  *   HeldClients    clients whose next command has to wait
- *   ReplyPace      how many large replies a client may have on their way
+ *   ReplyBackpressure      how many large replies a client may have on their way
  *   RefusedMulti   keeps parts of a refused transaction from running
- *   WaitingClients clients in WAIT
+ *   ReplicationWaits clients in WAIT
  *   BlockingPath   the way of a blocking command to the leader, and to the next one
  *   BlockedClients clients in BLPOP and other commands that wait for elements
  *   SlicedPath     the way of REWIND, which may take many entries
- *   MembershipDesk requests for other members
+ *   MembershipRequests requests for other members
  * </pre>
  */
 @NullMarked

@@ -1,6 +1,6 @@
 package heartwood.server.fault;
 
-import heartwood.server.net.PeerFaults;
+import heartwood.server.net.peer.PeerFaults;
 import heartwood.server.report.NodeReport;
 import java.util.List;
 import java.util.Map;

@@ -38,7 +38,7 @@ public final class Databases {
       return;
     }
     keyspace.writer().onWrite();
-    DeadQueue.add(keyspace.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
+    GarbageQueue.add(keyspace.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
     namespaces().renew(database, keyspace.writes());
     select(selected);
   }
@@ -62,7 +62,8 @@ public final class Databases {
       return new KeyScan(keyspace, counted.namespace).count();
     }
     Keyspace present = keyspace.present();
-    long uncounted = present == keyspace ? 0 : EntryDelta.keys(present.past(), counted, keyspace);
+    long uncounted =
+        present == keyspace ? 0 : KeyCountDelta.keys(present.past(), counted, keyspace);
     long due = mayBeGone(counted) ? ExpiryIndex.KEYS.countDue(keyspace, counted.namespace) : 0;
     return counted.keys() + uncounted - due;
   }

@@ -53,7 +53,7 @@ public final class ExpirySweep {
       }
       KeyEntry entry = listed(rawKey, each);
       swept += new FieldExpiries(keyspace, entry).sweep(budgetFields - swept);
-      keyspace.events().ofKey(KeyEventClass.HASH, "hexpired", entry);
+      keyspace.events().ofKey(NotificationClass.HASH, "hexpired", entry);
       keyspace.writer().save(entry);
     }
     keyspace.writer().countExpiredFields(swept);
@@ -70,7 +70,7 @@ public final class ExpirySweep {
     if (row == null) {
       throw new IllegalStateException("the expiry index lists a key that does not exist");
     }
-    byte[] key = DirectoryRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
+    byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
     KeyEntry entry = new KeyEntry(key, rawKey, namespaceCounts);
     entry.load(row, stampMillis);
     return entry;

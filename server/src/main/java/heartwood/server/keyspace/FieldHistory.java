@@ -31,11 +31,11 @@ public final class FieldHistory {
   private final KeyHistory keyHistory;
   private final byte[] field;
   private final boolean hasValues;
-  private final Predicate<KeyEvent> visitor;
-  private @Nullable KeyEvent base;
+  private final Predicate<HistoryEvent> visitor;
+  private @Nullable HistoryEvent base;
 
   /** The oldest event found so far in the current stretch. */
-  private @Nullable KeyEvent stretch;
+  private @Nullable HistoryEvent stretch;
 
   /** The last revision of the current stretch. */
   private long stretchLast;
@@ -49,7 +49,11 @@ public final class FieldHistory {
    * @param visitor returns false to end the walk
    */
   public FieldHistory(
-      Keyspace keyspace, byte[] key, byte[] field, boolean hasValues, Predicate<KeyEvent> visitor) {
+      Keyspace keyspace,
+      byte[] key,
+      byte[] field,
+      boolean hasValues,
+      Predicate<HistoryEvent> visitor) {
     this.keyspace = keyspace;
     this.past = keyspace.past();
     this.keyHistory = new KeyHistory(keyspace, key);
@@ -64,7 +68,7 @@ public final class FieldHistory {
     if (!keyHistory.walk(from, to, this::onKeyEvent)) {
       return false;
     }
-    KeyEvent before = keyHistory.base();
+    HistoryEvent before = keyHistory.base();
     if (goesOn) {
       endStretch(before);
     }
@@ -76,12 +80,12 @@ public final class FieldHistory {
   }
 
   /** Like {@link KeyHistory#base}, but returns the value of the field. */
-  public @Nullable KeyEvent base() {
+  public @Nullable HistoryEvent base() {
     return base;
   }
 
-  private boolean onKeyEvent(KeyEvent event) {
-    KeyEvent younger = stretch;
+  private boolean onKeyEvent(HistoryEvent event) {
+    HistoryEvent younger = stretch;
     if (younger != null && !younger.isSameObject(event)) {
       endStretch(event);
       stretchLast = younger.revision() - 1;
@@ -91,32 +95,35 @@ public final class FieldHistory {
   }
 
   /** Visits the events of the stretch. */
-  private void endStretch(@Nullable KeyEvent before) {
-    KeyEvent begin = stretch;
+  private void endStretch(@Nullable HistoryEvent before) {
+    HistoryEvent begin = stretch;
     if (begin == null) {
       return;
     }
-    KeyEvent hashBefore = before != null && before.hasFields() ? before : null;
+    HistoryEvent hashBefore = before != null && before.hasFields() ? before : null;
     if (!begin.hasFields()) {
       if (hashBefore != null) {
-        visit(KeyEvent.ofType(begin.revision(), begin.type()));
+        visit(HistoryEvent.ofType(begin.revision(), begin.type()));
       }
       return;
     }
-    KeyEvent atBegin = endHash(begin);
+    HistoryEvent atBegin = endHash(begin);
     if (goesOn) {
       visitBegin(begin.revision(), hashBefore, begin, atBegin);
     }
   }
 
   private void visitBegin(
-      long revision, @Nullable KeyEvent hashBefore, KeyEvent hash, @Nullable KeyEvent atBegin) {
-    KeyEvent wasField = hashBefore == null ? null : fieldOf(hashBefore, revision - 1);
+      long revision,
+      @Nullable HistoryEvent hashBefore,
+      HistoryEvent hash,
+      @Nullable HistoryEvent atBegin) {
+    HistoryEvent wasField = hashBefore == null ? null : fieldOf(hashBefore, revision - 1);
     if (hashBefore != null && hashBefore.isSameObject(hash)) {
       if (atBegin != null && atBegin.revision() == revision) {
         visit(atBegin);
       } else if (atBegin == null && wasField != null) {
-        visit(KeyEvent.absence(revision));
+        visit(HistoryEvent.absence(revision));
       }
       return;
     }
@@ -128,25 +135,25 @@ public final class FieldHistory {
     if (atBegin != null && atBegin.isThereAt(stampMillis)) {
       visit(atBegin.in(revision));
     } else if (wasField != null && !tellsItsEnd(wasField, stampMillis)) {
-      visit(KeyEvent.absence(revision));
+      visit(HistoryEvent.absence(revision));
     }
   }
 
   /**
    * Whether a member of two successive objects only stayed while its set moved. A set may get a new
-   * object id at any time, and a large sorted set when it shrinks: see {@link Remainder}.
+   * object id at any time, and a large sorted set when it shrinks: see {@link BulkRemoval}.
    */
-  private boolean hasStayed(KeyEvent before, KeyEvent after, long revision) {
+  private boolean hasStayed(HistoryEvent before, HistoryEvent after, long revision) {
     if (before.type() != after.type() || after.type() == KeyType.HASH) {
       return false;
     }
     return after.type() == KeyType.SET
-        || (before.size() > Remainder.MANY_ELEMENTS
+        || (before.size() > BulkRemoval.MANY_ELEMENTS
             && after.size() < before.size()
             && Arrays.equals(scoreAt(before, revision - 1), scoreAt(after, revision)));
   }
 
-  private byte[] scoreAt(KeyEvent sortedSet, long revision) {
+  private byte[] scoreAt(HistoryEvent sortedSet, long revision) {
     Row row = requireNonNull(past.at(revision).get(rawKey(sortedSet)));
     return SortedSetValue.copyOfScore(row.value());
   }
@@ -155,7 +162,7 @@ public final class FieldHistory {
    * Whether the field's own expiry had passed at the stamp. A field's event shows that expiry, but
    * not the key's.
    */
-  private static boolean tellsItsEnd(KeyEvent field, long stampMillis) {
+  private static boolean tellsItsEnd(HistoryEvent field, long stampMillis) {
     return field.expiry() != KeyEntry.NO_EXPIRY && field.expiry() <= stampMillis;
   }
 
@@ -163,17 +170,17 @@ public final class FieldHistory {
    * Visits the events after the first revision of a stretch, and returns the field at that
    * revision.
    */
-  private @Nullable KeyEvent endHash(KeyEvent begin) {
+  private @Nullable HistoryEvent endHash(HistoryEvent begin) {
     long first = begin.revision();
     long youngerBorn = Past.Versions.ALIVE;
     try (Past.Versions versions = past.versions(rawKey(begin), first, stretchLast)) {
       while (goesOn && versions.next()) {
         long died = versions.died();
         if (died <= stretchLast && died != youngerBorn) {
-          visit(KeyEvent.absence(died));
+          visit(HistoryEvent.absence(died));
         }
         youngerBorn = versions.born();
-        KeyEvent event = event(begin, versions.born(), versions.value());
+        HistoryEvent event = event(begin, versions.born(), versions.value());
         if (versions.born() <= first) {
           return event;
         }
@@ -185,15 +192,15 @@ public final class FieldHistory {
     return null;
   }
 
-  private void visit(KeyEvent event) {
+  private void visit(HistoryEvent event) {
     goesOn = visitor.test(event);
   }
 
-  private KeyEvent event(KeyEvent hash, long revision, ByteBuffer row) {
+  private HistoryEvent event(HistoryEvent hash, long revision, ByteBuffer row) {
     boolean isOfHash = hash.type() == KeyType.HASH;
     long expiry = isOfHash ? HashValue.expiryOf(row) : KeyEntry.NO_EXPIRY;
     boolean isGoneWithKey = expiry == KeyEntry.NO_EXPIRY || !hash.isThereAt(expiry);
-    return new KeyEvent(
+    return new HistoryEvent(
         revision,
         hash.type(),
         KeyEntry.NO_OBJECT,
@@ -203,17 +210,17 @@ public final class FieldHistory {
         !hasValues ? null : isOfHash ? HashValue.copyOfValue(row) : valueOfMember(hash, row));
   }
 
-  private static byte[] valueOfMember(KeyEvent set, ByteBuffer row) {
+  private static byte[] valueOfMember(HistoryEvent set, ByteBuffer row) {
     return set.type() == KeyType.SET ? IS_MEMBER : SortedSetValue.copyOfScore(row);
   }
 
   /** The field's row at a revision, expired or not; or null. */
-  private @Nullable KeyEvent fieldOf(KeyEvent hash, long revision) {
+  private @Nullable HistoryEvent fieldOf(HistoryEvent hash, long revision) {
     Row row = past.at(revision).get(rawKey(hash));
     return row == null ? null : event(hash, row.born(), row.value());
   }
 
-  private byte[] rawKey(KeyEvent of) {
+  private byte[] rawKey(HistoryEvent of) {
     byte kind =
         of.type() == KeyType.HASH
             ? KeyLayout.HASH_FIELD

@@ -17,7 +17,7 @@ final class HistoryRules {
   private Exclusions keptExclusions;
 
   /** The number of floors in the state. While it is 0, lookups of floors are skipped. */
-  private final KeptCount floorCount = new KeptCount(0);
+  private final StoredCounter floorCount = new StoredCounter(0);
 
   private HistoryRules(HistorySettings settings, Exclusions exclusions) {
     this.settings = settings;
@@ -73,7 +73,7 @@ final class HistoryRules {
 
   /** Whether this write should check the key for too many versions. */
   boolean isTrimDue(KeyEntry entry, CommandContext context) {
-    return Trimming.isDue(settings, context, entry.rawKey);
+    return VersionTrimmer.isDue(settings, context, entry.rawKey);
   }
 
   boolean hasFloors() {

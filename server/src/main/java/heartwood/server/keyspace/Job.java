@@ -141,7 +141,7 @@ final class Job {
 
   /** Queues an object that no key will get. No moment refers to it, so it is swept at once. */
   void drop(long objectId) {
-    keyspace.writer().putRow(DeadQueue.purgedKey(objectId), DeadQueue.FORMAT);
+    keyspace.writer().putRow(GarbageQueue.purgedKey(objectId), GarbageQueue.FORMAT);
   }
 
   /** Deletes the rows of a finished job. Each of its objects must have a key, or be dropped. */

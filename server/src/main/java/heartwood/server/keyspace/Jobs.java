@@ -75,7 +75,7 @@ public final class Jobs {
     for (Part part : parts) {
       txn.delete(part.rawKey());
       if (part.objectId() != KeyEntry.NO_OBJECT) {
-        txn.put(DeadQueue.purgedKey(part.objectId()), DeadQueue.FORMAT);
+        txn.put(GarbageQueue.purgedKey(part.objectId()), GarbageQueue.FORMAT);
       }
     }
     return parts.size();

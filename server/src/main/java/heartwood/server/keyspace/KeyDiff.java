@@ -245,7 +245,7 @@ public final class KeyDiff {
 
   private static byte @Nullable [] keyAt(Keyspace keyspace, byte[] rawKey) {
     Row row = keyspace.reads().get(rawKey);
-    return row == null ? null : DirectoryRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
+    return row == null ? null : MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
   }
 
   private static int namespaceOf(Keyspace keyspace) {
@@ -277,7 +277,7 @@ public final class KeyDiff {
   private long goneKeysPage(long position, long count) {
     long firstMillis = first.context().stampMillis();
     long fromMillis = firstMillis + (position - secondRevision);
-    try (TimedRows rows = new TimedRows(KeyLayout.EXPIRY, second, fromMillis)) {
+    try (ExpiryOrderedRows rows = new ExpiryOrderedRows(KeyLayout.EXPIRY, second, fromMillis)) {
       while (rows.next()) {
         if (rows.isOfNewTime() && isFull(count)) {
           return secondRevision + (rows.millis() - firstMillis);
@@ -301,7 +301,8 @@ public final class KeyDiff {
    * the next position or -1.
    */
   private long hashesPage(long position, long count) {
-    try (TimedRows rows = new TimedRows(KeyLayout.FIELDS, second, position - firstHashPosition)) {
+    try (ExpiryOrderedRows rows =
+        new ExpiryOrderedRows(KeyLayout.FIELDS, second, position - firstHashPosition)) {
       while (rows.next()) {
         if (rows.isOfNewTime() && isFull(count)) {
           return firstHashPosition + rows.millis();
@@ -385,7 +386,7 @@ public final class KeyDiff {
   }
 
   static @Nullable KeyEntry visible(Keyspace keyspace, byte[] rawKey, Row row) {
-    byte[] key = DirectoryRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
+    byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
     KeyEntry entry = new KeyEntry(key, rawKey, new NamespaceCounts(namespaceOf(keyspace)));
     entry.load(row, keyspace.context().stampMillis());
     if (!entry.exists()) {

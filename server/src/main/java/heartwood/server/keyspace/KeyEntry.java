@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key: its stored {@link DirectoryRow}, and the changes that a command makes to it. {@link
+ * One key: its stored {@link MetadataRow}, and the changes that a command makes to it. {@link
  * KeyWriter#save} writes the changes. Confined to the thread of its keyspace, valid within one
  * command.
  *
@@ -81,23 +81,23 @@ public final class KeyEntry {
    */
   void load(Row stored, long stampMillis) {
     ByteBuffer value = stored.value();
-    DirectoryRow.requireFormat(value);
-    if (!DirectoryRow.isOf(key, value)) {
+    MetadataRow.requireFormat(value);
+    if (!MetadataRow.isOf(key, value)) {
       throw new IllegalStateException("two keys with the same SHA-256 prefix");
     }
     isStored = true;
     storedVersion = stored.born();
-    storedIsMoved = DirectoryRow.isMoved(value);
-    storedExpiry = DirectoryRow.expiryOf(value);
-    storedObjectId = DirectoryRow.objectIdOf(value);
+    storedIsMoved = MetadataRow.isMoved(value);
+    storedExpiry = MetadataRow.expiryOf(value);
+    storedObjectId = MetadataRow.objectIdOf(value);
     if (storedObjectId != NO_OBJECT) {
-      size = DirectoryRow.sizeOf(value);
+      size = MetadataRow.sizeOf(value);
     }
-    if (DirectoryRow.mayElementsExpire(value)) {
+    if (MetadataRow.mayElementsExpire(value)) {
       setElementExpiries(
-          DirectoryRow.expiringElementsOf(value),
-          DirectoryRow.firstElementExpiryOf(value),
-          DirectoryRow.lastElementExpiryOf(value));
+          MetadataRow.expiringElementsOf(value),
+          MetadataRow.firstElementExpiryOf(value),
+          MetadataRow.lastElementExpiryOf(value));
     }
     storedExpiringElements = expiringElements;
     storedFirstElementExpiry = firstElementExpiry;
@@ -108,13 +108,13 @@ public final class KeyEntry {
       return;
     }
     version = stored.born();
-    type = DirectoryRow.typeOf(value);
+    type = MetadataRow.typeOf(value);
     expiry = storedExpiry;
     objectId = storedObjectId;
-    isLarge = DirectoryRow.isLarge(value);
+    isLarge = MetadataRow.isLarge(value);
     isMoved = storedIsMoved;
     row = value;
-    payloadOffset = DirectoryRow.payloadPosition(value);
+    payloadOffset = MetadataRow.payloadPosition(value);
     payloadLength = value.limit() - payloadOffset;
     if (objectId == NO_OBJECT) {
       size = payloadLength;
@@ -123,7 +123,7 @@ public final class KeyEntry {
 
   /** Encodes this entry as a directory row. */
   byte[] encode() {
-    byte[] encoded = DirectoryRow.encodeHead(this);
+    byte[] encoded = MetadataRow.encodeHead(this);
     copyPayload(0, encoded, encoded.length - payloadLength, payloadLength);
     return encoded;
   }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param toKeyspace whether to publish in {@code __keyspace@0__:key}
  * @param toKeyevent whether to publish in {@code __keyevent@0__:event}
  */
-public record KeyEventFlags(Set<KeyEventClass> classes, boolean toKeyspace, boolean toKeyevent) {
+public record KeyEventFlags(
+    Set<NotificationClass> classes, boolean toKeyspace, boolean toKeyevent) {
   public static final String NAME = "notify-keyspace-events";
 
   public static final KeyEventFlags NONE = new KeyEventFlags(Set.of(), false, false);
@@ -25,7 +26,7 @@ public record KeyEventFlags(Set<KeyEventClass> classes, boolean toKeyspace, bool
 
   /** Reads the letters; null if one is unknown. */
   public static @Nullable KeyEventFlags parse(String letters) {
-    EnumSet<KeyEventClass> classes = EnumSet.noneOf(KeyEventClass.class);
+    EnumSet<NotificationClass> classes = EnumSet.noneOf(NotificationClass.class);
     boolean toKeyspace = false;
     boolean toKeyevent = false;
     for (int i = 0; i < letters.length(); i++) {
@@ -37,7 +38,7 @@ public record KeyEventFlags(Set<KeyEventClass> classes, boolean toKeyspace, bool
         toKeyevent = true;
       } else {
         isKnown = false;
-        for (KeyEventClass each : KeyEventClass.values()) {
+        for (NotificationClass each : NotificationClass.values()) {
           if (each.letter() == letter || (letter == 'A' && each.isInAll())) {
             classes.add(each);
             isKnown = true;
@@ -52,7 +53,7 @@ public record KeyEventFlags(Set<KeyEventClass> classes, boolean toKeyspace, bool
   }
 
   /** The classes of events to publish; none if there is nowhere to publish them. */
-  public Set<KeyEventClass> published() {
+  public Set<NotificationClass> published() {
     return toKeyspace || toKeyevent ? classes : Set.of();
   }
 
@@ -60,17 +61,19 @@ public record KeyEventFlags(Set<KeyEventClass> classes, boolean toKeyspace, bool
   @Override
   public String toString() {
     StringBuilder letters = new StringBuilder();
-    EnumSet<KeyEventClass> all = EnumSet.allOf(KeyEventClass.class);
+    EnumSet<NotificationClass> all = EnumSet.allOf(NotificationClass.class);
     all.removeIf(each -> !each.isInAll());
     boolean isAll = classes.containsAll(all);
     letters.append(isAll ? "A" : "");
-    for (KeyEventClass each : KeyEventClass.values()) {
-      if (classes.contains(each) && each != KeyEventClass.KEY_MISS && !(isAll && each.isInAll())) {
+    for (NotificationClass each : NotificationClass.values()) {
+      if (classes.contains(each)
+          && each != NotificationClass.KEY_MISS
+          && !(isAll && each.isInAll())) {
         letters.append(each.letter());
       }
     }
     letters.append(toKeyspace ? "K" : "").append(toKeyevent ? "E" : "");
-    return letters.append(classes.contains(KeyEventClass.KEY_MISS) ? "m" : "").toString();
+    return letters.append(classes.contains(NotificationClass.KEY_MISS) ? "m" : "").toString();
   }
 
   /** The value that all nodes share; null if CONFIG SET has never set one. */

@@ -25,7 +25,7 @@ public final class KeyHistory {
   private final Past past;
   private final byte[] key;
   private int versionCount;
-  private @Nullable KeyEvent base;
+  private @Nullable HistoryEvent base;
   private long horizon = UNKNOWN;
 
   /** The floor of the name; null if its history goes back to the common horizon. */
@@ -46,7 +46,7 @@ public final class KeyHistory {
    * @return false if there were more than {@link #MAX_VERSIONS} to read
    * @throws BelowFloorException when the walk reaches elements that were purged under another name
    */
-  public boolean walk(long from, long to, Predicate<KeyEvent> visitor) {
+  public boolean walk(long from, long to, Predicate<HistoryEvent> visitor) {
     long seen = Math.max(horizon(), from - 1);
     if (seen > to) {
       return true;
@@ -59,7 +59,7 @@ public final class KeyHistory {
         return versionCount <= MAX_VERSIONS;
       }
       if (i + 1 < spans.size()) {
-        KeyEvent event = atBorder(spans.get(i + 1), span);
+        HistoryEvent event = atBorder(spans.get(i + 1), span);
         base = null;
         if (event != null && !visitor.test(event)) {
           return true;
@@ -128,7 +128,7 @@ public final class KeyHistory {
   }
 
   /** After a complete walk: the value before the first event, with the revision that wrote it. */
-  public @Nullable KeyEvent base() {
+  public @Nullable HistoryEvent base() {
     return base;
   }
 
@@ -136,7 +136,7 @@ public final class KeyHistory {
    * Visits the events after the first revision of a span, and keeps the value at that revision as
    * {@link #base}. Returns false if the walk must end.
    */
-  private boolean walkSpan(Namespaces.Span span, Predicate<KeyEvent> visitor) {
+  private boolean walkSpan(Namespaces.Span span, Predicate<HistoryEvent> visitor) {
     byte[] rawKey = rawKey(span);
     long youngerBorn = Past.Versions.ALIVE;
     try (Past.Versions versions = past.versions(rawKey, span.first(), span.last())) {
@@ -146,15 +146,15 @@ public final class KeyHistory {
         }
         long died = versions.died();
         requireObjectAskable(
-            DirectoryRow.objectIdOf(versions.value()),
+            MetadataRow.objectIdOf(versions.value()),
             Math.max(span.first(), versions.born()),
             died);
         boolean isDeletion = died <= span.last() && died != youngerBorn;
-        if (isDeletion && !visitor.test(KeyEvent.absence(died))) {
+        if (isDeletion && !visitor.test(HistoryEvent.absence(died))) {
           return false;
         }
         youngerBorn = versions.born();
-        KeyEvent event = KeyEvent.ofRow(versions.born(), key, rawKey, versions.value());
+        HistoryEvent event = HistoryEvent.ofRow(versions.born(), key, rawKey, versions.value());
         if (versions.born() <= span.first()) {
           base = event;
         } else if (!visitor.test(event)) {
@@ -169,14 +169,14 @@ public final class KeyHistory {
    * The event of the first revision of a span. Null if the name had no value either before or after
    * it.
    */
-  private @Nullable KeyEvent atBorder(Namespaces.Span older, Namespaces.Span younger) {
+  private @Nullable HistoryEvent atBorder(Namespaces.Span older, Namespaces.Span younger) {
     long revision = younger.first();
     long stampMillis = keyspace.stampOf(revision);
-    KeyEvent after = base;
+    HistoryEvent after = base;
     if (after != null && isVisible(younger, revision, stampMillis)) {
       return after.in(revision);
     }
-    return isVisible(older, older.last(), stampMillis) ? KeyEvent.absence(revision) : null;
+    return isVisible(older, older.last(), stampMillis) ? HistoryEvent.absence(revision) : null;
   }
 
   private boolean isVisible(Namespaces.Span span, long revision, long stampMillis) {
@@ -256,7 +256,7 @@ public final class KeyHistory {
     if (row == null) {
       row = past.at(revision - 1).get(other);
     }
-    return row == null ? null : DirectoryRow.keyOf(ByteBuffer.wrap(other), row.value());
+    return row == null ? null : MetadataRow.keyOf(ByteBuffer.wrap(other), row.value());
   }
 
   private byte[] rawKey(Namespaces.Span span) {

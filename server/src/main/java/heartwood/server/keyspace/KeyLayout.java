@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 08                                         → see Exclusions
  *              01 │ 09                                         → see KeyEventFlags
  *              01 │ 40…                                        not used by the keyspace
- *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see DirectoryRow
+ *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
  *              … │ 01 │ chunk 4                                string: a chunk
  *              … │ 02 │ hash 8 │ field …                       hash: a field

@@ -138,7 +138,7 @@ public final class KeyScan {
       return false;
     }
     ByteBuffer value = cursor.value();
-    visitor.key(DirectoryRow.keyOf(cursor.key(), value), DirectoryRow.typeOf(value));
+    visitor.key(MetadataRow.keyOf(cursor.key(), value), MetadataRow.typeOf(value));
     return true;
   }
 
@@ -151,7 +151,7 @@ public final class KeyScan {
     if (isHidden(cursor)) {
       return false;
     }
-    long goneAt = DirectoryRow.goneAtOf(cursor.value());
+    long goneAt = MetadataRow.goneAtOf(cursor.value());
     if (goneAt == KeyEntry.NO_EXPIRY) {
       return true;
     }
@@ -198,7 +198,7 @@ public final class KeyScan {
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
       while (cursor.next()) {
         if (isVisible(cursor)) {
-          return DirectoryRow.keyOf(cursor.key(), cursor.value());
+          return MetadataRow.keyOf(cursor.key(), cursor.value());
         }
       }
     }

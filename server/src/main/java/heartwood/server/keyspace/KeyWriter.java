@@ -45,8 +45,8 @@ public final class KeyWriter {
 
   private long writeCount;
   private long writtenBytes;
-  private final KeptCount expiredKeys = new KeptCount(0);
-  private final KeptCount expiredFields = new KeptCount(0);
+  private final StoredCounter expiredKeys = new StoredCounter(0);
+  private final StoredCounter expiredFields = new StoredCounter(0);
 
   KeyWriter(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -96,7 +96,8 @@ public final class KeyWriter {
   void finish() {
     flush();
     if (!grown.isEmpty()) {
-      Trimming trimming = new Trimming(keyspace, keyspace.history().settings().maxVersionsPerKey());
+      VersionTrimmer trimming =
+          new VersionTrimmer(keyspace, keyspace.history().settings().maxVersionsPerKey());
       grown.forEach(trimming::trim);
       grown.clear();
     }
@@ -279,13 +280,13 @@ public final class KeyWriter {
     CommandClock clock = keyspace.clock();
     KeyspaceEvents events = keyspace.events();
     if (entry.isStored && clock.isDue(entry.storedExpiry)) {
-      events.ofKey(KeyEventClass.EXPIRED, "expired", entry);
+      events.ofKey(NotificationClass.EXPIRED, "expired", entry);
     } else if (entry.isStored && clock.isDue(entry.storedGoneAt)) {
-      events.ofKey(KeyEventClass.HASH, "hexpired", entry);
-      events.ofKey(KeyEventClass.GENERIC, "del", entry);
+      events.ofKey(NotificationClass.HASH, "hexpired", entry);
+      events.ofKey(NotificationClass.GENERIC, "del", entry);
     }
     if (willExist && (isReplaced || entry.version() == 0)) {
-      events.ofKey(KeyEventClass.NEW, "new", entry);
+      events.ofKey(NotificationClass.NEW, "new", entry);
     }
   }
 
@@ -299,9 +300,9 @@ public final class KeyWriter {
             && !entry.storedIsMoved
             && entry.storedObjectId >= exclusion.firstObjectId();
     if (isForgotten) {
-      txn.put(DeadQueue.purgedKey(entry.storedObjectId), DeadQueue.FORMAT);
+      txn.put(GarbageQueue.purgedKey(entry.storedObjectId), GarbageQueue.FORMAT);
     } else {
-      DeadQueue.add(txn, KeyLayout.DEAD_OBJECT, entry.storedObjectId);
+      GarbageQueue.add(txn, KeyLayout.DEAD_OBJECT, entry.storedObjectId);
     }
   }
 

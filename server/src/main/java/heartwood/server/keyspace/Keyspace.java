@@ -228,7 +228,7 @@ public final class Keyspace {
     KeyspaceState ended = state();
     ended.nextObjectId().write(txn, KeyLayout.COUNTER_NEXT_OBJECT);
     ended.namespaces().writeCounts(txn);
-    new DeadQueue(txn, ended.namespaces()::forget, ended.history()::onFloorGone)
+    new GarbageQueue(txn, ended.namespaces()::forget, ended.history()::onFloorGone)
         .sweep(sweepRows, horizon);
     ended.history().writeFloorCount(txn);
   }
@@ -238,7 +238,7 @@ public final class Keyspace {
    * horizon}.
    */
   public boolean hasDead(long horizon) {
-    return !DeadQueue.isEmpty(reads(), horizon);
+    return !GarbageQueue.isEmpty(reads(), horizon);
   }
 
   // What a command works with.

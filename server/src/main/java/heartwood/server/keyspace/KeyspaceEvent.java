@@ -10,7 +10,7 @@ public sealed interface KeyspaceEvent {
    * @param name Redis' name for what it did, such as {@code set} or {@code expired}
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record OfKey(KeyEventClass kind, String name, int database, byte[] key)
+  record OfKey(NotificationClass kind, String name, int database, byte[] key)
       implements KeyspaceEvent {}
 
   /** A transaction or a script has published a message. */

@@ -27,7 +27,7 @@ public final class KeyspaceEvents {
 
   private final Keyspace keyspace;
   private long keyEventBytes;
-  private Set<KeyEventClass> wanted = EnumSet.noneOf(KeyEventClass.class);
+  private Set<NotificationClass> wanted = EnumSet.noneOf(NotificationClass.class);
   private KeyspaceEvent.@Nullable Listener listener;
   private List<KeyspaceEvent> events = new ArrayList<>();
   private @Nullable KeyEventFlags shared;
@@ -43,7 +43,7 @@ public final class KeyspaceEvents {
   }
 
   /** Chooses the classes of key events that are collected. Published messages always are. */
-  public void want(Set<KeyEventClass> kinds) {
+  public void want(Set<NotificationClass> kinds) {
     wanted = kinds;
   }
 
@@ -62,23 +62,23 @@ public final class KeyspaceEvents {
   }
 
   /** Records an event for a key. */
-  public void ofKey(KeyEventClass kind, String name, KeyEntry entry) {
+  public void ofKey(NotificationClass kind, String name, KeyEntry entry) {
     if (isWanted(kind)) {
       ofKey(kind, name, keyspace.databases().numberOf(entry.counts), entry.key);
     }
   }
 
-  private boolean isWanted(KeyEventClass kind) {
+  private boolean isWanted(NotificationClass kind) {
     return listener != null && wanted.contains(kind);
   }
 
   /** Records an event for a key of the selected database. */
-  public void ofKey(KeyEventClass kind, String name, byte[] key) {
+  public void ofKey(NotificationClass kind, String name, byte[] key) {
     ofKey(kind, name, keyspace.databases().selected(), key);
   }
 
   /** Records an event for a key of the given database. */
-  public void ofKey(KeyEventClass kind, String name, int database, byte[] key) {
+  public void ofKey(NotificationClass kind, String name, int database, byte[] key) {
     if (isWanted(kind) && keyEventBytes <= MAX_KEY_EVENT_BYTES) {
       keyEventBytes += EVENT_BYTES + key.length;
       events.add(new KeyspaceEvent.OfKey(kind, name, database, key));

@@ -24,7 +24,7 @@ record KeyspaceState(
     KeyLayout layout,
     long incarnation,
     Namespaces namespaces,
-    KeptCount nextObjectId,
+    StoredCounter nextObjectId,
     HistoryRules history) {
   private static final byte FORMAT = 1;
   private static final int INCARNATION_OFFSET = 1 + SipHash.SECRET_BYTES + 4;
@@ -55,7 +55,7 @@ record KeyspaceState(
         cluster.value().remaining() > INCARNATION_OFFSET
             ? Integer.toUnsignedLong(cluster.value().getInt(position + INCARNATION_OFFSET))
             : KeyLayout.incarnation(secret);
-    KeptCount nextObjectId = new KeptCount(1);
+    StoredCounter nextObjectId = new StoredCounter(1);
     nextObjectId.read(txn, KeyLayout.COUNTER_NEXT_OBJECT, 1);
     return new KeyspaceState(
         new KeyLayout(secret),
@@ -85,7 +85,11 @@ record KeyspaceState(
   /** A copy for a reader on another thread, between two revisions. */
   KeyspaceState copy() {
     return new KeyspaceState(
-        layout, incarnation, namespaces.copy(), new KeptCount(nextObjectId.now()), history.copy());
+        layout,
+        incarnation,
+        namespaces.copy(),
+        new StoredCounter(nextObjectId.now()),
+        history.copy());
   }
 
   void keep() {

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A run of adjacent list elements in their stored form: for each, its length as a {@link
- * ListVarint} and then its bytes. Immutable. An instance that was read from a row is a view of that
- * row, valid until the next write.
+ * A run of adjacent list elements in their stored form: for each, its length as a {@link Varint}
+ * and then its bytes. Immutable. An instance that was read from a row is a view of that row, valid
+ * until the next write.
  */
 final class ListElements {
   static final ListElements NONE = new ListElements(ByteBuffer.allocate(0));
@@ -39,11 +39,11 @@ final class ListElements {
 
   /** The encoded size of an element of the given length. */
   static int encodedLength(int length) {
-    return ListVarint.length(length) + length;
+    return Varint.length(length) + length;
   }
 
   private static void put(ByteBuffer target, ByteBuffer element) {
-    ListVarint.put(target, element.remaining());
+    Varint.put(target, element.remaining());
     target.put(element.duplicate());
   }
 
@@ -72,7 +72,7 @@ final class ListElements {
     int[] found = new int[8];
     int elements = 0;
     while (source.hasRemaining()) {
-      int length = (int) ListVarint.get(source);
+      int length = (int) Varint.get(source);
       source.position(source.position() + length);
       if (++elements == found.length) {
         found = Arrays.copyOf(found, 2 * elements);
@@ -86,7 +86,7 @@ final class ListElements {
   /** A view of one element. */
   ByteBuffer get(int index) {
     ByteBuffer part = part(index, index + 1).bytes;
-    ListVarint.get(part);
+    Varint.get(part);
     return part.slice();
   }
 
@@ -95,7 +95,7 @@ final class ListElements {
     List<ByteBuffer> views = new ArrayList<>();
     ByteBuffer source = bytes.duplicate();
     while (source.hasRemaining()) {
-      int length = (int) ListVarint.get(source);
+      int length = (int) Varint.get(source);
       views.add(source.slice(source.position(), length));
       source.position(source.position() + length);
     }

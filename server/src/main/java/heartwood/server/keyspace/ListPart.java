@@ -23,7 +23,7 @@ import java.util.List;
  * @param filter the {@link ListFilter} of a chunk. Only branches store it
  */
 record ListPart(long row, long count, int skipped, int filter) {
-  static final int MAX_BYTES = 3 * ListVarint.MAX_BYTES;
+  static final int MAX_BYTES = 3 * Varint.MAX_BYTES;
 
   ListPart(long row, long count, int skipped) {
     this(row, count, skipped, ListFilter.UNKNOWN);
@@ -45,10 +45,10 @@ record ListPart(long row, long count, int skipped, int filter) {
   static void putAll(ByteBuffer target, List<ListPart> parts) {
     long before = 0;
     for (ListPart part : parts) {
-      ListVarint.put(target, ListVarint.zigzag(part.row - before));
-      ListVarint.put(target, 2 * part.count + (part.skipped > 0 ? 1 : 0));
+      Varint.put(target, Varint.zigzag(part.row - before));
+      Varint.put(target, 2 * part.count + (part.skipped > 0 ? 1 : 0));
       if (part.skipped > 0) {
-        ListVarint.put(target, part.skipped);
+        Varint.put(target, part.skipped);
       }
       before = part.row;
     }
@@ -59,9 +59,9 @@ record ListPart(long row, long count, int skipped, int filter) {
     List<ListPart> parts = new ArrayList<>();
     long before = 0;
     while (parts.size() < maxParts && source.hasRemaining()) {
-      long row = before + ListVarint.unzigzag(ListVarint.get(source));
-      long count = ListVarint.get(source);
-      int skipped = (count & 1) == 0 ? 0 : (int) ListVarint.get(source);
+      long row = before + Varint.unzigzag(Varint.get(source));
+      long count = Varint.get(source);
+      int skipped = (count & 1) == 0 ? 0 : (int) Varint.get(source);
       parts.add(new ListPart(row, count >>> 1, skipped));
       before = row;
     }

@@ -52,13 +52,13 @@ final class ListRoot {
       throw new IllegalStateException("format of a list: " + (head >> 4 & 0xf) + " (expected: 1)");
     }
     ListRoot root = new ListRoot();
-    root.nextRow = ListVarint.get(payload);
+    root.nextRow = Varint.get(payload);
     for (int level = 1; level <= (head & 0xf); level++) {
       for (ListEnd end : ListEnd.values()) {
-        root.parts(end, level).addAll(ListPart.getAll(payload, ListVarint.get(payload)));
+        root.parts(end, level).addAll(ListPart.getAll(payload, Varint.get(payload)));
       }
     }
-    int leftBytes = (int) ListVarint.get(payload);
+    int leftBytes = (int) Varint.get(payload);
     root.left.elements = new ListElements(payload.slice(payload.position(), leftBytes));
     payload.position(payload.position() + leftBytes);
     root.right.elements = new ListElements(payload);
@@ -67,22 +67,22 @@ final class ListRoot {
 
   byte[] encode() {
     int height = height();
-    int maxBytes = 1 + 2 * ListVarint.MAX_BYTES + left.elements.byteCount();
+    int maxBytes = 1 + 2 * Varint.MAX_BYTES + left.elements.byteCount();
     maxBytes += right.elements.byteCount();
     for (int level = 1; level <= height; level++) {
       int parts = parts(ListEnd.LEFT, level).size() + parts(ListEnd.RIGHT, level).size();
-      maxBytes += 2 * ListVarint.MAX_BYTES + parts * ListPart.MAX_BYTES;
+      maxBytes += 2 * Varint.MAX_BYTES + parts * ListPart.MAX_BYTES;
     }
     ByteBuffer target = ByteBuffer.allocate(maxBytes);
     target.put((byte) (FORMAT | height));
-    ListVarint.put(target, nextRow);
+    Varint.put(target, nextRow);
     for (int level = 1; level <= height; level++) {
       for (ListEnd end : ListEnd.values()) {
-        ListVarint.put(target, parts(end, level).size());
+        Varint.put(target, parts(end, level).size());
         ListPart.putAll(target, parts(end, level));
       }
     }
-    ListVarint.put(target, left.elements.byteCount());
+    Varint.put(target, left.elements.byteCount());
     target.put(left.elements.bytes());
     target.put(right.elements.bytes());
     return Arrays.copyOf(target.array(), target.position());

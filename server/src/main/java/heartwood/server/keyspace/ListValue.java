@@ -195,7 +195,7 @@ public final class ListValue {
     if (removed == 0) {
       return;
     }
-    if (Remainder.hasFewerElements(kept, removed)
+    if (BulkRemoval.hasFewerElements(kept, removed)
         && (keyspace.rules() < 3 || isCopySmaller(bytesOf(from, to), removed))) {
       moveToNewObject(from, to, kept, (index, element) -> true);
       return;
@@ -214,7 +214,7 @@ public final class ListValue {
 
   /** Removed elements share their rows, unless they are long. */
   private static boolean isCopySmaller(long keptBytes, long removed) {
-    return Remainder.hasFewerBytes(keptBytes, removed / 4);
+    return BulkRemoval.hasFewerBytes(keptBytes, removed / 4);
   }
 
   /**
@@ -289,7 +289,7 @@ public final class ListValue {
    * @return how many were removed
    */
   public long remove(ListEnd end, long max, ByteBuffer value) {
-    if (keyspace.rules() < 3 || Math.min(max, size()) <= Remainder.MANY_ELEMENTS) {
+    if (keyspace.rules() < 3 || Math.min(max, size()) <= BulkRemoval.MANY_ELEMENTS) {
       return removeInPlace(end, end == ListEnd.LEFT ? 0 : size() - 1, max, value);
     }
     LongSummaryStatistics matches = new LongSummaryStatistics();
@@ -304,7 +304,7 @@ public final class ListValue {
     long count = matches.getCount();
     long lowest = matches.getMin();
     long highest = matches.getMax();
-    if (!Remainder.hasFewerElements(size() - count, count)
+    if (!BulkRemoval.hasFewerElements(size() - count, count)
         || !isCopySmaller(bytesOf(0, size()) - count * value.remaining(), count)) {
       return removeInPlace(end, end == ListEnd.LEFT ? lowest : highest, count, value);
     }

@@ -33,7 +33,7 @@ final class MomentGuard {
 
   /** Whether the moment must not show a key that a scan has found. */
   boolean hides(ByteBuffer rawKey, ByteBuffer row) {
-    return floorAbove(KeyLayout.bytes(rawKey), DirectoryRow.keyOf(rawKey, row), row) != null;
+    return floorAbove(KeyLayout.bytes(rawKey), MetadataRow.keyOf(rawKey, row), row) != null;
   }
 
   /**
@@ -66,7 +66,7 @@ final class MomentGuard {
       byte[] rawKey, byte @Nullable [] key, @Nullable ByteBuffer row) {
     Floor floor = ofRows(rawKey);
     if (floor == null && row != null) {
-      long objectId = DirectoryRow.objectIdOf(row);
+      long objectId = MetadataRow.objectIdOf(row);
       floor = objectId == KeyEntry.NO_OBJECT ? null : ofRows(KeyLayout.objectPosition(objectId));
     }
     return floor != null || key == null ? floor : ofName(key);
@@ -89,7 +89,7 @@ final class MomentGuard {
   /** Whether the counts of a namespace may include keys that must not be shown. */
   boolean hidesSomeOf(int namespace) {
     Past past = present.past();
-    long entryEnd = EntryDelta.entryEndBefore(past, revision);
+    long entryEnd = KeyCountDelta.entryEndBefore(past, revision);
     Exclusions exclusions = present.history().exclusions();
     if (exclusions.hideSome(revision, lastRevision)
         || exclusions.hideSome(entryEnd, lastRevision)) {

@@ -29,8 +29,8 @@ public record PendingEntry(StreamId id, byte[] consumer, long deliveredMillis, l
     if (format != FORMAT) {
       throw new IllegalStateException("format of a pending entry: " + (format >> 4 & 0xf));
     }
-    long delivered = ListVarint.get(value);
-    long count = ListVarint.get(value);
+    long delivered = Varint.get(value);
+    long count = Varint.get(value);
     return new PendingEntry(id, KeyLayout.bytes(value), delivered, count);
   }
 
@@ -40,10 +40,10 @@ public record PendingEntry(StreamId id, byte[] consumer, long deliveredMillis, l
   }
 
   byte[] encode() {
-    ByteBuffer row = ByteBuffer.allocate(1 + 2 * ListVarint.MAX_BYTES + consumer.length);
+    ByteBuffer row = ByteBuffer.allocate(1 + 2 * Varint.MAX_BYTES + consumer.length);
     row.put(FORMAT);
-    ListVarint.put(row, deliveredMillis);
-    ListVarint.put(row, deliveryCount);
+    Varint.put(row, deliveredMillis);
+    Varint.put(row, deliveryCount);
     return KeyLayout.bytes(row.put(consumer).flip());
   }
 }

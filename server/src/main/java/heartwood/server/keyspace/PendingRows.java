@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the lowest id to the first pending entry, and moves the rows to a new number from time to time.
  */
 final class PendingRows {
-  static final int MAX_BYTES = 4 * ListVarint.MAX_BYTES;
+  static final int MAX_BYTES = 4 * Varint.MAX_BYTES;
 
   /** The minimum number of deliveries between two moves. */
   private static final int LEAST_DELIVERIES = 256;
@@ -50,15 +50,15 @@ final class PendingRows {
   }
 
   static PendingRows decode(Keyspace keyspace, StreamValue stream, ByteBuffer source) {
-    PendingRows rows = new PendingRows(keyspace, stream, ListVarint.get(source));
-    rows.deliveriesUntilMove = ListVarint.get(source);
+    PendingRows rows = new PendingRows(keyspace, stream, Varint.get(source));
+    rows.deliveriesUntilMove = Varint.get(source);
     rows.lowest = StreamHead.getId(source);
     return rows;
   }
 
   void encode(ByteBuffer target) {
-    ListVarint.put(target, number);
-    ListVarint.put(target, deliveriesUntilMove);
+    Varint.put(target, number);
+    Varint.put(target, deliveriesUntilMove);
     StreamHead.putId(target, lowest);
   }
 

@@ -60,7 +60,7 @@ final class RaisedFloors {
     int most = versionCount + maxVersions;
     try (Past.Versions versions = past.versions(rawKey, from, floor - 1)) {
       while (versions.next() && ++versionCount <= most) {
-        long objectId = DirectoryRow.objectIdOf(versions.value());
+        long objectId = MetadataRow.objectIdOf(versions.value());
         if (objectId != KeyEntry.NO_OBJECT) {
           objects.merge(objectId, versions.died(), Math::max);
           byte[] position = KeyLayout.objectPosition(objectId);
@@ -101,7 +101,7 @@ final class RaisedFloors {
           .writer()
           .putRow(
               KeyLayout.deadKey(revision, KeyLayout.DEAD_FLOOR, keyspace.writer().newObjectId()),
-              DeadQueue.floorRow(beginning));
+              GarbageQueue.floorRow(beginning));
     }
     long purged = before == null ? 0 : before.purgedRevision();
     Floor floor =
@@ -121,7 +121,7 @@ final class RaisedFloors {
     boolean isOver = death <= floorOf(KeyLayout.objectPosition(objectId));
     if (isOver && keyspace.reads().get(queued) != null) {
       keyspace.writer().deleteRow(queued);
-      keyspace.writer().putRow(DeadQueue.purgedKey(objectId), DeadQueue.FORMAT);
+      keyspace.writer().putRow(GarbageQueue.purgedKey(objectId), GarbageQueue.FORMAT);
     }
   }
 }

@@ -71,7 +71,7 @@ public final class RevisionMeter {
   RevisionMeter() {}
 
   void load(ReadTxn txn) {
-    KeptCount stored = new KeptCount(0);
+    StoredCounter stored = new StoredCounter(0);
     stored.read(txn, KeyLayout.COUNTER_BUDGET, DEFAULT_BUDGET_BYTES);
     budgetBytes = stored.now();
   }
@@ -83,7 +83,7 @@ public final class RevisionMeter {
 
   /** Stores a new budget. The caller commits the transaction. */
   public void writeBudget(WriteTxn txn, long bytes) {
-    KeptCount stored = new KeptCount(0);
+    StoredCounter stored = new StoredCounter(0);
     stored.add(bytes);
     stored.write(txn, KeyLayout.COUNTER_BUDGET);
     budgetBytes = bytes;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * its keyspace, valid within one revision.
  *
  * <p>The job locks nothing. It remembers names, and looks them up again in each slice. So the
- * result is that of a {@link Rewinding} in the last revision, whatever was written, flushed or
+ * result is that of a {@link KeyRewinder} in the last revision, whatever was written, flushed or
  * swapped before. Each lookup in the past also checks that the old value was not purged.
  *
  * <p>Its bytes in the head of the {@link Job}, big endian. Each key is a {@link RewindTarget}:
@@ -47,7 +47,7 @@ public final class RewindJob {
   private final Job job;
   private final boolean isDryRun;
   private final long cursor;
-  private final Rewinding rewinding;
+  private final KeyRewinder rewinding;
 
   /** The stamp of the first slice. Fields that had expired by then are not copied. */
   private final long firstStampMillis;
@@ -78,7 +78,7 @@ public final class RewindJob {
     this.confirmedRevision = confirmedRevision;
     this.firstStampMillis = firstStampMillis;
     this.targets = new RewindTarget[keyCount];
-    this.rewinding = new Rewinding(keyspace, isDryRun);
+    this.rewinding = new KeyRewinder(keyspace, isDryRun);
   }
 
   /** Begins a job in the selected database. */
@@ -181,8 +181,8 @@ public final class RewindJob {
   }
 
   /** Switches all keys and ends the job. {@link #advance} must have just returned true. */
-  public List<Rewinding.Result> finish() {
-    List<Rewinding.Result> results = new ArrayList<>();
+  public List<KeyRewinder.Result> finish() {
+    List<KeyRewinder.Result> results = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
       results.add(rewind(target));
@@ -194,7 +194,7 @@ public final class RewindJob {
     return results;
   }
 
-  private Rewinding.Result rewind(RewindTarget target) {
+  private KeyRewinder.Result rewind(RewindTarget target) {
     Keyspace then = momentOf(target);
     if (target.phase() == Phase.NEW) {
       return rewinding.rewind(target.key, then); // There are no elements to compare or copy.

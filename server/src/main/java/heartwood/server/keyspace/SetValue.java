@@ -150,8 +150,8 @@ public final class SetValue {
   public void removeDrawn(List<byte[]> drawn) {
     long kept = size() - drawn.size();
     if (keyspace.rules() < 3
-        || !Remainder.hasFewerElements(kept, drawn.size())
-        || !Remainder.hasFewerBytes(bytesWithout(drawn), drawn.size())) {
+        || !BulkRemoval.hasFewerElements(kept, drawn.size())
+        || !BulkRemoval.hasFewerBytes(bytesWithout(drawn), drawn.size())) {
       drawn.forEach(this::remove);
       return;
     }

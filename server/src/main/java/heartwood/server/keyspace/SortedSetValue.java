@@ -168,8 +168,8 @@ public final class SortedSetValue {
       return;
     }
     keyspace.writer().touch(entry);
-    if (Remainder.hasFewerElements(kept, removed)
-        && Remainder.hasFewerBytes(bytesWithout(from, to), removed)) {
+    if (BulkRemoval.hasFewerElements(kept, removed)
+        && BulkRemoval.hasFewerBytes(bytesWithout(from, to), removed)) {
       moveToNewObjectWithout(from, to);
       return;
     }

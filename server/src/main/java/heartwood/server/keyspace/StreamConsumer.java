@@ -49,11 +49,11 @@ public final class StreamConsumer {
     if ((format & ~HAS_NUMBER) != FORMAT) {
       throw new IllegalStateException("format of a consumer: " + (format >> 4 & 0xf));
     }
-    long pending = ListVarint.get(value);
-    long seen = ListVarint.get(value);
-    long active = ListVarint.get(value) - 1;
-    long number = format == FORMAT ? NO_NUMBER : ListVarint.get(value);
-    long indexed = format == FORMAT ? 0 : ListVarint.get(value);
+    long pending = Varint.get(value);
+    long seen = Varint.get(value);
+    long active = Varint.get(value) - 1;
+    long number = format == FORMAT ? NO_NUMBER : Varint.get(value);
+    long indexed = format == FORMAT ? 0 : Varint.get(value);
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.MEMBER_HEAD);
     StreamConsumer consumer =
         new StreamConsumer(
@@ -68,15 +68,14 @@ public final class StreamConsumer {
 
   byte[] encode(byte[] rawKey) {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.MEMBER_HEAD);
-    ByteBuffer row =
-        ByteBuffer.allocate(1 + 5 * ListVarint.MAX_BYTES + (isHashed ? name.length : 0));
+    ByteBuffer row = ByteBuffer.allocate(1 + 5 * Varint.MAX_BYTES + (isHashed ? name.length : 0));
     row.put(number == NO_NUMBER ? FORMAT : (byte) (FORMAT | HAS_NUMBER));
-    ListVarint.put(row, pendingCount);
-    ListVarint.put(row, seenMillis);
-    ListVarint.put(row, activeMillis + 1);
+    Varint.put(row, pendingCount);
+    Varint.put(row, seenMillis);
+    Varint.put(row, activeMillis + 1);
     if (number != NO_NUMBER) {
-      ListVarint.put(row, number);
-      ListVarint.put(row, indexedCount);
+      Varint.put(row, number);
+      Varint.put(row, indexedCount);
     }
     if (isHashed) {
       row.put(name);

@@ -34,15 +34,15 @@ public final class StreamEntry {
     if (format != FORMAT) {
       throw new IllegalStateException("format of a stream's entry: " + (format >> 4 & 0xf));
     }
-    long place = ListVarint.get(value);
+    long place = Varint.get(value);
     return new StreamEntry(id, place, new ListElements(value));
   }
 
   static byte[] encode(long place, List<ByteBuffer> parts) {
     ListElements elements = ListElements.of(parts);
     ByteBuffer row =
-        ByteBuffer.allocate(1 + ListVarint.length(place) + elements.byteCount()).put(FORMAT);
-    ListVarint.put(row, place);
+        ByteBuffer.allocate(1 + Varint.length(place) + elements.byteCount()).put(FORMAT);
+    Varint.put(row, place);
     return row.put(elements.bytes()).array();
   }
 

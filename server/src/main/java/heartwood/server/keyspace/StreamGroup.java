@@ -99,9 +99,9 @@ public final class StreamGroup {
     if (format != FORMAT) {
       throw new IllegalStateException("format of a consumer group: " + (format >> 4 & 0xf));
     }
-    long number = ListVarint.get(value);
+    long number = Varint.get(value);
     StreamId last = StreamHead.getId(value);
-    long read = ListVarint.get(value) - 1;
+    long read = Varint.get(value) - 1;
     PendingRows pendingRows = PendingRows.decode(keyspace, stream, value);
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.ELEMENT_HEAD);
     byte[] name =
@@ -116,11 +116,11 @@ public final class StreamGroup {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.ELEMENT_HEAD);
     ByteBuffer row =
         ByteBuffer.allocate(
-            1 + 4 * ListVarint.MAX_BYTES + PendingRows.MAX_BYTES + (isHashed ? name.length : 0));
+            1 + 4 * Varint.MAX_BYTES + PendingRows.MAX_BYTES + (isHashed ? name.length : 0));
     row.put(FORMAT);
-    ListVarint.put(row, number);
+    Varint.put(row, number);
     StreamHead.putId(row, lastDelivered);
-    ListVarint.put(row, entriesRead + 1);
+    Varint.put(row, entriesRead + 1);
     pendingRows.encode(row);
     if (isHashed) {
       row.put(name);

@@ -33,7 +33,7 @@ final class StreamHead {
   static final long NOT_COUNTED = -1;
 
   private static final byte FORMAT = 1 << 4;
-  private static final int MAX_BYTES = 1 + 12 * ListVarint.MAX_BYTES;
+  private static final int MAX_BYTES = 1 + 12 * Varint.MAX_BYTES;
 
   StreamId last = StreamId.ZERO;
   StreamId highestDeleted = StreamId.ZERO;
@@ -57,12 +57,12 @@ final class StreamHead {
     head.last = getId(payload);
     head.highestDeleted = getId(payload);
     head.first = getId(payload);
-    head.entriesAdded = ListVarint.get(payload);
-    head.nextPlace = ListVarint.get(payload);
-    head.lastBlockCount = ListVarint.get(payload);
-    head.firstPlace = ListVarint.get(payload);
-    head.firstBlockCount = ListVarint.get(payload) - 1;
-    head.nextNumber = ListVarint.get(payload);
+    head.entriesAdded = Varint.get(payload);
+    head.nextPlace = Varint.get(payload);
+    head.lastBlockCount = Varint.get(payload);
+    head.firstPlace = Varint.get(payload);
+    head.firstBlockCount = Varint.get(payload) - 1;
+    head.nextNumber = Varint.get(payload);
     return head;
   }
 
@@ -71,23 +71,23 @@ final class StreamHead {
     putId(target, last);
     putId(target, highestDeleted);
     putId(target, first);
-    ListVarint.put(target, entriesAdded);
-    ListVarint.put(target, nextPlace);
-    ListVarint.put(target, lastBlockCount);
-    ListVarint.put(target, firstPlace);
-    ListVarint.put(target, firstBlockCount + 1);
-    ListVarint.put(target, nextNumber);
+    Varint.put(target, entriesAdded);
+    Varint.put(target, nextPlace);
+    Varint.put(target, lastBlockCount);
+    Varint.put(target, firstPlace);
+    Varint.put(target, firstBlockCount + 1);
+    Varint.put(target, nextNumber);
     return Arrays.copyOf(target.array(), target.position());
   }
 
   static void putId(ByteBuffer target, StreamId id) {
-    ListVarint.put(target, id.millis());
-    ListVarint.put(target, id.sequence());
+    Varint.put(target, id.millis());
+    Varint.put(target, id.sequence());
   }
 
   static StreamId getId(ByteBuffer source) {
-    long millis = ListVarint.get(source);
-    return new StreamId(millis, ListVarint.get(source));
+    long millis = Varint.get(source);
+    return new StreamId(millis, Varint.get(source));
   }
 
   StreamId first() {

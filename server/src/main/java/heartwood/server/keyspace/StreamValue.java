@@ -259,7 +259,7 @@ public final class StreamValue {
    */
   private @Nullable KeptEntries fewKept(long maxSize, StreamId minId) {
     long most = size() / 2;
-    if (size() <= Remainder.MANY_ELEMENTS || (maxSize >= most && leastBefore(minId) < most)) {
+    if (size() <= BulkRemoval.MANY_ELEMENTS || (maxSize >= most && leastBefore(minId) < most)) {
       return null;
     }
     KeptEntries kept = new KeptEntries();
@@ -283,7 +283,7 @@ public final class StreamValue {
     if (copiedRows > (keyspace.rules() < 3 ? size() / 2 : size() - kept.count)) {
       return;
     }
-    if (keyspace.rules() >= 3 && !Remainder.hasFewerBytes(kept.bytes, size() - kept.count)) {
+    if (keyspace.rules() >= 3 && !BulkRemoval.hasFewerBytes(kept.bytes, size() - kept.count)) {
       return;
     }
     long oldObject = entry.objectId();

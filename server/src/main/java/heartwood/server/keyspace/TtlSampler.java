@@ -58,7 +58,7 @@ public final class TtlSampler {
         if (visited++ == SAMPLE_ROWS) {
           next = KeyScan.cursorValue(cursor.key());
         } else {
-          long expiry = DirectoryRow.expiryOf(cursor.value());
+          long expiry = MetadataRow.expiryOf(cursor.value());
           if (expiry != KeyEntry.NO_EXPIRY) {
             sum += Math.max(0, expiry - nowMillis);
             found++;

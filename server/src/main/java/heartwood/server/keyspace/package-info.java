@@ -8,8 +8,8 @@
  * alone.
  *
  * <p>Begin with {@code Keyspace}, which finds keys. {@code HashValue} is the model of a type; each
- * type has a class beside it. {@code KeyLayout} has the bytes of every raw key, {@code
- * DirectoryRow} those of a directory row.
+ * type has a class beside it. {@code KeyLayout} has the bytes of every raw key, {@code MetadataRow}
+ * those of a directory row.
  *
  * <pre>
  *   SELECT 0                     SET greeting "hello"            HSET user name Ada
@@ -56,7 +56,7 @@
  *       expiry. The sweep finds other hashes with expired fields in the index of first expiries.
  *   <li>The keyspace of the present has a past: {@code Keyspace.at} opens a moment as if it were
  *       now, {@code KeyHistory} and {@code FieldHistory} list the versions of one name, {@code
- *       KeyDiff} compares two moments, and {@code Rewinding} writes old values again.
+ *       KeyDiff} compares two moments, and {@code KeyRewinder} writes old values again.
  *   <li>Work that is too large for one revision is a {@code Job}: it builds objects in slices, and
  *       gives them to their keys in its last revision. {@code RewindJob} is one.
  *   <li>A purged key has a floor, and so has each object that it held ({@code Floor}). {@code

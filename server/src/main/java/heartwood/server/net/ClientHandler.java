@@ -5,7 +5,7 @@ import heartwood.resp.Request;
 import heartwood.resp.netty.FrameLimits;
 import heartwood.resp.netty.RespDecoder;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import io.netty.buffer.ByteBuf;
@@ -35,7 +35,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   private final ClientServer server;
   private final LoopContext context;
-  private final Personality personality;
+  private final PortKind portKind;
   private final RespDecoder decoder;
   private @Nullable SocketClient client;
   private @Nullable ChannelHandlerContext handlerContext;
@@ -49,18 +49,17 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   /** The client has closed its sending side, and may still wait for replies. */
   private boolean isInputOver;
 
-  ClientHandler(
-      ClientServer server, LoopContext context, Personality personality, FrameLimits limits) {
+  ClientHandler(ClientServer server, LoopContext context, PortKind portKind, FrameLimits limits) {
     this.server = server;
     this.context = context;
-    this.personality = personality;
+    this.portKind = portKind;
     this.decoder = new RespDecoder(limits, !server.needsPassword());
   }
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) {
     handlerContext = ctx;
-    client = server.accept(ctx.channel(), context, personality, this);
+    client = server.accept(ctx.channel(), context, portKind, this);
   }
 
   @Override

@@ -2,15 +2,17 @@ package heartwood.server.net;
 
 import heartwood.resp.netty.FrameLimits;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTrait;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.OutputLimits;
+import heartwood.server.net.socket.OpenFiles;
+import heartwood.server.net.socket.Sockets;
 import heartwood.server.tracking.TrackingTable;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -69,7 +71,7 @@ final class ClientServer implements ClientRegistry {
       ClientService service,
       TrackingTable copies,
       TrafficCounters statistics,
-      ReplyRoom room,
+      ReplyMemory room,
       AtomicLong lastClientId) {
     this.sockets = sockets;
     this.loops = loops;
@@ -107,18 +109,18 @@ final class ClientServer implements ClientRegistry {
   /** See {@link NodeNetwork#disconnectPlainClients}. */
   void disconnectPlain(boolean includesAll) {
     for (SocketClient client : clients.values()) {
-      if (client.personality() != Personality.REDIRECT) {
+      if (client.portKind() != PortKind.REDIRECT) {
         client.loop().execute(() -> client.leaveIsolatedNode(includesAll));
       }
     }
   }
 
   /** Binds and returns the listening channel, or throws what the socket throws. */
-  Channel listen(InetSocketAddress address, Personality personality) throws InterruptedException {
-    return sockets.bind(bootstrap(personality), address).sync().channel();
+  Channel listen(InetSocketAddress address, PortKind portKind) throws InterruptedException {
+    return sockets.bind(bootstrap(portKind), address).sync().channel();
   }
 
-  private ServerBootstrap bootstrap(Personality personality) {
+  private ServerBootstrap bootstrap(PortKind portKind) {
     return new ServerBootstrap()
         .group(loops)
         .option(ChannelOption.SO_REUSEADDR, true)
@@ -137,7 +139,7 @@ final class ClientServer implements ClientRegistry {
                       .pipeline()
                       .addLast(
                           new ClientHandler(
-                              ClientServer.this, contexts.apply(accepted), personality, limits()));
+                              ClientServer.this, contexts.apply(accepted), portKind, limits()));
                 } else {
                   refuse(accepted, refusal);
                 }
@@ -176,7 +178,7 @@ final class ClientServer implements ClientRegistry {
   }
 
   SocketClient accept(
-      Channel channel, LoopContext context, Personality personality, ClientHandler handler) {
+      Channel channel, LoopContext context, PortKind portKind, ClientHandler handler) {
     statistics.onAccepted();
     long id = lastClientId.incrementAndGet();
     SocketClient client =
@@ -184,7 +186,7 @@ final class ClientServer implements ClientRegistry {
             id,
             channel,
             context,
-            personality,
+            portKind,
             service.commands(),
             !needsPassword(),
             service.hub(),

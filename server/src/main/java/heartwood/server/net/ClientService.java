@@ -1,7 +1,7 @@
 package heartwood.server.net;
 
 import heartwood.server.command.CommandTable;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.pubsub.SubscriberRegistry;
 
 /**
  * What the clients of a port can do.
@@ -9,4 +9,4 @@ import heartwood.server.pubsub.Hub;
  * @param commands the commands that they can call
  * @param hub where they subscribe
  */
-public record ClientService(CommandTable commands, Hub hub) {}
+public record ClientService(CommandTable commands, SubscriberRegistry hub) {}

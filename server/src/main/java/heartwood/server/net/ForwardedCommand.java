@@ -5,7 +5,7 @@ import heartwood.resp.RespVersion;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.dispatch.Unexecuted;
+import heartwood.server.dispatch.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.WaitTicket;
 import io.netty.buffer.ByteBuf;
@@ -81,7 +81,7 @@ final class ForwardedCommand {
     return ForwardFormat.COMMAND_HEAD_BYTES + bytes.length;
   }
 
-  Unexecuted unexecuted() {
-    return Unexecuted.command(spec, bytes, 0, version, isSilent);
+  UnexecutedCommand unexecuted() {
+    return UnexecutedCommand.command(spec, bytes, 0, version, isSilent);
   }
 }

@@ -12,6 +12,9 @@ import heartwood.server.dispatch.Forwarding;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.net.ForwardedCommand.State;
+import heartwood.server.net.peer.PeerFrames;
+import heartwood.server.net.peer.PeerLink;
+import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.replication.WaitOutcomes;
 import heartwood.server.replication.WaitTicket;
 import heartwood.storage.FileFault;
@@ -409,12 +412,12 @@ final class Forwarder implements Forwarding {
     }
 
     @Override
-    int stream() {
+    protected int stream() {
       return stream;
     }
 
     @Override
-    void onReady() {
+    protected void onReady() {
       wasReady = true;
       if (link == this) {
         sendFences(this);
@@ -423,7 +426,7 @@ final class Forwarder implements Forwarding {
     }
 
     @Override
-    void onBroken() {
+    protected void onBroken() {
       if (formerLinks.contains(this)) {
         lose(this);
       } else if (link == this && wasReady) {
@@ -434,7 +437,7 @@ final class Forwarder implements Forwarding {
     }
 
     @Override
-    void onFrame(Frame frame) {
+    protected void onFrame(Frame frame) {
       if (frame.kind() != PeerFrames.REPLIES) {
         super.onFrame(frame);
       } else {

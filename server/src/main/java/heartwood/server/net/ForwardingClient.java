@@ -5,6 +5,7 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.net.ForwardedCommand.State;
+import heartwood.server.net.peer.PeerLink;
 import heartwood.server.replication.WaitOutcomes.Outcome;
 import heartwood.server.replication.WaitTicket;
 import io.netty.buffer.ByteBuf;

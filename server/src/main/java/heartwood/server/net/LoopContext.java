@@ -13,12 +13,12 @@ final class LoopContext {
   private final EventLoop loop;
   private final LoopDispatcher dispatcher;
   private final Forwarder forwarder;
-  private final ReplyRoom room;
+  private final ReplyMemory room;
   private final List<NettyClient> unflushed = new ArrayList<>();
   private final PushQueue pushes = new PushQueue(this);
-  private final Scratch pushScratch = new Scratch();
+  private final ReplyBuffer pushScratch = new ReplyBuffer();
 
-  LoopContext(EventLoop loop, LoopDispatcher dispatcher, Forwarder forwarder, ReplyRoom room) {
+  LoopContext(EventLoop loop, LoopDispatcher dispatcher, Forwarder forwarder, ReplyMemory room) {
     this.loop = loop;
     this.dispatcher = dispatcher;
     this.forwarder = forwarder;
@@ -37,7 +37,7 @@ final class LoopContext {
     return forwarder;
   }
 
-  ReplyRoom room() {
+  ReplyMemory room() {
     return room;
   }
 
@@ -47,7 +47,7 @@ final class LoopContext {
   }
 
   /** A buffer to write one message at a time. */
-  Scratch pushScratch() {
+  ReplyBuffer pushScratch() {
     return pushScratch;
   }
 

@@ -9,7 +9,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
@@ -18,10 +18,16 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.dispatch.Backlog;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.dispatch.PendingBytes;
+import heartwood.server.net.peer.NettyTransport;
+import heartwood.server.net.peer.PeerFaults;
+import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.net.peer.PeerNetwork;
+import heartwood.server.net.peer.PubSubRequestLinks;
+import heartwood.server.net.socket.Sockets;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -120,12 +126,12 @@ public final class NodeNetwork {
   /**
    * Makes the transport for Raft's messages.
    *
-   * @param news the facts that this node tells its peers; called on the raft loop
+   * @param gossip the facts that this node tells its peers; called on the raft loop
    */
-  public NettyTransport transport(Consumer<NodeId> onUnreachable, Supplier<News> news) {
+  public NettyTransport transport(Consumer<NodeId> onUnreachable, Supplier<PeerGossip> gossip) {
     NettyTransport made =
         new NettyTransport(
-            peers, raftLoop, onUnreachable, news, new QuestionLinks(raftLoop, apply));
+            peers, raftLoop, onUnreachable, gossip, new PubSubRequestLinks(raftLoop, apply));
     transport = made;
     return made;
   }
@@ -169,7 +175,7 @@ public final class NodeNetwork {
       Predicate<NodeId> isMember,
       Consumer<NodeId> onPart,
       BiConsumer<NodeId, Message> onMessage,
-      BiConsumer<NodeId, News> onNews) {
+      BiConsumer<NodeId, PeerGossip> onGossip) {
     List<EventExecutor> loops = new ArrayList<>();
     clientLoops.forEach(loops::add);
     if (!loops.contains(raftLoop)) {
@@ -186,8 +192,8 @@ public final class NodeNetwork {
               leaderWaitMillis,
               engine.state().waitOutcomes(),
               BlockedRetry.of(table));
-      Backlog backlog = new Backlog(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
-      LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new Scratch(), backlog);
+      PendingBytes backlog = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
+      LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new ReplyBuffer(), backlog);
       LoopContext context = new LoopContext(loop, dispatcher, forwarder, replies.room());
       forwarder.attachTo(context);
       contexts.put(loop, context);
@@ -221,7 +227,7 @@ public final class NodeNetwork {
               heard(from);
               onMessage.accept(from, message);
             },
-            onNews,
+            onGossip,
             question -> {
               apply.execute(() -> engine.exchange().receive(question));
               return engine.exchange().answer(question);
@@ -243,8 +249,8 @@ public final class NodeNetwork {
       Predicate<NodeId> isMember,
       Consumer<NodeId> onPart,
       BiConsumer<NodeId, Message> onMessage,
-      BiConsumer<NodeId, News> onNews) {
-    ClientService none = new ClientService(CommandTable.ofSentinel(), new Hub());
+      BiConsumer<NodeId, PeerGossip> onGossip) {
+    ClientService none = new ClientService(CommandTable.ofSentinel(), new SubscriberRegistry());
     prepare(
         engine,
         table,
@@ -256,7 +262,7 @@ public final class NodeNetwork {
         isMember,
         onPart,
         onMessage,
-        onNews);
+        onGossip);
   }
 
   private LoopContext contextOf(EventExecutor loop) {
@@ -274,18 +280,17 @@ public final class NodeNetwork {
     if (wanted != 0) {
       peerPort = bound(listen(() -> peerServer.listen(self.host(), wanted)));
     }
-    Personality ofPort = Personality.ofPort(initial);
+    PortKind ofPort = PortKind.ofPort(initial);
     for (BindAddress address : peers.sockets().toBind(initial.get(Directives.BIND))) {
       try {
         // A free port that the system chooses for port 0 is the same on every address.
         int port = redirectPort == 0 ? initial.get(Directives.PORT) : redirectPort;
         redirectPort = listen(address, port, ofPort);
-        proxyPort = maybeListen(address, initial.get(Directives.PROXY_PORT), Personality.PROXY);
+        proxyPort = maybeListen(address, initial.get(Directives.PROXY_PORT), PortKind.PROXY);
         sentinelPort =
-            maybeListen(address, initial.get(Directives.SENTINEL_PORT), Personality.SENTINEL);
+            maybeListen(address, initial.get(Directives.SENTINEL_PORT), PortKind.SENTINEL);
         replicaPort =
-            maybeListen(
-                address, initial.get(Directives.SENTINEL_REPLICA_PORT), Personality.REPLICA);
+            maybeListen(address, initial.get(Directives.SENTINEL_REPLICA_PORT), PortKind.REPLICA);
       } catch (UncheckedIOException e) {
         if (!address.isOptional()) {
           throw e;
@@ -305,20 +310,20 @@ public final class NodeNetwork {
   private int listenOnChosenReplicaPort(BindAddress address) {
     int usual = FIRST_HIGH_PORT + Math.floorMod(peers.identity().incarnation(), HIGH_PORTS);
     try {
-      return listen(address, usual, Personality.REPLICA);
+      return listen(address, usual, PortKind.REPLICA);
     } catch (UncheckedIOException taken) {
-      return listen(address, 0, Personality.REPLICA);
+      return listen(address, 0, PortKind.REPLICA);
     }
   }
 
-  private int maybeListen(BindAddress address, int port, Personality personality) {
-    return port == 0 ? 0 : listen(address, port, personality);
+  private int maybeListen(BindAddress address, int port, PortKind portKind) {
+    return port == 0 ? 0 : listen(address, port, portKind);
   }
 
-  private int listen(BindAddress address, int port, Personality personality) {
-    ClientServer server = personality == Personality.SENTINEL ? sentinelClients : clients;
+  private int listen(BindAddress address, int port, PortKind portKind) {
+    ClientServer server = portKind == PortKind.SENTINEL ? sentinelClients : clients;
     try {
-      return bound(listen(() -> server.listen(address.resolve(port), personality)));
+      return bound(listen(() -> server.listen(address.resolve(port), portKind)));
     } catch (UncheckedIOException e) {
       String where = "port " + port + " on " + address.host();
       throw new UncheckedIOException(
@@ -455,7 +460,7 @@ public final class NodeNetwork {
       }
     }
     if (ticks % TICKS_PER_NEWS == 0) {
-      tellNews();
+      sendGossip();
     }
     if (ticks % TICKS_PER_LOOK_AT_CLIENTS == 0) {
       clients.look();
@@ -464,10 +469,10 @@ public final class NodeNetwork {
   }
 
   /** Sends the peers the latest news at once. On the raft loop. */
-  public void tellNews() {
+  public void sendGossip() {
     NettyTransport links = transport;
     if (links != null) {
-      links.tellNews();
+      links.sendGossip();
     }
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * that it wakes each loop only once, however many clients it answers. A deferred reply has an
  * outbox of its own, and so have the client's later replies. These leave when all earlier ones have
  * left. Confined to the apply thread. A flushed outbox belongs to its loop until it is empty, and
- * is then used again. {@link ReplyRoom} limits how much may be in all of them.
+ * is then used again. {@link ReplyMemory} limits how much may be in all of them.
  */
 public final class Outboxes implements Replies {
   /** An outbox above this size is sent before the batch ends. */
@@ -33,7 +33,7 @@ public final class Outboxes implements Replies {
   private static final int INITIAL_RUNS = 64;
 
   private final SpareOutboxes spare = new SpareOutboxes();
-  private final ReplyRoom room;
+  private final ReplyMemory room;
   private final List<Outbox> open = new ArrayList<>();
   private @Nullable Outbox current;
   private @Nullable NettyClient client;
@@ -43,14 +43,14 @@ public final class Outboxes implements Replies {
    * @param apply the apply thread
    */
   public Outboxes(Executor apply) {
-    this(new ReplyRoom(apply));
+    this(new ReplyMemory(apply));
   }
 
-  Outboxes(ReplyRoom room) {
+  Outboxes(ReplyMemory room) {
     this.room = room;
   }
 
-  ReplyRoom room() {
+  ReplyMemory room() {
     return room;
   }
 

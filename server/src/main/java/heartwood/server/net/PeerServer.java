@@ -7,8 +7,14 @@ import heartwood.raft.message.Message;
 import heartwood.raft.message.MessageCodec;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandTable;
-import heartwood.server.pubsub.Question;
-import heartwood.server.pubsub.Tally;
+import heartwood.server.net.peer.FragmentWriter;
+import heartwood.server.net.peer.PeerFrameDecoder;
+import heartwood.server.net.peer.PeerFrames;
+import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.net.peer.PeerNetwork;
+import heartwood.server.net.peer.PubSubRequestFormat;
+import heartwood.server.pubsub.PubSubRequest;
+import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -50,8 +56,8 @@ final class PeerServer {
   private final Predicate<NodeId> isMember;
   private final Consumer<Member> onMet;
   private final BiConsumer<NodeId, Message> onMessage;
-  private final BiConsumer<NodeId, News> onNews;
-  private final Function<Question, Tally> onQuestion;
+  private final BiConsumer<NodeId, PeerGossip> onGossip;
+  private final Function<PubSubRequest, SubscriberCounts> onQuestion;
   private final Set<String> refusals = new TreeSet<>();
 
   /**
@@ -81,8 +87,8 @@ final class PeerServer {
       Predicate<NodeId> isMember,
       Consumer<Member> onMet,
       BiConsumer<NodeId, Message> onMessage,
-      BiConsumer<NodeId, News> onNews,
-      Function<Question, Tally> onQuestion) {
+      BiConsumer<NodeId, PeerGossip> onGossip,
+      Function<PubSubRequest, SubscriberCounts> onQuestion) {
     this.network = network;
     this.loop = loop;
     this.context = context;
@@ -91,7 +97,7 @@ final class PeerServer {
     this.isMember = isMember;
     this.onMet = onMet;
     this.onMessage = onMessage;
-    this.onNews = onNews;
+    this.onGossip = onGossip;
     this.onQuestion = onQuestion;
   }
 
@@ -141,7 +147,7 @@ final class PeerServer {
     }
 
     @Override
-    void onFrame(ChannelHandlerContext ctx, Frame frame) {
+    protected void onFrame(ChannelHandlerContext ctx, Frame frame) {
       PeerFrames.Hello known = hello;
       if (known == null) {
         onHello(ctx, frame);
@@ -154,9 +160,9 @@ final class PeerServer {
       if (frame.kind() == PeerFrames.MESSAGE && forwarding == null) {
         onMessage.accept(frame.from(), MessageCodec.decode(frame.body()));
       } else if (frame.kind() == PeerFrames.NEWS && forwarding == null) {
-        onNews.accept(frame.from(), News.decode(frame.body()));
+        onGossip.accept(frame.from(), PeerGossip.decode(frame.body()));
       } else if (frame.kind() == PeerFrames.QUESTION && forwarding == null) {
-        onQuestion(ctx, QuestionFormat.decode(frame.body()));
+        onQuestion(ctx, PubSubRequestFormat.decode(frame.body()));
       } else if (frame.kind() == PeerFrames.FORWARD && forwarding != null) {
         forwarding.onCommands(frame.body());
       } else {
@@ -165,12 +171,12 @@ final class PeerServer {
     }
 
     /** Answers at once. The message itself is delivered by the apply thread. */
-    private void onQuestion(ChannelHandlerContext ctx, QuestionFormat.Numbered asked) {
+    private void onQuestion(ChannelHandlerContext ctx, PubSubRequestFormat.Numbered asked) {
       PeerFrames.writeBody(
           ctx.channel(),
           network.identity(),
           PeerFrames.ANSWER,
-          QuestionFormat.encode(asked.id(), onQuestion.apply(asked.question())));
+          PubSubRequestFormat.encode(asked.id(), onQuestion.apply(asked.question())));
       if (!isAnswerDue) {
         isAnswerDue = true;
         loop.execute(
@@ -195,7 +201,7 @@ final class PeerServer {
     }
 
     @Override
-    void onFragment(ChannelHandlerContext ctx, Frame fragment) {
+    protected void onFragment(ChannelHandlerContext ctx, Frame fragment) {
       PeerFrames.Hello known = hello;
       if (known == null) {
         throw new MalformedException("fragment before hello");
@@ -206,7 +212,7 @@ final class PeerServer {
     }
 
     @Override
-    Runnable open(ChannelHandlerContext ctx, Frame whole) {
+    protected Runnable open(ChannelHandlerContext ctx, Frame whole) {
       if (whole.kind() != PeerFrames.MESSAGE) {
         return super.open(ctx, whole);
       }

@@ -7,6 +7,7 @@ import heartwood.resp.netty.RequestEncoder;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.net.socket.Sockets;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

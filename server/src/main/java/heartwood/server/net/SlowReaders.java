@@ -14,12 +14,12 @@ final class SlowReaders {
   /** A client may be disconnected after it has read nothing for this many checks in a row. */
   private static final int MAX_LOOKS = 10;
 
-  private final ReplyRoom room;
+  private final ReplyMemory room;
   private final Map<SocketClient, Seen> seen = new HashMap<>();
 
   private record Seen(long takenBytes, int looks) {}
 
-  SlowReaders(ReplyRoom room) {
+  SlowReaders(ReplyMemory room) {
     this.room = room;
   }
 

@@ -8,12 +8,12 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.HeldInvalidations;
-import heartwood.server.pubsub.Hub;
 import heartwood.server.pubsub.Push;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.tracking.Invalidation;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.FileFault;
@@ -49,10 +49,10 @@ final class SocketClient extends NettyClient implements Connection {
   private final long id;
   private final Channel channel;
   private final LoopContext context;
-  private final Personality personality;
+  private final PortKind portKind;
   private final CommandTable commands;
   private final ClientState state;
-  private final Hub hub;
+  private final SubscriberRegistry hub;
   private final TrackingTable copies;
   private final HeldInvalidations invalidations = new HeldInvalidations(this, this::tell);
   private final String address;
@@ -87,10 +87,10 @@ final class SocketClient extends NettyClient implements Connection {
       long id,
       Channel channel,
       LoopContext context,
-      Personality personality,
+      PortKind portKind,
       CommandTable commands,
       boolean isAuthenticated,
-      Hub hub,
+      SubscriberRegistry hub,
       TrackingTable copies,
       long nowMillis,
       ClientHandler handler,
@@ -98,7 +98,7 @@ final class SocketClient extends NettyClient implements Connection {
     this.id = id;
     this.channel = channel;
     this.context = context;
-    this.personality = personality;
+    this.portKind = portKind;
     this.commands = commands;
     this.state = new ClientState(isAuthenticated);
     this.hub = hub;
@@ -132,7 +132,7 @@ final class SocketClient extends NettyClient implements Connection {
 
   private void sendPush(Consumer<ReplySink> push) {
     if (!isGone()) {
-      Scratch scratch = context.pushScratch();
+      ReplyBuffer scratch = context.pushScratch();
       push.accept(scratch.begin(this));
       write(scratch.bytes(), 0, scratch.length());
     }
@@ -240,7 +240,7 @@ final class SocketClient extends NettyClient implements Connection {
 
   @Override
   public boolean isProxied() {
-    return personality.isProxied();
+    return portKind.isProxied();
   }
 
   @Override
@@ -444,7 +444,7 @@ final class SocketClient extends NettyClient implements Connection {
   public void onCommand(CommandSpec spec) {
     lastCommand = spec;
     hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
-    if (personality == Personality.SENTINEL && handler.turnsAway(spec)) {
+    if (portKind == PortKind.SENTINEL && handler.turnsAway(spec)) {
       cut("this node reaches no leader");
     }
   }
@@ -472,8 +472,8 @@ final class SocketClient extends NettyClient implements Connection {
   }
 
   @Override
-  public Personality personality() {
-    return personality;
+  public PortKind portKind() {
+    return portKind;
   }
 
   @Override

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * What one client has subscribed to. Confined to the thread that runs the client's commands, except
- * for the counts and {@link #push}. Only {@link Hub} changes it.
+ * for the counts and {@link #push}. Only {@link SubscriberRegistry} changes it.
  */
 public final class Subscriptions {
   private final Map<ChannelKind, Set<ByteBuffer>> names = new EnumMap<>(ChannelKind.class);

@@ -16,7 +16,8 @@
  * its own subscribers. To count them, the leader asks all nodes, with each message and for PUBSUB.
  *
  * <p>This package knows neither Netty nor Raft. Begin with {@link
- * heartwood.server.pubsub.Exchange}, then read {@link heartwood.server.pubsub.Hub}.
+ * heartwood.server.pubsub.MessageExchange}, then read {@link
+ * heartwood.server.pubsub.SubscriberRegistry}.
  */
 @NullMarked
 package heartwood.server.pubsub;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>A read that would visit very many rows moves to {@link LongReads}, with a snapshot of the
- * present state. A read waits in {@link LateReads} while its client has not received its earlier
- * replies.
+ * present state. A read waits in {@link PostponedReads} while its client has not received its
+ * earlier replies.
  */
 final class BatchReads {
   /**
@@ -31,19 +31,19 @@ final class BatchReads {
    */
   private static final int MAX_TOLD_AGE_MILLIS = 10;
 
-  private final PresentState state;
+  private final CurrentState state;
   private final BatchReplies replies;
   private final KeyspaceCounters counters;
   private final LongSupplier clockMillis;
   private final LongReads longReads;
-  private final LateReads lateReads;
+  private final PostponedReads lateReads;
   private final Arguments arguments = new Arguments();
-  private final PastReader pastReader = new PastReader();
+  private final HistoryReader pastReader = new HistoryReader();
   private final SplitMix64 readSeeds;
-  private @Nullable Questions questions;
+  private @Nullable PubSubRequests questions;
 
   BatchReads(
-      PresentState state,
+      CurrentState state,
       BatchReplies replies,
       KeyspaceCounters counters,
       LongReads longReads,
@@ -61,12 +61,12 @@ final class BatchReads {
    * Sets the handler for commands that involve all nodes. Without it, no command is treated as
    * such.
    */
-  void attachTo(Questions newQuestions) {
+  void attachTo(PubSubRequests newQuestions) {
     questions = newQuestions;
   }
 
   private boolean tryAsk(CommandBatch batch, int operation) {
-    Questions asking = questions;
+    PubSubRequests asking = questions;
     return asking != null && asking.tryAsk(batch, operation);
   }
 
@@ -192,7 +192,7 @@ final class BatchReads {
     return !lateReads.isEmpty();
   }
 
-  private void readLate(LateReads.Late late) {
+  private void readLate(PostponedReads.Late late) {
     CommandBatch batch = late.batch();
     int operation = late.operation();
     DeferredReply reply = late.reply();
@@ -298,7 +298,7 @@ final class BatchReads {
     Moment.Resolved at;
     try {
       at = resolve(batch, operation);
-      PastReader.requireLasting(moment, at, spec, arguments);
+      HistoryReader.requireLasting(moment, at, spec, arguments);
     } catch (CommandException e) {
       reply.error(e.reply());
       return false;
@@ -343,6 +343,6 @@ final class BatchReads {
   }
 
   private Moment.Resolved resolve(CommandBatch batch, int operation) {
-    return PastReader.resolve(batch.moment(operation), new Timeline(state.reading()));
+    return HistoryReader.resolve(batch.moment(operation), new Timeline(state.reading()));
   }
 }

@@ -117,8 +117,8 @@ final class BatchReplies {
   }
 
   /** Creates the queue of reads that wait for room for their replies. */
-  LateReads lateReads(LongReads longReads, LateReads.Runner runner) {
-    return new LateReads(replies, longReads, runner);
+  PostponedReads lateReads(LongReads longReads, PostponedReads.Runner runner) {
+    return new PostponedReads(replies, longReads, runner);
   }
 
   /** Sends a reply that was written before the batch arrived. */

@@ -4,8 +4,8 @@ import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
-import heartwood.server.command.PastRead;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ public final class CommandBatch {
    * The line in which the batch waits to be answered. Null for a batch that goes through the log or
    * is answered at once.
    */
-  private @Nullable ReadLine line;
+  private @Nullable ReadReplyOrder line;
 
   private long turn;
 
@@ -94,14 +94,14 @@ public final class CommandBatch {
    * Makes the batch wait until the batches before it in the line are answered. Called on the event
    * loop.
    */
-  public void join(ReadLine newLine) {
+  public void join(ReadReplyOrder newLine) {
     line = newLine;
     turn = newLine.takeTurn();
   }
 
   /** Runs the ending when it is the batch's turn. Called once, on the apply thread. */
   public void endInTurn(Runnable ending) {
-    ReadLine joined = line;
+    ReadReplyOrder joined = line;
     if (joined == null) {
       ending.run();
     } else {
@@ -169,7 +169,7 @@ public final class CommandBatch {
   }
 
   /** Adds a read of the past. The moment must not be relative to this node's clock. */
-  public void addPastRead(Client client, PastRead read, Moment moment) {
+  public void addPastRead(Client client, HistoryRead read, Moment moment) {
     Request request = read.request();
     byte[] prefix = MomentFormat.encode(moment);
     sideBytes = withRoom(sideBytes, sideLength, prefix.length + commandBytes(request));
@@ -274,10 +274,10 @@ public final class CommandBatch {
   }
 
   /** Rebuilds a read of the past from the batch, with its command as a request. */
-  public PastRead pastRead(int operation, Request request) {
-    return new PastRead(
+  public HistoryRead pastRead(int operation, Request request) {
+    return new HistoryRead(
         moment(operation),
-        PastRead.USUAL_WAIT,
+        HistoryRead.USUAL_WAIT,
         isWithRevision(operation),
         spec(operation),
         request);

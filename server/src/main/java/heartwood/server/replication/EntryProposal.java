@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 public final class EntryProposal implements Proposal {
   /** The state of an entry, as {@link Proposal} reports it to the raft loop. */
-  public enum Fate {
+  public enum Outcome {
     OPEN,
     COMMITTED,
     NOT_EXECUTED,
@@ -25,7 +25,7 @@ public final class EntryProposal implements Proposal {
      * Whether this state may change to another. A committed entry can still become unknown; the
      * other states are final.
      */
-    boolean mayBecome(Fate next) {
+    boolean mayBecome(Outcome next) {
       return this == OPEN ? next != OPEN : this == COMMITTED && next == UNKNOWN;
     }
   }
@@ -35,7 +35,7 @@ public final class EntryProposal implements Proposal {
    *
    * @param afterWrites how many of the batches' writes precede these retries
    */
-  public record Tries(int afterWrites, List<BlockedTry> clients) {}
+  public record Tries(int afterWrites, List<ScheduledRetry> clients) {}
 
   /** A larger entry is left to the apply thread. */
   private static final int MAX_QUICK_BYTES = 16 << 10;
@@ -52,7 +52,7 @@ public final class EntryProposal implements Proposal {
   private final List<CommandBatch> batches;
   private final Consumer<EntryProposal> onFate;
   private final long madeNanos = System.nanoTime();
-  private Fate fate = Fate.OPEN;
+  private Outcome outcome = Outcome.OPEN;
   private boolean wasCommitted;
 
   /** Creates a proposal that retries no blocked commands. */
@@ -145,13 +145,13 @@ public final class EntryProposal implements Proposal {
   }
 
   private static void put(List<Tries> tries, int writeCount, ByteArrayOutputStream target) {
-    for (BlockedTry each : after(tries, writeCount)) {
+    for (ScheduledRetry each : after(tries, writeCount)) {
       byte[] command = each.logCommand();
       target.write(command, 0, command.length);
     }
   }
 
-  private static List<BlockedTry> after(List<Tries> tries, int writeCount) {
+  private static List<ScheduledRetry> after(List<Tries> tries, int writeCount) {
     for (Tries each : tries) {
       if (each.afterWrites() == writeCount) {
         return each.clients();
@@ -161,13 +161,13 @@ public final class EntryProposal implements Proposal {
   }
 
   /** The blocked clients to retry after this many writes. */
-  List<BlockedTry> triesAfter(int writeCount) {
+  List<ScheduledRetry> triesAfter(int writeCount) {
     return tries.isEmpty() ? List.of() : after(tries, writeCount);
   }
 
   /** All blocked clients that the entry tries, each once. */
-  public Set<BlockedTry> blocked() {
-    Set<BlockedTry> blocked = new LinkedHashSet<>();
+  public Set<ScheduledRetry> blocked() {
+    Set<ScheduledRetry> blocked = new LinkedHashSet<>();
     tries.forEach(each -> blocked.addAll(each.clients()));
     return blocked;
   }
@@ -195,8 +195,8 @@ public final class EntryProposal implements Proposal {
     return madeNanos;
   }
 
-  public Fate fate() {
-    return fate;
+  public Outcome outcome() {
+    return outcome;
   }
 
   @Override
@@ -222,30 +222,31 @@ public final class EntryProposal implements Proposal {
 
   @Override
   public void committed() {
-    end(Fate.COMMITTED);
+    end(Outcome.COMMITTED);
   }
 
   @Override
   public void notExecuted() {
-    end(Fate.NOT_EXECUTED);
+    end(Outcome.NOT_EXECUTED);
   }
 
   @Override
   public void unknown() {
-    end(Fate.UNKNOWN);
+    end(Outcome.UNKNOWN);
   }
 
   /** Whether the entry was committed, but this node cannot give the clients their replies. */
   public boolean hasFailedAfterCommit() {
-    return wasCommitted && fate == Fate.UNKNOWN;
+    return wasCommitted && outcome == Outcome.UNKNOWN;
   }
 
-  private void end(Fate newFate) {
-    if (!fate.mayBecome(newFate)) {
-      throw new IllegalStateException("fate: " + newFate + " (expected: none after " + fate + ")");
+  private void end(Outcome newFate) {
+    if (!outcome.mayBecome(newFate)) {
+      throw new IllegalStateException(
+          "fate: " + newFate + " (expected: none after " + outcome + ")");
     }
-    wasCommitted |= newFate == Fate.COMMITTED;
-    fate = newFate;
+    wasCommitted |= newFate == Outcome.COMMITTED;
+    outcome = newFate;
     onFate.accept(this);
   }
 }

@@ -16,7 +16,7 @@ import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
-import heartwood.server.command.Operations;
+import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.HistorySettings;
@@ -30,7 +30,7 @@ import heartwood.server.keyspace.KeyspaceEvents;
 import heartwood.server.keyspace.KeyspaceSizes;
 import heartwood.server.keyspace.TtlSampler;
 import heartwood.server.keyspace.WrittenKeys;
-import heartwood.server.pubsub.Exchange;
+import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.report.CommandMeter;
 import heartwood.storage.Applied;
 import heartwood.storage.Past;
@@ -78,7 +78,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final LongSupplier clockMillis;
   private final KeyspaceCounters counters;
   private final LongReads longReads;
-  private final PresentState state;
+  private final CurrentState state;
   private final BatchReads reads;
   private final WaitingReads waitingReads;
   private final Arguments arguments = new Arguments();
@@ -94,7 +94,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private int writeCount;
 
   /** The blocked clients that the present entry has answered. */
-  private final Set<BlockedTry> served = new HashSet<>();
+  private final Set<ScheduledRetry> served = new HashSet<>();
 
   private Retention retention;
   private byte[] configuration;
@@ -138,7 +138,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.clockMillis = clockMillis;
     this.counters = counters;
     this.longReads = longReads;
-    this.state = new PresentState(store);
+    this.state = new CurrentState(store);
     this.reads = new BatchReads(state, this.replies, counters, longReads, clockMillis);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
     this.retention = new Retention(store);
@@ -178,8 +178,8 @@ public final class ReplicatedKeyspace implements StateMachine {
    *
    * @param notLeading the error for a command that only the leader can answer
    */
-  public void attachTo(Exchange exchange, String notLeading) {
-    reads.attachTo(new Questions(state, replies, exchange, notLeading));
+  public void attachTo(MessageExchange exchange, String notLeading) {
+    reads.attachTo(new PubSubRequests(state, replies, exchange, notLeading));
     applied.onProgress(() -> exchange.advanceTo(state.revision()));
     exchange.advanceTo(state.revision());
   }
@@ -561,7 +561,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     long revision = state.nextRevision();
     Keyspace keyspace = state.keyspace();
     keyspace.begin(
-        state.store().write(revision, Operations.EXPIRED),
+        state.store().write(revision, RevisionCauses.EXPIRED),
         new CommandContext(state.stampMillis(), seed, revision));
     int swept = new ExpirySweep(keyspace).run(SWEEP_ITEMS);
     keyspace.commit();
@@ -627,7 +627,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Runs the commands of blocked clients that follow the last write in the entry. */
   private int tryBlocked(EntryProposal proposal, byte[] payload, int start, long seed) {
     int offset = start;
-    for (BlockedTry blocked : proposal.triesAfter(writeCount)) {
+    for (ScheduledRetry blocked : proposal.triesAfter(writeCount)) {
       ReplySink reply = replies.begin(blocked.batch(), 0);
       offset = write(payload, offset, seed, reply);
       if (retry.isDone()) {

@@ -26,7 +26,7 @@ final class WaitingReads {
    */
   private static final int READS_PER_FLUSH = 128;
 
-  private final PresentState state;
+  private final CurrentState state;
   private final BatchReads reads;
   private final BatchReplies replies;
   private final LongSupplier clockMillis;
@@ -54,7 +54,7 @@ final class WaitingReads {
    * @param timeIsWanted requests an entry with this stamp or a later one
    */
   WaitingReads(
-      PresentState state,
+      CurrentState state,
       BatchReads reads,
       BatchReplies replies,
       LongSupplier clockMillis,

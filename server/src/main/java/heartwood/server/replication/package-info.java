@@ -5,12 +5,12 @@
  * heartwood.server.replication.AppliedView} shows other threads how far the node has applied the
  * log. Begin with {@link heartwood.server.replication.EntryFormat}, then {@link
  * heartwood.server.replication.ReplicatedKeyspace}, which applies entries. Reads wait for their
- * turn in {@link heartwood.server.replication.ReadLine} and {@link
+ * turn in {@link heartwood.server.replication.ReadReplyOrder} and {@link
  * heartwood.server.replication.WaitingReads} and run in {@link
- * heartwood.server.replication.BatchReads}, or in {@link heartwood.server.replication.PastReader}
- * if they read the past. When memory for replies is short, they wait in {@link
- * heartwood.server.replication.LateReads}. {@link heartwood.server.replication.LogClock} has the
- * log's time for any thread.
+ * heartwood.server.replication.BatchReads}, or in {@link
+ * heartwood.server.replication.HistoryReader} if they read the past. When memory for replies is
+ * short, they wait in {@link heartwood.server.replication.PostponedReads}. {@link
+ * heartwood.server.replication.LogClock} has the log's time for any thread.
  *
  * <pre>
  *   apply thread                                              a reader

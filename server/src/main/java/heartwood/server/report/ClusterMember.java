@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 
 /**
  * A member of the cluster as another member sees it. Immutable.
@@ -11,8 +11,8 @@ import heartwood.server.command.Personality;
  * @param host the address for clients; empty for the node itself if none is configured, see {@link
  *     Topology#seenBy}
  * @param hostname for clients that prefer a name; empty if there is none
- * @param redirectPort the port with the {@link Personality#REDIRECT} personality
- * @param proxyPort the port with the {@link Personality#PROXY} personality; 0 if there is none
+ * @param redirectPort the port with the {@link PortKind#REDIRECT} personality
+ * @param proxyPort the port with the {@link PortKind#PROXY} personality; 0 if there is none
  * @param peerPort the port for connections between members
  * @param isConnected whether this node is connected to it; true for the node itself
  * @param appliedIndex the last log index that it is known to have, which is its replication offset
@@ -110,7 +110,7 @@ public record ClusterMember(
   }
 
   /** The port that a connection of a personality would use. */
-  public int port(Personality personality) {
-    return personality.isProxied() && proxyPort != 0 ? proxyPort : redirectPort;
+  public int port(PortKind portKind) {
+    return portKind.isProxied() && proxyPort != 0 ? proxyPort : redirectPort;
   }
 }

@@ -2,9 +2,9 @@ package heartwood.server.report;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
-import heartwood.server.command.CommandFlag;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Texts;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
@@ -97,9 +97,9 @@ public final class SlowLog {
     int shown = Math.min(args.count(), MAX_ARGUMENTS);
     for (int i = 0; i < shown; i++) {
       if (i == MAX_ARGUMENTS - 1 && args.count() > MAX_ARGUMENTS) {
-        arguments.add(Texts.ascii("... (" + (args.count() - i) + " more arguments)"));
+        arguments.add(RedisText.ascii("... (" + (args.count() - i) + " more arguments)"));
       } else if (i > 0 && Secrets.isSecret(command, args, i)) {
-        arguments.add(Texts.ascii("(redacted)"));
+        arguments.add(RedisText.ascii("(redacted)"));
       } else if (args.length(i) > MAX_ARGUMENT_BYTES) {
         arguments.add(cut(args, i));
       } else {
@@ -122,7 +122,7 @@ public final class SlowLog {
   }
 
   private static byte[] cut(Arguments args, int argument) {
-    byte[] note = Texts.ascii(restNote(args.length(argument)));
+    byte[] note = RedisText.ascii(restNote(args.length(argument)));
     byte[] text = new byte[MAX_ARGUMENT_BYTES + note.length];
     System.arraycopy(args.array(), args.offset(argument), text, 0, MAX_ARGUMENT_BYTES);
     System.arraycopy(note, 0, text, MAX_ARGUMENT_BYTES, note.length);

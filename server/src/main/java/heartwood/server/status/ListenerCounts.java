@@ -3,7 +3,7 @@ package heartwood.server.status;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.NodeStatistics.Listeners;
 import heartwood.server.tracking.TrackingTable;
 
@@ -11,7 +11,7 @@ import heartwood.server.tracking.TrackingTable;
 public final class ListenerCounts {
   private ListenerCounts() {}
 
-  public static Listeners of(ClientRegistry clients, Hub hub, TrackingTable copies) {
+  public static Listeners of(ClientRegistry clients, SubscriberRegistry hub, TrackingTable copies) {
     int[] subscribers = new int[1];
     int[] watching = new int[1];
     clients.forEach(

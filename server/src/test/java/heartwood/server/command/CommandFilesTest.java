@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.node.FakeNode;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.CommandDescription;
+import heartwood.server.command.spec.CommandFile;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.command.spec.KeySpec;
+import heartwood.server.command.spec.LegacyRange;
+import heartwood.server.command.spec.SyntaxText;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,7 +37,7 @@ class CommandFilesTest {
     }
     assertThat(node.table.all())
         .extracting(CommandSpec::id)
-        .allMatch(id -> id > 0 && id < Operations.FIRST_RESERVED);
+        .allMatch(id -> id > 0 && id < RevisionCauses.FIRST_RESERVED);
   }
 
   private static String lineOf(CommandSpec command) {
@@ -56,7 +63,7 @@ class CommandFilesTest {
 
   @Test
   void aBlockIsReadIntoFacts() {
-    CommandFacts facts =
+    CommandDescription facts =
         CommandFile.parse(
                 "hash",
                 List.of(

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.command.spec.KeyPositions;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -139,7 +139,7 @@ public final class DataServer implements Server {
   /** Deletes expired keys, as the leader proposes it from time to time. */
   public void sweepExpired(int budgetKeys) {
     revision++;
-    keyspace.begin(present.write(revision, Operations.EXPIRED), context());
+    keyspace.begin(present.write(revision, RevisionCauses.EXPIRED), context());
     new ExpirySweep(keyspace).run(budgetKeys);
     keyspace.commit();
     maybeEndEntry();

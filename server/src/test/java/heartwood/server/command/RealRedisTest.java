@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.node.FakeConnection;
 import heartwood.server.command.node.FakeNode;
+import heartwood.server.command.spec.AclCategory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -87,7 +88,7 @@ class RealRedisTest {
   @Test
   void commandInfoSaysWhatRedisSays() throws Exception {
     FakeNode node = new FakeNode();
-    FakeConnection connection = node.connect(Personality.REDIRECT);
+    FakeConnection connection = node.connect(PortKind.REDIRECT);
     SoftAssertions softly = new SoftAssertions();
     for (String name : existingInRedis(node)) {
       assertThat(node.table.named(name)).as(name).isNotNull();
@@ -121,7 +122,7 @@ class RealRedisTest {
   @Test
   void commandDocsHaveTheArgumentsThatRedisHas() throws Exception {
     FakeNode node = new FakeNode();
-    FakeConnection connection = node.connect(Personality.REDIRECT);
+    FakeConnection connection = node.connect(PortKind.REDIRECT);
     SoftAssertions softly = new SoftAssertions();
     for (String name : existingInRedis(node)) {
       Map<Object, Object> ours = docs(node.send(connection, "command", "docs", name));
@@ -144,7 +145,7 @@ class RealRedisTest {
   @Test
   void connectionCommandsAnswerByteForByteAlike() throws Exception {
     FakeNode node = new FakeNode();
-    FakeConnection connection = node.connect(Personality.PROXY);
+    FakeConnection connection = node.connect(PortKind.PROXY);
     SoftAssertions softly = new SoftAssertions();
     for (String protocol : List.of("2", "3")) {
       redis.send("HELLO", protocol);
@@ -174,7 +175,7 @@ class RealRedisTest {
   void aclCategoriesAreThoseOfRedisAndTheOneOfThePast() throws Exception {
     FakeNode node = new FakeNode();
 
-    String ours = node.send(node.connect(Personality.PROXY), "ACL CAT");
+    String ours = node.send(node.connect(PortKind.PROXY), "ACL CAT");
 
     assertThat(ours.replace("*22", "*21").replace("$7\r\nhistory\r\n", ""))
         .isEqualTo(redis.send("ACL", "CAT"));
@@ -183,7 +184,7 @@ class RealRedisTest {
   @Test
   void aPasswordIsAskedForAlike() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
-    FakeConnection connection = node.connect(Personality.PROXY);
+    FakeConnection connection = node.connect(PortKind.PROXY);
     try (RealRedis guarded = RealRedis.start("--requirepass", "secret")) {
       SoftAssertions softly = new SoftAssertions();
       for (String line : SameReplies.BEFORE_AND_AFTER_AUTH) {

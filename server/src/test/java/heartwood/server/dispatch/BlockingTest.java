@@ -441,7 +441,7 @@ class BlockingTest {
     rig.follow();
     Arguments sent = Arguments.of("BLPOP", "q", "50.000");
     proxied.takeBack(
-        new Unexecuted(
+        new UnexecutedCommand(
             rig.engine.table().lookup(sent), sent, null, 0, RespVersion.RESP2, false, null));
     rig.dispatcher.onTick();
     rig.settle();

@@ -28,7 +28,7 @@ class ClusterBudgetTest {
   void oneMemberLowersTheBudgetWhileAnotherIsSilent() {
     letReportsExpire();
 
-    rig.engine.onNews(DispatchRig.PEER, rig.clockMillis, ClusterVersion.LATEST, 2 * MB);
+    rig.engine.onGossip(DispatchRig.PEER, rig.clockMillis, ClusterVersion.LATEST, 2 * MB);
     rig.tick();
 
     assertThat(budget()).isEqualTo(2 * MB);
@@ -39,11 +39,11 @@ class ClusterBudgetTest {
     letReportsExpire();
     rig.budgetBytes = 32 * MB;
 
-    rig.engine.onNews(DispatchRig.PEER, rig.clockMillis, ClusterVersion.LATEST, 32 * MB);
+    rig.engine.onGossip(DispatchRig.PEER, rig.clockMillis, ClusterVersion.LATEST, 32 * MB);
     rig.tick();
     assertThat(budget()).isEqualTo(8 * MB);
 
-    rig.engine.onNews(DispatchRig.RIVAL, rig.clockMillis, ClusterVersion.LATEST, 16 * MB);
+    rig.engine.onGossip(DispatchRig.RIVAL, rig.clockMillis, ClusterVersion.LATEST, 16 * MB);
     rig.tick();
     assertThat(budget()).isEqualTo(16 * MB);
   }

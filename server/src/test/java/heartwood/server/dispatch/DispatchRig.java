@@ -68,7 +68,7 @@ final class DispatchRig implements NodeListener {
   private final ArrayDeque<Runnable> apply = new ArrayDeque<>();
   private final ArrayDeque<Runnable> raftLoop = new ArrayDeque<>();
   private final ArrayDeque<Runnable> logWork = new ArrayDeque<>();
-  final Backlog backlog;
+  final PendingBytes backlog;
   private final ArrayDeque<Runnable> snapshotWork = new ArrayDeque<>();
   private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
   private final List<Member> members = new ArrayList<>();
@@ -143,7 +143,7 @@ final class DispatchRig implements NodeListener {
 
   private DispatchRig(long leaderWaitMillis, long backlogBytes) {
     this.leaderWaitMillis = leaderWaitMillis;
-    backlog = new Backlog(backlogBytes);
+    backlog = new PendingBytes(backlogBytes);
     for (int number = 1; number <= 3; number++) {
       NodeId id = new NodeId(number);
       members.add(new Member(id, "host" + number, 7000 + number, 7100 + number, 0, 0));
@@ -180,7 +180,7 @@ final class DispatchRig implements NodeListener {
                 () -> maxTrackedKeys,
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes),
-            new DataRoom(() -> refusalOfData, () -> false),
+            new FreeSpace(() -> refusalOfData, () -> false),
             1,
             failure -> {
               throw new AssertionError("the state has failed", failure);
@@ -351,8 +351,8 @@ final class DispatchRig implements NodeListener {
 
   /** All members say that they know the latest version of the cluster, and it is raised. */
   DispatchRig upgrade() {
-    engine.onNews(PEER, clockMillis, ClusterVersion.LATEST, budgetBytes);
-    engine.onNews(RIVAL, clockMillis, ClusterVersion.LATEST, budgetBytes);
+    engine.onGossip(PEER, clockMillis, ClusterVersion.LATEST, budgetBytes);
+    engine.onGossip(RIVAL, clockMillis, ClusterVersion.LATEST, budgetBytes);
     tick();
     return this;
   }
@@ -373,7 +373,7 @@ final class DispatchRig implements NodeListener {
   void followNext() {
     long term = node.core().currentTerm();
     long last = node.core().lastIndex();
-    byte[] time = new EntryProposal(List.of(), 0, 0, clockMillis, 1, fate -> {}).payload();
+    byte[] time = new EntryProposal(List.of(), 0, 0, clockMillis, 1, outcome -> {}).payload();
     LogEntry entry = new LogEntry(last + 1, term, EntryKind.COMMANDS, time);
     node.receive(
         RIVAL,
@@ -384,7 +384,7 @@ final class DispatchRig implements NodeListener {
   /** Node 3, as leader of a later term, replaces this entry and all behind it by one. */
   void followEntry(long index, long leaderCommit) {
     long term = node.core().currentTerm() + 1;
-    byte[] time = new EntryProposal(List.of(), 0, 0, clockMillis, 1, fate -> {}).payload();
+    byte[] time = new EntryProposal(List.of(), 0, 0, clockMillis, 1, outcome -> {}).payload();
     LogEntry entry = new LogEntry(index, term, EntryKind.COMMANDS, time);
     node.receive(
         RIVAL,

@@ -5,7 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.command.node.FakeConnection;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.RecordedReplies;
@@ -42,8 +42,7 @@ final class ScriptedClient extends DispatchedClient {
     this.rig = rig;
     this.isProxied = isProxied;
     this.connection =
-        new FakeConnection(
-            id, isProxied ? Personality.PROXY : Personality.REDIRECT, isAuthenticated);
+        new FakeConnection(id, isProxied ? PortKind.PROXY : PortKind.REDIRECT, isAuthenticated);
     Tracking tracking = connection.state().tracking();
     HeldInvalidations invalidations =
         new HeldInvalidations(this, each -> heard.add("! " + textOf(each)));

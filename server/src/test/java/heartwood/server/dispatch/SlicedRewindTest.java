@@ -250,7 +250,7 @@ class SlicedRewindTest {
     begin("REWIND k TO " + moment);
 
     pass(2000);
-    rig.engine.ways().writes().proposeSweep();
+    rig.engine.routes().writes().proposeSweep();
 
     assertThat(finish()).contains("restored");
     sweep();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboxesTest {
   private final EventLoop loop = new DefaultEventLoop();
-  private final ReplyRoom room = new ReplyRoom(Runnable::run);
+  private final ReplyMemory room = new ReplyMemory(Runnable::run);
   private final Outboxes outboxes = new Outboxes(room);
 
   @SuppressWarnings("NullAway") // Nobody dispatches or forwards here.

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.KeyEventClass;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.NotificationClass;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** One command can cause more keyspace notifications than fit into memory. */
 class LostNotificationsTest {
-  private final Exchange exchange = new Exchange(() -> 1);
+  private final MessageExchange exchange = new MessageExchange(() -> 1);
   private final List<String> disconnected = new ArrayList<>();
 
   @Test
@@ -23,13 +23,13 @@ class LostNotificationsTest {
     subscribe(ChannelKind.PATTERN, "__keyspace@*", "?*", "news.*");
     DataServer server = new DataServer();
     Keyspace keyspace = server.keyspace;
-    keyspace.events().listener(new KeyEvents(exchange, () -> 1, KeyEventFlags.NONE));
-    keyspace.events().want(EnumSet.allOf(KeyEventClass.class));
+    keyspace.events().listener(new NotificationPublisher(exchange, () -> 1, KeyEventFlags.NONE));
+    keyspace.events().want(EnumSet.allOf(NotificationClass.class));
     byte[] key = new byte[1 << 20];
 
     keyspace.begin(server.store.write(++server.revision), server.context());
     for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory(); bytes += key.length) {
-      keyspace.events().ofKey(KeyEventClass.STRING, "set", key);
+      keyspace.events().ofKey(NotificationClass.STRING, "set", key);
     }
     keyspace.commit();
 

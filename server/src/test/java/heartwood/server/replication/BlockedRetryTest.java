@@ -23,7 +23,7 @@ class BlockedRetryTest {
   private final List<String> told = new ArrayList<>();
 
   /** A client whose command is tried, and what the entry tells of it. */
-  private final class Waiting implements BlockedTry {
+  private final class Waiting implements ScheduledRetry {
     private final CommandBatch batch;
     private final int number;
 
@@ -72,7 +72,7 @@ class BlockedRetryTest {
             1,
             1000,
             42,
-            fate -> {});
+            outcome -> {});
 
     leader.lead(entry);
     follower.follow(entry);
@@ -97,7 +97,7 @@ class BlockedRetryTest {
 
     follower.follow(
         new EntryProposal(
-            List.of(leader.batch("c LPUSH q a")), List.of(both), 0, 2, 1000, 42, fate -> {}));
+            List.of(leader.batch("c LPUSH q a")), List.of(both), 0, 2, 1000, 42, outcome -> {}));
     assertThat(outcomes.of(second)).isEqualTo(Outcome.OPEN);
     outcomes.onApplied(2);
 

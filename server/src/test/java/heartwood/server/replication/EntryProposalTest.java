@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataCommands;
-import heartwood.server.replication.EntryProposal.Fate;
+import heartwood.server.replication.EntryProposal.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How an entry that was proposed here ends, on the raft loop. */
 class EntryProposalTest {
-  private final List<Fate> told = new ArrayList<>();
+  private final List<Outcome> told = new ArrayList<>();
 
   @Test
   void whatIsCommittedCanOnlyBeLostSightOf() {
@@ -24,7 +24,7 @@ class EntryProposalTest {
     assertThatThrownBy(proposal::notExecuted).hasMessageContaining("none after COMMITTED");
     proposal.unknown();
 
-    assertThat(told).containsExactly(Fate.COMMITTED, Fate.UNKNOWN);
+    assertThat(told).containsExactly(Outcome.COMMITTED, Outcome.UNKNOWN);
   }
 
   @Test
@@ -34,7 +34,7 @@ class EntryProposalTest {
 
     assertThatThrownBy(refused::unknown).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(refused::committed).isInstanceOf(IllegalStateException.class);
-    assertThat(refused.fate()).isEqualTo(Fate.NOT_EXECUTED);
+    assertThat(refused.outcome()).isEqualTo(Outcome.NOT_EXECUTED);
   }
 
   @Test
@@ -60,6 +60,6 @@ class EntryProposalTest {
   }
 
   private EntryProposal proposal() {
-    return new EntryProposal(List.of(), 0, 0, 0, 0, ended -> told.add(ended.fate()));
+    return new EntryProposal(List.of(), 0, 0, 0, 0, ended -> told.add(ended.outcome()));
   }
 }

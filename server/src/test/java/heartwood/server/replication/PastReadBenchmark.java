@@ -8,8 +8,8 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
-import heartwood.server.command.PastRead;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
@@ -116,7 +116,7 @@ final class PastReadBenchmark {
         if (moment == null) {
           batch.addRead(client, spec(get), get);
         } else {
-          batch.addPastRead(client, PastRead.of(moment, spec(get), get), moment);
+          batch.addPastRead(client, HistoryRead.of(moment, spec(get), get), moment);
         }
       }
       batches.add(batch);

@@ -118,11 +118,11 @@ final class Replica {
   }
 
   static EntryProposal entry(long stampMillis, CommandBatch... batches) {
-    return new EntryProposal(List.of(batches), 0, 0, stampMillis, 42, fate -> {});
+    return new EntryProposal(List.of(batches), 0, 0, stampMillis, 42, outcome -> {});
   }
 
   static EntryProposal sweep(long stampMillis) {
-    return new EntryProposal(List.of(), EntryFormat.SWEEP, 0, stampMillis, 42, fate -> {});
+    return new EntryProposal(List.of(), EntryFormat.SWEEP, 0, stampMillis, 42, outcome -> {});
   }
 
   /** Applies an entry of these operations that was proposed here. */

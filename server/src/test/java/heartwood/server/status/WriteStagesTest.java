@@ -29,7 +29,7 @@ class WriteStagesTest {
     batch.addWrite(client, requireNonNull(table.lookup(set)), set);
     batch.addRead(client, requireNonNull(table.lookup(get)), get);
     batch.addWrite(client, requireNonNull(table.lookup(set)), set);
-    EntryProposal entry = new EntryProposal(List.of(batch), 0, 0, 0, 0, fate -> {});
+    EntryProposal entry = new EntryProposal(List.of(batch), 0, 0, 0, 0, outcome -> {});
     WriteStages stages = new WriteStages();
 
     stages.onApplied(entry, entry.madeNanos() + 5 * MILLI, entry.madeNanos() + 7 * MILLI);

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 /**
  * Raft's log in LMDB, with a journal in front. A write is durable once it is in the journal. When
  * the journal switches to another file, {@link LogMover} moves the writes to LMDB, many in one
- * commit. Large payloads may stay in the journal's file: see {@link KeepRule}.
+ * commit. Large payloads may stay in the journal's file: see {@link JournalRetentionRule}.
  *
  * <pre>
  *   base      …in LMDB ({@link LogTable})…   tail.firstIndex   …in memory ({@link LogTail})…   last
@@ -47,7 +47,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
   /** Whether the journal's files may be kept. */
   private volatile BooleanSupplier mayKeep = () -> false;
 
-  private volatile KeepRule keepRule = KeepRule.USUAL;
+  private volatile JournalRetentionRule keepRule = JournalRetentionRule.USUAL;
 
   /** The log after the last write; replaced only under this monitor. */
   private volatile LogView view;
@@ -171,10 +171,10 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
    * @param when checked before each move. Releases without this feature cannot open such a log
    */
   public void keepInJournal(BooleanSupplier when) {
-    keepInJournal(when, KeepRule.USUAL);
+    keepInJournal(when, JournalRetentionRule.USUAL);
   }
 
-  void keepInJournal(BooleanSupplier when, KeepRule rule) {
+  void keepInJournal(BooleanSupplier when, JournalRetentionRule rule) {
     keepRule = rule;
     mayKeep = when;
   }

@@ -65,7 +65,8 @@ final class LogRecord {
    * @param bodyPosition where the body begins in the journal's file
    * @param rule says which payloads may stay there
    */
-  static List<JournaledEntry> places(LogBatch batch, int file, int bodyPosition, KeepRule rule) {
+  static List<JournaledEntry> places(
+      LogBatch batch, int file, int bodyPosition, JournalRetentionRule rule) {
     List<JournaledEntry> entries = new ArrayList<>(batch.entries().size());
     int at = bodyPosition + HEADER_BYTES;
     for (LogEntry entry : batch.entries()) {

@@ -128,7 +128,7 @@ final class CheckpointDriver {
    * Writes one slice of the checkpoint, or does an urgent merge step first; durable on return.
    * False if there is no checkpoint to write, or if the log is not yet durable up to its index.
    */
-  boolean maybeCheckpoint(Pace pace) {
+  boolean maybeCheckpoint(WorkThrottle pace) {
     Checkpoint next = checkpoint;
     if (next == null || next.isWritten() || durableLogIndex.getAsLong() < next.applied().index()) {
       return false;

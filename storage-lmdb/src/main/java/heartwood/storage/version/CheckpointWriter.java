@@ -61,7 +61,7 @@ final class CheckpointWriter implements AutoCloseable {
   private final Checkpoint checkpoint;
   private final Target target;
   private final SliceSize sliceSize;
-  private final Pace pace;
+  private final WorkThrottle pace;
   private final Overlay overlay;
   private final long horizon;
 
@@ -126,7 +126,11 @@ final class CheckpointWriter implements AutoCloseable {
    * @param durableHorizon the horizon of the previous checkpoint
    */
   CheckpointWriter(
-      Checkpoint checkpoint, long durableHorizon, Target target, SliceSize sliceSize, Pace pace) {
+      Checkpoint checkpoint,
+      long durableHorizon,
+      Target target,
+      SliceSize sliceSize,
+      WorkThrottle pace) {
     this.checkpoint = checkpoint;
     this.target = target;
     this.sliceSize = sliceSize;

@@ -30,10 +30,10 @@ final class LiveLeaves {
   private static final int GROUP_LEAVES = 64;
 
   /** By position: the last revision at which the leaf may have had a live row. */
-  private long[] lastLive = new long[Growth.FIRST_LENGTH];
+  private long[] lastLive = new long[ArrayGrowth.FIRST_LENGTH];
 
   /** The position of each group's first leaf, followed by the number of leaves. */
-  private int[] groupStarts = new int[Growth.FIRST_LENGTH];
+  private int[] groupStarts = new int[ArrayGrowth.FIRST_LENGTH];
 
   private int groupCount;
 
@@ -71,7 +71,7 @@ final class LiveLeaves {
   void split(int position) {
     int leafCount = groupStarts[groupCount];
     if (leafCount == lastLive.length) {
-      lastLive = Arrays.copyOf(lastLive, Growth.lengthFor(leafCount));
+      lastLive = Arrays.copyOf(lastLive, ArrayGrowth.lengthFor(leafCount));
     }
     System.arraycopy(lastLive, position, lastLive, position + 1, leafCount - position);
     int group = groupOf(position);
@@ -85,7 +85,7 @@ final class LiveLeaves {
 
   private void splitGroup(int group) {
     if (groupCount + 1 == groupStarts.length) {
-      groupStarts = Arrays.copyOf(groupStarts, Growth.lengthFor(groupCount + 1));
+      groupStarts = Arrays.copyOf(groupStarts, ArrayGrowth.lengthFor(groupCount + 1));
     }
     System.arraycopy(groupStarts, group + 1, groupStarts, group + 2, groupCount - group);
     groupStarts[group + 1] = groupStarts[group] + GROUP_LEAVES / 2;

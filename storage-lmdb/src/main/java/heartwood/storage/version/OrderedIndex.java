@@ -206,7 +206,7 @@ final class OrderedIndex {
 
   private void growIfFull() {
     if (leafCount == order.length) {
-      int size = Growth.lengthFor(leafCount);
+      int size = ArrayGrowth.lengthFor(leafCount);
       order = Arrays.copyOf(order, size);
       firsts = Arrays.copyOf(firsts, 2 * size);
       counts = Arrays.copyOf(counts, size);

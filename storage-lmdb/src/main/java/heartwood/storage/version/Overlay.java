@@ -89,7 +89,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   /** Creates an overlay that will probably hold this many rows. */
   Overlay(int expectedRows) {
     hashIndex = new HashIndex(expectedRows);
-    heads = new long[Math.max(1024, Growth.lengthFor(expectedRows))];
+    heads = new long[Math.max(1024, ArrayGrowth.lengthFor(expectedRows))];
     countBytes();
     bytesWhenEmpty = bytes;
   }
@@ -154,7 +154,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
       }
     } else {
       if (rowCount == heads.length) {
-        heads = Arrays.copyOf(heads, Growth.lengthFor(rowCount));
+        heads = Arrays.copyOf(heads, ArrayGrowth.lengthFor(rowCount));
       }
       row = rowCount++;
       long keyAddress = writeKey(key);

@@ -12,16 +12,16 @@ final class OverlayLog {
   private static final int OPERATION_BITS = 16;
 
   // All stamps except the last one, which later entries may share.
-  private long[] stampMillis = new long[Growth.FIRST_LENGTH];
-  private long[] stampRevisions = new long[Growth.FIRST_LENGTH];
-  private long[] stampWrittenBytes = new long[Growth.FIRST_LENGTH];
+  private long[] stampMillis = new long[ArrayGrowth.FIRST_LENGTH];
+  private long[] stampRevisions = new long[ArrayGrowth.FIRST_LENGTH];
+  private long[] stampWrittenBytes = new long[ArrayGrowth.FIRST_LENGTH];
   private int stampCount;
   private @Nullable Stamp lastStamp;
 
-  private long[] changeRevisions = new long[Growth.FIRST_LENGTH];
+  private long[] changeRevisions = new long[ArrayGrowth.FIRST_LENGTH];
 
   /** Row number and, in the low 16 bits, the operation. */
-  private long[] changes = new long[Growth.FIRST_LENGTH];
+  private long[] changes = new long[ArrayGrowth.FIRST_LENGTH];
 
   private int changeCount;
 
@@ -51,9 +51,9 @@ final class OverlayLog {
     Stamp before = lastStamp;
     if (before != null && before.stampMillis() != stamp) {
       if (stampCount == stampMillis.length) {
-        stampMillis = Arrays.copyOf(stampMillis, Growth.lengthFor(stampCount));
-        stampRevisions = Arrays.copyOf(stampRevisions, Growth.lengthFor(stampCount));
-        stampWrittenBytes = Arrays.copyOf(stampWrittenBytes, Growth.lengthFor(stampCount));
+        stampMillis = Arrays.copyOf(stampMillis, ArrayGrowth.lengthFor(stampCount));
+        stampRevisions = Arrays.copyOf(stampRevisions, ArrayGrowth.lengthFor(stampCount));
+        stampWrittenBytes = Arrays.copyOf(stampWrittenBytes, ArrayGrowth.lengthFor(stampCount));
       }
       stampMillis[stampCount] = before.stampMillis();
       stampRevisions[stampCount] = before.revision();
@@ -65,8 +65,8 @@ final class OverlayLog {
 
   void addChange(long revision, int operation, int row) {
     if (changeCount == changes.length) {
-      changeRevisions = Arrays.copyOf(changeRevisions, Growth.lengthFor(changeCount));
-      changes = Arrays.copyOf(changes, Growth.lengthFor(changeCount));
+      changeRevisions = Arrays.copyOf(changeRevisions, ArrayGrowth.lengthFor(changeCount));
+      changes = Arrays.copyOf(changes, ArrayGrowth.lengthFor(changeCount));
     }
     changeRevisions[changeCount] = revision;
     changes[changeCount] = (long) row << OPERATION_BITS | operation;
@@ -148,11 +148,11 @@ final class OverlayLog {
   }
 
   void clear() {
-    stampMillis = Growth.forReuse(stampMillis, stampCount);
-    stampRevisions = Growth.forReuse(stampRevisions, stampCount);
-    stampWrittenBytes = Growth.forReuse(stampWrittenBytes, stampCount);
-    changeRevisions = Growth.forReuse(changeRevisions, changeCount);
-    changes = Growth.forReuse(changes, changeCount);
+    stampMillis = ArrayGrowth.forReuse(stampMillis, stampCount);
+    stampRevisions = ArrayGrowth.forReuse(stampRevisions, stampCount);
+    stampWrittenBytes = ArrayGrowth.forReuse(stampWrittenBytes, stampCount);
+    changeRevisions = ArrayGrowth.forReuse(changeRevisions, changeCount);
+    changes = ArrayGrowth.forReuse(changes, changeCount);
     stampCount = 0;
     lastStamp = null;
     changeCount = 0;

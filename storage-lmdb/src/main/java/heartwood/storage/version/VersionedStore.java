@@ -553,7 +553,7 @@ public final class VersionedStore implements Store {
    * the driver of the simulation.
    */
   public boolean maybeCheckpoint() {
-    return driver.maybeCheckpoint(Pace.HURRIED);
+    return driver.maybeCheckpoint(WorkThrottle.HURRIED);
   }
 
   /** Whether {@link #maybeMerge} has something to do. Any thread. */

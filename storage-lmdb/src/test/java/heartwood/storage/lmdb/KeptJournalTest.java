@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The log when all payloads stay in the journal, so that LMDB's rows only refer to them. */
 @Tag("slow")
 class KeptJournalTest extends SmallJournalTest {
-  private static final KeepRule EVERYTHING = new KeepRule(0, 0);
+  private static final JournalRetentionRule EVERYTHING = new JournalRetentionRule(0, 0);
 
   KeptJournalTest(@TempDir Path temp) {
     super(temp);

@@ -2,8 +2,8 @@ package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
-import heartwood.tests.history.Kind;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import heartwood.tests.process.RawConnection;
 import java.io.IOException;
@@ -215,7 +215,7 @@ final class ChaosClient implements Runnable {
 
   private void hear(Operation operation, Reply reply) {
     if (operation.outcome() == Outcome.OK) {
-      if (operation.kind() == Kind.PAST && notes.size() < MAX_NOTES) {
+      if (operation.kind() == OperationKind.PAST && notes.size() < MAX_NOTES) {
         notes.add(operation);
       }
       if (!operation.kind().isRead()) {

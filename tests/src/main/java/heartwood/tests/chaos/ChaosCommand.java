@@ -2,7 +2,7 @@ package heartwood.tests.chaos;
 
 import heartwood.tests.history.HistoryChecker;
 import heartwood.tests.history.HistoryFile;
-import heartwood.tests.history.Judgement;
+import heartwood.tests.history.HistoryVerdict;
 import heartwood.tests.history.MalformedHistoryException;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
@@ -113,7 +113,7 @@ public final class ChaosCommand implements Callable<Integer> {
 
   private static int judge(Path file) throws IOException {
     try {
-      Judgement judgement = new HistoryChecker().judge(HistoryFile.read(file));
+      HistoryVerdict judgement = new HistoryChecker().judge(HistoryFile.read(file));
       System.out.print(judgement.text());
       return judgement.isLinearizable() ? ExitCode.OK : ExitCode.FAILED;
     } catch (MalformedHistoryException e) {

@@ -6,8 +6,8 @@ import heartwood.storage.PrivateFiles;
 import heartwood.tests.chaos.FaultPlan.Fault;
 import heartwood.tests.history.HistoryChecker;
 import heartwood.tests.history.HistoryFile;
-import heartwood.tests.history.Kind;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterLayout;
@@ -215,11 +215,11 @@ final class ChaosRun {
 
   /** Reads every object again, and repeats the reads of the past, on one node after the other. */
   private void readAll(ClusterRig rig, Recorder recorder) {
-    Map<String, Kind> objects = new LinkedHashMap<>();
+    Map<String, OperationKind> objects = new LinkedHashMap<>();
     List<Request> past = new ArrayList<>();
     for (Operation operation : recorder.operations()) {
       String revision = operation.argument();
-      if (operation.kind() != Kind.PAST) {
+      if (operation.kind() != OperationKind.PAST) {
         objects.put(operation.key(), Workload.readOf(operation.kind()));
       } else if (operation.outcome() == Outcome.OK
           && revision != null
@@ -259,7 +259,7 @@ final class ChaosRun {
         recorder.add(told);
         String error = RawConnection.errorOf(reply);
         boolean isForgotten =
-            told.kind() == Kind.PAST
+            told.kind() == OperationKind.PAST
                 && error != null
                 && (error.startsWith("COMPACTED ") || error.startsWith("PURGED "));
         if (told.outcome() != Outcome.OK && !isForgotten) {

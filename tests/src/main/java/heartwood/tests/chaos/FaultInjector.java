@@ -24,7 +24,7 @@ final class FaultInjector {
 
   private final ClusterRig rig;
   private final RigMembers members;
-  private final PastFaults past;
+  private final HistoryFaults past;
   private final FaultProxy proxy;
   private final SmallDisks disks;
   private final LongSupplier clock;
@@ -40,7 +40,7 @@ final class FaultInjector {
       ClusterRig rig, Workload workload, FaultProxy proxy, SmallDisks disks, LongSupplier clock) {
     this.rig = rig;
     this.members = new RigMembers(rig);
-    this.past = new PastFaults(members, workload);
+    this.past = new HistoryFaults(members, workload);
     this.proxy = proxy;
     this.disks = disks;
     this.clock = clock;
@@ -168,8 +168,8 @@ final class FaultInjector {
         cut(shuffled.subList(0, minority), shuffled.subList(minority, shuffled.size()));
         return names(shuffled.subList(0, minority));
       }
-      case MUTE_LEADER -> others.forEach(other -> proxy.set(leader, other, Link.CUT));
-      case DEAFEN_LEADER -> others.forEach(other -> proxy.set(other, leader, Link.CUT));
+      case MUTE_LEADER -> others.forEach(other -> proxy.set(leader, other, LinkCondition.CUT));
+      case DEAFEN_LEADER -> others.forEach(other -> proxy.set(other, leader, LinkCondition.CUT));
       case BRIDGE -> {
         int half = (shuffled.size() - 1) / 2;
         List<Integer> left = shuffled.subList(1, 1 + half);
@@ -178,20 +178,20 @@ final class FaultInjector {
         return names(left) + " | " + names(right) + " through " + shuffled.get(0);
       }
       case SLOW_LINKS -> {
-        setAll(nodes(), nodes(), Link.slow(SLOW_MIN_MILLIS, SLOW_MAX_MILLIS));
+        setAll(nodes(), nodes(), LinkCondition.slow(SLOW_MIN_MILLIS, SLOW_MAX_MILLIS));
         return "all";
       }
       case JITTER -> {
-        setAll(nodes(), nodes(), Link.slow(0, JITTER_MAX_MILLIS));
+        setAll(nodes(), nodes(), LinkCondition.slow(0, JITTER_MAX_MILLIS));
         return "all";
       }
       case SLOW_LEADER -> {
-        setAll(List.of(leader), others, Link.slow(SLOW_MIN_MILLIS, JITTER_MAX_MILLIS));
-        setAll(others, List.of(leader), Link.slow(SLOW_MIN_MILLIS, JITTER_MAX_MILLIS));
+        setAll(List.of(leader), others, LinkCondition.slow(SLOW_MIN_MILLIS, JITTER_MAX_MILLIS));
+        setAll(others, List.of(leader), LinkCondition.slow(SLOW_MIN_MILLIS, JITTER_MAX_MILLIS));
       }
-      case CLOG_LEADER -> setAll(List.of(leader), others, Link.CLOGGED);
+      case CLOG_LEADER -> setAll(List.of(leader), others, LinkCondition.CLOGGED);
       case CLOG_PAIR -> {
-        proxy.set(shuffled.get(0), shuffled.get(1), Link.CLOGGED);
+        proxy.set(shuffled.get(0), shuffled.get(1), LinkCondition.CLOGGED);
         return shuffled.get(0) + " to " + shuffled.get(1);
       }
       default -> throw new AssertionError(fault);
@@ -200,11 +200,11 @@ final class FaultInjector {
   }
 
   private void cut(List<Integer> left, List<Integer> right) {
-    setAll(left, right, Link.CUT);
-    setAll(right, left, Link.CUT);
+    setAll(left, right, LinkCondition.CUT);
+    setAll(right, left, LinkCondition.CUT);
   }
 
-  private void setAll(List<Integer> from, List<Integer> to, Link link) {
+  private void setAll(List<Integer> from, List<Integer> to, LinkCondition link) {
     for (int sender : from) {
       for (int receiver : to) {
         if (sender != receiver) {

@@ -1,6 +1,6 @@
 package heartwood.tests.chaos;
 
-import heartwood.server.net.Sockets;
+import heartwood.server.net.socket.Sockets;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * The network between the nodes. It listens at the addresses that the nodes' peers connect to,
  * learns from the first frame of a connection which node connects, and treats the bytes of each
- * directed pair as its {@link Link} says.
+ * directed pair as its {@link LinkCondition} says.
  *
  * <p>Thread-safe: all state is confined to one loop. A change is in force when the call returns.
  */
@@ -38,7 +38,7 @@ final class FaultProxy implements AutoCloseable {
   private final Sockets sockets = Sockets.ofThisMachine();
   private final EventLoopGroup group = sockets.group("fault-proxy", 1);
   private final EventLoop loop = group.next();
-  private final Map<Pair, Link> links = new HashMap<>();
+  private final Map<Pair, LinkCondition> links = new HashMap<>();
   private final Set<ProxiedConnection> connections = new HashSet<>();
   private final Random random;
 
@@ -83,7 +83,7 @@ final class FaultProxy implements AutoCloseable {
 
   // ---- Called from other threads ----
 
-  void set(int from, int to, Link link) {
+  void set(int from, int to, LinkCondition link) {
     onLoop(
         () -> {
           links.put(new Pair(from, to), link);
@@ -111,7 +111,7 @@ final class FaultProxy implements AutoCloseable {
   }
 
   private static void pass(ProxiedConnection connection, int from, int to) {
-    Flow flow = connection.flow(from, to);
+    ProxyFlow flow = connection.flow(from, to);
     if (flow != null) {
       flow.pass();
     }
@@ -157,8 +157,8 @@ final class FaultProxy implements AutoCloseable {
     return random;
   }
 
-  Link link(int from, int to) {
-    return links.getOrDefault(new Pair(from, to), Link.FREE);
+  LinkCondition link(int from, int to) {
+    return links.getOrDefault(new Pair(from, to), LinkCondition.FREE);
   }
 
   void add(ProxiedConnection connection) {

@@ -26,8 +26,8 @@ final class ProxiedConnection extends ChannelInboundHandlerAdapter {
   private final ByteBuf head;
   private @Nullable Channel caller;
   private @Nullable Channel called;
-  private @Nullable Flow there;
-  private @Nullable Flow back;
+  private @Nullable ProxyFlow there;
+  private @Nullable ProxyFlow back;
   private int from;
 
   ProxiedConnection(FaultProxy proxy, int to, int targetPort, ByteBuf head) {
@@ -47,7 +47,7 @@ final class ProxiedConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** The flow from one node to the other; null if this connection has none. */
-  @Nullable Flow flow(int sender, int receiver) {
+  @Nullable ProxyFlow flow(int sender, int receiver) {
     if (sender == from && receiver == to) {
       return there;
     }
@@ -85,7 +85,7 @@ final class ProxiedConnection extends ChannelInboundHandlerAdapter {
       breakOff();
       return;
     }
-    Flow begun = new Flow(() -> proxy.link(from, to), proxy.random(), source);
+    ProxyFlow begun = new ProxyFlow(() -> proxy.link(from, to), proxy.random(), source);
     there = begun;
     begun.onBytes(head.retainedDuplicate());
     ChannelFuture connecting =
@@ -154,7 +154,7 @@ final class ProxiedConnection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
       Channel source = Objects.requireNonNull(caller);
       called = ctx.channel();
-      Flow answers = new Flow(() -> proxy.link(to, from), proxy.random(), ctx.channel());
+      ProxyFlow answers = new ProxyFlow(() -> proxy.link(to, from), proxy.random(), ctx.channel());
       back = answers;
       answers.connect(source);
       Objects.requireNonNull(there).connect(ctx.channel());

@@ -1,8 +1,8 @@
 package heartwood.tests.chaos;
 
-import heartwood.tests.history.Judgement;
-import heartwood.tests.history.Kind;
+import heartwood.tests.history.HistoryVerdict;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ record Report(
     List<FaultEvent> events,
     List<String> remarks,
     List<String> complaints,
-    Judgement judgement) {
+    HistoryVerdict judgement) {
 
   /** A fault in one line. */
   static String line(FaultEvent event) {
@@ -68,7 +68,7 @@ record Report(
 
   private String operationTable() {
     TextTable table = new TextTable("operation", "ok", "not executed", "unknown");
-    for (Kind kind : Kind.values()) {
+    for (OperationKind kind : OperationKind.values()) {
       table.row(
           kind.toString(),
           count(kind, Outcome.OK),
@@ -78,7 +78,7 @@ record Report(
     return table.toString();
   }
 
-  private String count(Kind kind, Outcome outcome) {
+  private String count(OperationKind kind, Outcome outcome) {
     return Long.toString(
         operations.stream().filter(op -> op.kind() == kind && op.outcome() == outcome).count());
   }

@@ -1,8 +1,8 @@
 package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
-import heartwood.tests.history.Kind;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import heartwood.tests.history.QueueCall;
 import heartwood.tests.process.RawConnection;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Request(
     String key,
-    Kind kind,
+    OperationKind kind,
     @Nullable String argument,
     List<String> words,
     @Nullable QueueCall call) {
@@ -29,7 +29,7 @@ record Request(
     argument = argument == null ? null : LongText.shorten(argument);
   }
 
-  Request(String key, Kind kind, @Nullable String argument, List<String> words) {
+  Request(String key, OperationKind kind, @Nullable String argument, List<String> words) {
     this(key, kind, argument, words, null);
   }
 
@@ -93,12 +93,13 @@ record Request(
    * @return null if the reply is not about the present
    */
   private @Nullable Operation toldOfThePresent(Operation told) {
-    boolean isOfNow = kind == Kind.PAST && argument == null && told.outcome() == Outcome.OK;
+    boolean isOfNow =
+        kind == OperationKind.PAST && argument == null && told.outcome() == Outcome.OK;
     return isOfNow
         ? new Operation(
             told.client(),
             key,
-            Kind.GET,
+            OperationKind.GET,
             null,
             Outcome.OK,
             told.result(),

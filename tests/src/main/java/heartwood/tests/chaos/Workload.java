@@ -1,6 +1,6 @@
 package heartwood.tests.chaos;
 
-import heartwood.tests.history.Kind;
+import heartwood.tests.history.OperationKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -66,9 +66,9 @@ final class Workload {
     String key = "register:" + epoch() + ":" + random.nextInt(REGISTERS);
     if (random.nextInt(5) < 2) {
       String value = value(client);
-      return new Request(key, Kind.SET, value, List.of("SET", key, value));
+      return new Request(key, OperationKind.SET, value, List.of("SET", key, value));
     }
-    return read(key, Kind.GET);
+    return read(key, OperationKind.GET);
   }
 
   /** The keys that clients write at present. */
@@ -83,8 +83,8 @@ final class Workload {
   private Request counter(Random random) {
     String key = "counter:" + epoch() + ":" + random.nextInt(COUNTERS);
     return random.nextInt(10) < 7
-        ? new Request(key, Kind.INCR, null, List.of("INCR", key))
-        : read(key, Kind.COUNT);
+        ? new Request(key, OperationKind.INCR, null, List.of("INCR", key))
+        : read(key, OperationKind.COUNT);
   }
 
   private Request field(int client, Random random) {
@@ -93,11 +93,12 @@ final class Workload {
     int drawn = random.nextInt(20);
     if (drawn < 9) {
       String value = value(client);
-      return new Request(key + "/" + field, Kind.SET, value, List.of("HSET", key, field, value));
+      return new Request(
+          key + "/" + field, OperationKind.SET, value, List.of("HSET", key, field, value));
     }
     return drawn < 12
-        ? new Request(key + "/" + field, Kind.DEL, null, List.of("HDEL", key, field))
-        : new Request(key + "/" + field, Kind.GET, null, List.of("HGET", key, field));
+        ? new Request(key + "/" + field, OperationKind.DEL, null, List.of("HDEL", key, field))
+        : new Request(key + "/" + field, OperationKind.GET, null, List.of("HGET", key, field));
   }
 
   private Request text(int client, Random random) {
@@ -106,9 +107,9 @@ final class Workload {
     String key = "text:" + number / TEXTS / PIECES_PER_TEXT + ":" + number % TEXTS;
     if (isWrite) {
       String piece = String.format("c%03d-%06d;", client, number);
-      return new Request(key, Kind.APPEND, piece, List.of("APPEND", key, piece));
+      return new Request(key, OperationKind.APPEND, piece, List.of("APPEND", key, piece));
     }
-    return read(key, Kind.READ);
+    return read(key, OperationKind.READ);
   }
 
   private String value(int client) {
@@ -126,13 +127,13 @@ final class Workload {
   }
 
   /** Reads a whole key. */
-  static Request read(String key, Kind kind) {
+  static Request read(String key, OperationKind kind) {
     return new Request(key, kind, null, List.of("GET", key));
   }
 
   /** Reads an object of a history. */
-  static Request readAgain(String object, Kind kind) {
-    if (kind == Kind.LIST) {
+  static Request readAgain(String object, OperationKind kind) {
+    if (kind == OperationKind.LIST) {
       return QueueRequests.list(object);
     }
     int slash = object.indexOf('/');
@@ -148,22 +149,22 @@ final class Workload {
   /** Reads the present value of a register, together with its revision. */
   Request present(Random random) {
     String key = "register:" + epoch() + ":" + random.nextInt(REGISTERS);
-    return new Request(key, Kind.PAST, null, List.of("AT", "now", "WITHREV", "GET", key));
+    return new Request(key, OperationKind.PAST, null, List.of("AT", "now", "WITHREV", "GET", key));
   }
 
   /** Reads an earlier value of a register. */
   static Request past(String key, String revision) {
-    return new Request(key, Kind.PAST, revision, List.of("AT", revision, "GET", key));
+    return new Request(key, OperationKind.PAST, revision, List.of("AT", revision, "GET", key));
   }
 
   /** The kind of read for an object that this kind of operation writes. */
-  static Kind readOf(Kind kind) {
+  static OperationKind readOf(OperationKind kind) {
     return switch (kind) {
-      case SET, GET, DEL -> Kind.GET;
-      case INCR, COUNT -> Kind.COUNT;
-      case APPEND, READ -> Kind.READ;
-      case PAST -> Kind.PAST;
-      case PUSH, POP, MOVE, LIST -> Kind.LIST;
+      case SET, GET, DEL -> OperationKind.GET;
+      case INCR, COUNT -> OperationKind.COUNT;
+      case APPEND, READ -> OperationKind.READ;
+      case PAST -> OperationKind.PAST;
+      case PUSH, POP, MOVE, LIST -> OperationKind.LIST;
     };
   }
 

@@ -12,12 +12,12 @@ final class Explanation {
 
   static String of(Operation stuck, List<Operation> all) {
     String told = stuck.result();
-    if (stuck.kind() != Kind.GET || told == null) {
+    if (stuck.kind() != OperationKind.GET || told == null) {
       return "no order of the operations lets " + stuck.kind() + " return " + shown(told);
     }
     String read = "a read returned " + shown(told) + ", ";
     for (Operation write : all) {
-      if (write.kind() == Kind.SET && told.equals(write.argument())) {
+      if (write.kind() == OperationKind.SET && told.equals(write.argument())) {
         return read + "which " + what(write, stuck);
       }
     }

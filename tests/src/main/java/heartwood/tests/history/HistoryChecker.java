@@ -27,40 +27,41 @@ public final class HistoryChecker {
     this.maxConfigurations = maxConfigurations;
   }
 
-  public Judgement judge(List<Operation> operations) {
+  public HistoryVerdict judge(List<Operation> operations) {
     Map<String, List<Operation>> byKey = new LinkedHashMap<>();
     for (Operation operation : operations) {
-      boolean isPast = operation.kind() == Kind.PAST;
+      boolean isPast = operation.kind() == OperationKind.PAST;
       String object = isPast ? "the past of " + operation.key() : operation.key();
       byKey.computeIfAbsent(object, key -> new ArrayList<>()).add(operation);
     }
-    List<Judgement.Broken> broken = new ArrayList<>();
+    List<HistoryVerdict.Broken> broken = new ArrayList<>();
     QueueHistory.takenTwice(operations)
-        .forEach(violation -> broken.add(new Judgement.Broken("queues", violation)));
-    List<Judgement.Open> open = new ArrayList<>();
+        .forEach(violation -> broken.add(new HistoryVerdict.Broken("queues", violation)));
+    List<HistoryVerdict.Open> open = new ArrayList<>();
     long configurations = 0;
     for (Map.Entry<String, List<Operation>> entry : byKey.entrySet()) {
       String key = entry.getKey();
-      if (entry.getValue().get(0).kind() == Kind.PAST) {
-        PastReads.judge(entry.getValue())
-            .forEach(violation -> broken.add(new Judgement.Broken(key, violation)));
+      if (entry.getValue().get(0).kind() == OperationKind.PAST) {
+        HistoryReadChecker.judge(entry.getValue())
+            .forEach(violation -> broken.add(new HistoryVerdict.Broken(key, violation)));
         continue;
       }
       if (entry.getValue().get(0).kind().isOfQueue()) {
         new QueueHistory(entry.getValue())
             .violations()
-            .forEach(violation -> broken.add(new Judgement.Broken(key, violation)));
+            .forEach(violation -> broken.add(new HistoryVerdict.Broken(key, violation)));
         continue;
       }
-      Verdict verdict = new Search(new KeyHistory(entry.getValue()), maxConfigurations).run();
+      Verdict verdict =
+          new LinearizabilitySearch(new KeyHistory(entry.getValue()), maxConfigurations).run();
       if (verdict instanceof Verdict.Linearizable found) {
         configurations += found.configurations();
       } else if (verdict instanceof Verdict.Violation violation) {
-        broken.add(new Judgement.Broken(key, violation));
+        broken.add(new HistoryVerdict.Broken(key, violation));
       } else if (verdict instanceof Verdict.Undecided undecided) {
-        open.add(new Judgement.Open(key, undecided.reason()));
+        open.add(new HistoryVerdict.Open(key, undecided.reason()));
       }
     }
-    return new Judgement(operations.size(), byKey.size(), configurations, broken, open);
+    return new HistoryVerdict(operations.size(), byKey.size(), configurations, broken, open);
   }
 }

@@ -155,8 +155,8 @@ public final class HistoryFile implements AutoCloseable {
         Long.parseLong(fields[7]));
   }
 
-  private static Kind kind(String word) {
-    for (Kind kind : Kind.values()) {
+  private static OperationKind kind(String word) {
+    for (OperationKind kind : OperationKind.values()) {
       if (kind.name().equals(word.toUpperCase(Locale.ROOT))) {
         return kind;
       }

@@ -83,8 +83,8 @@ final class KeyHistory {
   }
 
   private static boolean tellsPresence(Operation operation) {
-    return operation.kind() == Kind.DEL
-        || (operation.kind() == Kind.SET && operation.result() != null);
+    return operation.kind() == OperationKind.DEL
+        || (operation.kind() == OperationKind.SET && operation.result() != null);
   }
 
   /** For each value, or each piece of a text, the earliest end of a read that saw it. */
@@ -93,15 +93,17 @@ final class KeyHistory {
     if (model == Model.REGISTER) {
       for (Operation read : all) {
         String seen = read.result();
-        if (read.kind() == Kind.GET && read.isOk() && seen != null) {
+        if (read.kind() == OperationKind.GET && read.isOk() && seen != null) {
           ends.merge(seen, read.completeNanos(), Math::min);
         }
       }
     } else if (model == Model.TEXT) {
       List<Operation> reads =
-          all.stream().filter(op -> op.kind() == Kind.READ && op.result() != null).toList();
+          all.stream()
+              .filter(op -> op.kind() == OperationKind.READ && op.result() != null)
+              .toList();
       for (Operation write : all) {
-        if (write.kind() == Kind.APPEND && write.outcome() == Outcome.UNKNOWN) {
+        if (write.kind() == OperationKind.APPEND && write.outcome() == Outcome.UNKNOWN) {
           String piece = Objects.requireNonNull(write.argument());
           Optional<Operation> first =
               reads.stream()
@@ -122,7 +124,7 @@ final class KeyHistory {
       addDefinite(operation, firstReadEnd);
       return;
     }
-    if (operation.kind() == Kind.SET && firstReadEnd == null && !isPresenceTold) {
+    if (operation.kind() == OperationKind.SET && firstReadEnd == null && !isPresenceTold) {
       return;
     }
     // A value that was read before it was written is left as it is. Then the read will not fit.
@@ -144,7 +146,9 @@ final class KeyHistory {
    */
   private static Operation withoutUnread(Operation operation, Map<String, Long> firstReadEnds) {
     String argument = operation.argument();
-    if (operation.kind() != Kind.SET || argument == null || firstReadEnds.containsKey(argument)) {
+    if (operation.kind() != OperationKind.SET
+        || argument == null
+        || firstReadEnds.containsKey(argument)) {
       return operation;
     }
     return new Operation(
@@ -167,8 +171,8 @@ final class KeyHistory {
    * The placeholder for an unread value. An appended piece keeps its length, because results reveal
    * the length of the text.
    */
-  private static String unread(Kind kind, String argument) {
-    return UNREAD.repeat(kind == Kind.APPEND ? argument.length() : 1);
+  private static String unread(OperationKind kind, String argument) {
+    return UNREAD.repeat(kind == OperationKind.APPEND ? argument.length() : 1);
   }
 
   private void addDefinite(Operation operation, long endNanos) {

@@ -26,7 +26,7 @@ enum Model {
   COUNTER {
     @Override
     @Nullable String next(String state, Operation operation) {
-      if (operation.kind() == Kind.COUNT) {
+      if (operation.kind() == OperationKind.COUNT) {
         return told(operation, "0").equals(state.equals(ABSENT) ? "0" : state) ? state : null;
       }
       String sum = Long.toString(state.equals(ABSENT) ? 1 : Long.parseLong(state) + 1);
@@ -36,7 +36,7 @@ enum Model {
     @Override
     boolean isTooLate(String state, Operation operation) {
       long sum = state.equals(ABSENT) ? 0 : Long.parseLong(state);
-      long atMost = operation.kind() == Kind.INCR ? sum + 1 : sum;
+      long atMost = operation.kind() == OperationKind.INCR ? sum + 1 : sum;
       String result = operation.result();
       return operation.isOk() && result != null && Long.parseLong(result) < atMost;
     }
@@ -46,7 +46,7 @@ enum Model {
   TEXT {
     @Override
     @Nullable String next(String state, Operation operation) {
-      if (operation.kind() == Kind.READ) {
+      if (operation.kind() == OperationKind.READ) {
         return state.equals(told(operation, ABSENT)) ? state : null;
       }
       String grown = (state.equals(ABSENT) ? "" : state) + operation.argument();
@@ -56,14 +56,14 @@ enum Model {
     @Override
     boolean isTooLate(String state, Operation operation) {
       String result = operation.result();
-      return operation.kind() == Kind.APPEND
+      return operation.kind() == OperationKind.APPEND
           && result != null
           && !state.equals(ABSENT)
           && Integer.parseInt(result) <= state.length();
     }
   },
 
-  /** Reads of the past, which have no order: {@code PastReads} checks them. */
+  /** Reads of the past, which have no order: {@code HistoryReadChecker} checks them. */
   PAST {
     @Override
     @Nullable String next(String state, Operation operation) {

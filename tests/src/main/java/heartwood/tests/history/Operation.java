@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Operation(
     int client,
     String key,
-    Kind kind,
+    OperationKind kind,
     @Nullable String argument,
     Outcome outcome,
     @Nullable String result,

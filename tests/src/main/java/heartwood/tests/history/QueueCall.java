@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's command on one or more queues, which becomes an operation on each of them. Immutable.
  *
- * @param queues for {@link Kind#POP} all queues that it may take from, the preferred one first; for
- *     {@link Kind#MOVE} the two queues
- * @param pushed the elements of a {@link Kind#PUSH}
+ * @param queues for {@link OperationKind#POP} all queues that it may take from, the preferred one
+ *     first; for {@link OperationKind#MOVE} the two queues
+ * @param pushed the elements of a {@link OperationKind#PUSH}
  * @param most how many elements it takes at most
  */
-public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int most) {
+public record QueueCall(OperationKind kind, List<String> queues, List<String> pushed, int most) {
 
   public QueueCall {
     queues = List.copyOf(queues);
@@ -21,19 +21,19 @@ public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int
   }
 
   public static QueueCall push(String queue, List<String> elements) {
-    return new QueueCall(Kind.PUSH, List.of(queue), elements, 0);
+    return new QueueCall(OperationKind.PUSH, List.of(queue), elements, 0);
   }
 
   public static QueueCall pop(List<String> queues, int most) {
-    return new QueueCall(Kind.POP, queues, List.of(), most);
+    return new QueueCall(OperationKind.POP, queues, List.of(), most);
   }
 
   public static QueueCall move(String from, String to) {
-    return new QueueCall(Kind.MOVE, List.of(from, to), List.of(), 1);
+    return new QueueCall(OperationKind.MOVE, List.of(from, to), List.of(), 1);
   }
 
   public static QueueCall list(String queue) {
-    return new QueueCall(Kind.LIST, List.of(queue), List.of(), 0);
+    return new QueueCall(OperationKind.LIST, List.of(queue), List.of(), 0);
   }
 
   /**
@@ -51,14 +51,14 @@ public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int
     List<Operation> told = new ArrayList<>();
     String result = elements.isEmpty() ? null : String.join(" ", elements);
     String source = queue == null ? queues.get(0) : queue;
-    for (String each : kind == Kind.POP ? queues : queues.subList(0, 1)) {
+    for (String each : kind == OperationKind.POP ? queues : queues.subList(0, 1)) {
       boolean isSource = each.equals(source) && !elements.isEmpty();
       told.add(
           new Operation(
               client,
               each,
               kind,
-              kind == Kind.PUSH ? String.join(" ", pushed) : null,
+              kind == OperationKind.PUSH ? String.join(" ", pushed) : null,
               Outcome.OK,
               isSource ? result : null,
               invokeNanos,
@@ -67,7 +67,7 @@ public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int
         break; // The queues before it were empty; those after it were not asked.
       }
     }
-    if (kind == Kind.MOVE && result != null) {
+    if (kind == OperationKind.MOVE && result != null) {
       told.add(arrival(client, result, Outcome.OK, invokeNanos, completeNanos));
     }
     return told;
@@ -76,13 +76,13 @@ public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int
   /** The operations of a command without an answer, or with an error. */
   public List<Operation> failed(int client, Outcome outcome, long invokeNanos, long completeNanos) {
     List<Operation> told = new ArrayList<>();
-    String argument = kind == Kind.PUSH ? String.join(" ", pushed) : null;
-    for (String each : kind == Kind.POP ? queues : queues.subList(0, 1)) {
+    String argument = kind == OperationKind.PUSH ? String.join(" ", pushed) : null;
+    for (String each : kind == OperationKind.POP ? queues : queues.subList(0, 1)) {
       Operation one =
           new Operation(client, each, kind, argument, outcome, null, invokeNanos, completeNanos);
       told.addAll(Collections.nCopies(Math.max(1, most), one));
     }
-    if (kind == Kind.MOVE) {
+    if (kind == OperationKind.MOVE) {
       told.add(arrival(client, null, outcome, invokeNanos, completeNanos));
     }
     return told;
@@ -91,6 +91,13 @@ public record QueueCall(Kind kind, List<String> queues, List<String> pushed, int
   private Operation arrival(
       int client, @Nullable String element, Outcome outcome, long invokeNanos, long completeNanos) {
     return new Operation(
-        client, queues.get(1), Kind.PUSH, element, outcome, null, invokeNanos, completeNanos);
+        client,
+        queues.get(1),
+        OperationKind.PUSH,
+        element,
+        outcome,
+        null,
+        invokeNanos,
+        completeNanos);
   }
 }

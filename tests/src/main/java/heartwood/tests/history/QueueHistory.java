@@ -52,12 +52,12 @@ final class QueueHistory {
 
   QueueHistory(List<Operation> operations) {
     for (Operation operation : operations) {
-      if (operation.kind() == Kind.PUSH) {
+      if (operation.kind() == OperationKind.PUSH) {
         addPush(operation);
       }
     }
     for (Operation operation : operations) {
-      if (operation.kind() != Kind.PUSH) {
+      if (operation.kind() != OperationKind.PUSH) {
         addOther(operation);
       }
     }
@@ -72,7 +72,7 @@ final class QueueHistory {
     List<Verdict.Violation> found = new ArrayList<>();
     Map<String, Operation> first = new HashMap<>();
     for (Operation operation : operations) {
-      if (operation.kind() == Kind.POP) {
+      if (operation.kind() == OperationKind.POP) {
         for (String element : told(operation)) {
           Operation earlier = first.putIfAbsent(element, operation);
           if (earlier != null && !earlier.key().equals(operation.key())) {
@@ -111,7 +111,7 @@ final class QueueHistory {
       unknownTakes.add(operation);
     } else if (operation.isOk() && operation.result() == null) {
       onGone(operation.invokeNanos(), operation);
-    } else if (operation.isOk() && operation.kind() == Kind.LIST) {
+    } else if (operation.isOk() && operation.kind() == OperationKind.LIST) {
       lists.add(operation);
     } else if (operation.isOk()) {
       told(operation).forEach(element -> onTaken(element, operation));

@@ -5,13 +5,13 @@
  *
  * <pre>
  *   HistoryFile ──Operation…──► HistoryChecker ──one key──► KeyHistory ──events──► Search ──► Verdict
- *                                     ├── reads of the past ──► PastReads
+ *                                     ├── reads of the past ──► HistoryReadChecker
  *                                     └── queues ──► QueueHistory
  * </pre>
  *
  * <p>This package knows no sockets, processes or server, so it can judge a recorded history again
  * from its file. It has no threads and no clock. Begin with {@link
- * heartwood.tests.history.HistoryChecker}. {@code Search} explains how it decides.
+ * heartwood.tests.history.HistoryChecker}. {@code LinearizabilitySearch} explains how it decides.
  */
 @NullMarked
 package heartwood.tests.history;

@@ -12,14 +12,14 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataCommands;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.dispatch.Backlog;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.dispatch.DataRoom;
 import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.dispatch.LoopDispatcher;
+import heartwood.server.dispatch.PendingBytes;
 import heartwood.server.dispatch.ReplyScratch;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -100,7 +100,7 @@ final class KeyspaceProcess {
                 () -> 0,
                 () -> maxClusterVersion,
                 () -> maxBudgetBytes),
-            DataRoom.ENDLESS,
+            FreeSpace.ENDLESS,
             seed,
             failure -> {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
@@ -125,7 +125,7 @@ final class KeyspaceProcess {
             clientLoop,
             (client, spec, request) -> refuseForward(client),
             new Scratch(),
-            new Backlog(BACKLOG_BYTES));
+            new PendingBytes(BACKLOG_BYTES));
   }
 
   /** Links to other nodes are not simulated. The command was not sent, so it is not executed. */

@@ -1,8 +1,8 @@
 package heartwood.tests.simulation;
 
 import heartwood.server.command.Arguments;
-import heartwood.tests.history.Kind;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import heartwood.tests.history.QueueCall;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A command of a client, and the meaning of its reply for the history checker. Immutable.
  *
  * @param words the command as it is sent
- * @param kind what it does to its object; null if {@link ExpiryWatch} checks it instead
+ * @param kind what it does to its object; null if {@link ExpiryChecker} checks it instead
  * @param key the object: a key, or a field of a hash
  * @param value the value that it writes, which no other command writes; null if it writes none
  * @param form the form of the reply
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyspaceRequest(
     List<String> words,
-    @Nullable Kind kind,
+    @Nullable OperationKind kind,
     String key,
     @Nullable String value,
     Form form,
@@ -67,7 +67,11 @@ record KeyspaceRequest(
           + "redis.call('SET', KEYS[1], next) return next";
 
   KeyspaceRequest(
-      List<String> words, @Nullable Kind kind, String key, @Nullable String value, Form form) {
+      List<String> words,
+      @Nullable OperationKind kind,
+      String key,
+      @Nullable String value,
+      Form form) {
     this(words, kind, key, value, form, null);
   }
 
@@ -90,7 +94,7 @@ record KeyspaceRequest(
 
   /**
    * Wraps this request in a script with the same effect and reply. Returns the request unchanged
-   * for reads of the past, blocking commands, and requests that {@link ExpiryWatch} checks.
+   * for reads of the past, blocking commands, and requests that {@link ExpiryChecker} checks.
    */
   KeyspaceRequest byScript() {
     if (kind == null
@@ -102,7 +106,7 @@ record KeyspaceRequest(
     }
     List<String> script = new ArrayList<>();
     script.add(isWrite() ? "EVAL" : "EVAL_RO");
-    script.add(kind == Kind.INCR ? COUNT : CALL);
+    script.add(kind == OperationKind.INCR ? COUNT : CALL);
     script.addAll(List.of("1", words.get(1), words.get(0)));
     script.addAll(words.subList(2, words.size()));
     return new KeyspaceRequest(script, kind, key, value, form, queue);
@@ -143,21 +147,22 @@ record KeyspaceRequest(
     }
     switch (form) {
       case POPPED, MOVED, ELEMENTS -> throw new IllegalStateException("only for queues");
-      case QUEUED, PAIR_SET, PAIR -> throw new IllegalStateException("only for ExpiryWatch");
+      case QUEUED, PAIR_SET, PAIR -> throw new IllegalStateException("only for ExpiryChecker");
       case OK, RESTORED ->
           told.add(done(client, kind, key, value, null, invokeNanos, completeNanos));
       case INTEGER ->
           told.add(done(client, kind, key, value, reply.substring(1), invokeNanos, completeNanos));
       case BULK -> {
-        String argument = kind == Kind.PAST ? words.get(1) : null;
+        String argument = kind == OperationKind.PAST ? words.get(1) : null;
         told.add(done(client, kind, key, argument, bulk(reply), invokeNanos, completeNanos));
       }
       case WITH_REVISION -> {
         String[] lines = reply.split(" ", 4);
         String result = bulk(lines[3]);
         String revision = "@" + lines[1].substring(1);
-        told.add(done(client, Kind.GET, key, null, result, invokeNanos, completeNanos));
-        told.add(done(client, Kind.PAST, key, revision, result, invokeNanos, completeNanos));
+        told.add(done(client, OperationKind.GET, key, null, result, invokeNanos, completeNanos));
+        told.add(
+            done(client, OperationKind.PAST, key, revision, result, invokeNanos, completeNanos));
       }
       case LARGE -> {
         String result = RewindRequests.valueOf(reply);
@@ -174,7 +179,14 @@ record KeyspaceRequest(
           int at = lines.indexOf(field);
           String result = at < 0 ? null : lines.get(at + 2);
           told.add(
-              done(client, Kind.GET, key + "." + field, null, result, invokeNanos, completeNanos));
+              done(
+                  client,
+                  OperationKind.GET,
+                  key + "." + field,
+                  null,
+                  result,
+                  invokeNanos,
+                  completeNanos));
         }
       }
     }
@@ -183,7 +195,7 @@ record KeyspaceRequest(
 
   private static Operation done(
       int client,
-      Kind kind,
+      OperationKind kind,
       String key,
       @Nullable String argument,
       @Nullable String result,

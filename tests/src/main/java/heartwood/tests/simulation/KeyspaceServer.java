@@ -245,7 +245,7 @@ final class KeyspaceServer implements SimServer {
   @Override
   public void heardClock(NodeId peer, long wallMillis) {
     KeyspaceServer sender = workload.server(peer);
-    running().engine().onNews(peer, wallMillis, sender.maxClusterVersion, sender.maxBudgetBytes);
+    running().engine().onGossip(peer, wallMillis, sender.maxClusterVersion, sender.maxBudgetBytes);
   }
 
   @Override

@@ -12,9 +12,9 @@ import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import heartwood.simulation.Workload;
 import heartwood.tests.history.HistoryChecker;
-import heartwood.tests.history.Judgement;
-import heartwood.tests.history.Kind;
+import heartwood.tests.history.HistoryVerdict;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +61,8 @@ final class KeyspaceWorkload implements Workload {
   private final Simulation simulation;
   private final SimRandom random;
   private final KeyspaceHistory history = new KeyspaceHistory();
-  private final ExpiryWatch expiries = new ExpiryWatch();
-  private final ReplyFit replyFit = new ReplyFit();
+  private final ExpiryChecker expiries = new ExpiryChecker();
+  private final ReplyOrderChecker replyFit = new ReplyOrderChecker();
   private final QueueRequests queues;
 
   private final RewindRequests rewinds;
@@ -221,14 +221,19 @@ final class KeyspaceWorkload implements Workload {
     String number = Integer.toString(random.below(3));
     String field = FIELDS.get(random.below(FIELDS.size()));
     return switch (random.below(8)) {
-      case 0 -> request(Kind.GET, "r" + number, KeyspaceRequest.Form.BULK, "GET", "r" + number);
-      case 1 -> request(Kind.COUNT, "c" + number, KeyspaceRequest.Form.BULK, "GET", "c" + number);
-      case 2 -> request(Kind.READ, "t" + number, KeyspaceRequest.Form.BULK, "GET", "t" + number);
-      case 3 -> request(Kind.GET, "h." + field, KeyspaceRequest.Form.BULK, "HGET", "h", field);
-      case 4 -> request(Kind.GET, "h", KeyspaceRequest.Form.HASH, "HGETALL", "h");
+      case 0 ->
+          request(OperationKind.GET, "r" + number, KeyspaceRequest.Form.BULK, "GET", "r" + number);
+      case 1 ->
+          request(
+              OperationKind.COUNT, "c" + number, KeyspaceRequest.Form.BULK, "GET", "c" + number);
+      case 2 ->
+          request(OperationKind.READ, "t" + number, KeyspaceRequest.Form.BULK, "GET", "t" + number);
+      case 3 ->
+          request(OperationKind.GET, "h." + field, KeyspaceRequest.Form.BULK, "HGET", "h", field);
+      case 4 -> request(OperationKind.GET, "h", KeyspaceRequest.Form.HASH, "HGETALL", "h");
       case 5 ->
           request(
-              Kind.GET,
+              OperationKind.GET,
               "r" + number,
               KeyspaceRequest.Form.WITH_REVISION,
               "AT",
@@ -245,10 +250,10 @@ final class KeyspaceWorkload implements Workload {
 
   private KeyspaceRequest somePast(String key) {
     if (moments.isEmpty()) {
-      return request(Kind.GET, key, KeyspaceRequest.Form.BULK, "GET", key);
+      return request(OperationKind.GET, key, KeyspaceRequest.Form.BULK, "GET", key);
     }
     String moment = moments.get(random.below(moments.size()));
-    return request(Kind.PAST, key, KeyspaceRequest.Form.BULK, "AT", moment, "GET", key);
+    return request(OperationKind.PAST, key, KeyspaceRequest.Form.BULK, "AT", moment, "GET", key);
   }
 
   private KeyspaceRequest someWrite() {
@@ -257,13 +262,23 @@ final class KeyspaceWorkload implements Workload {
     String value = newValue();
     return switch (random.below(10)) {
       case 0, 1 ->
-          write(Kind.SET, "r" + number, value, KeyspaceRequest.Form.OK, "SET", "r" + number, value);
-      case 2 -> request(Kind.DEL, "r" + number, KeyspaceRequest.Form.INTEGER, "DEL", "r" + number);
+          write(
+              OperationKind.SET,
+              "r" + number,
+              value,
+              KeyspaceRequest.Form.OK,
+              "SET",
+              "r" + number,
+              value);
+      case 2 ->
+          request(
+              OperationKind.DEL, "r" + number, KeyspaceRequest.Form.INTEGER, "DEL", "r" + number);
       case 3, 4 ->
-          request(Kind.INCR, "c" + number, KeyspaceRequest.Form.INTEGER, "INCR", "c" + number);
+          request(
+              OperationKind.INCR, "c" + number, KeyspaceRequest.Form.INTEGER, "INCR", "c" + number);
       case 5 ->
           write(
-              Kind.APPEND,
+              OperationKind.APPEND,
               "t" + number,
               value,
               KeyspaceRequest.Form.INTEGER,
@@ -272,7 +287,7 @@ final class KeyspaceWorkload implements Workload {
               value);
       case 6 ->
           write(
-              Kind.SET,
+              OperationKind.SET,
               "h." + field,
               value,
               KeyspaceRequest.Form.INTEGER,
@@ -280,7 +295,9 @@ final class KeyspaceWorkload implements Workload {
               "h",
               field,
               value);
-      case 7 -> request(Kind.DEL, "h." + field, KeyspaceRequest.Form.INTEGER, "HDEL", "h", field);
+      case 7 ->
+          request(
+              OperationKind.DEL, "h." + field, KeyspaceRequest.Form.INTEGER, "HDEL", "h", field);
       case 8 ->
           new KeyspaceRequest(
               List.of("SET", "e" + number, value, "PX", someTime()),
@@ -303,12 +320,12 @@ final class KeyspaceWorkload implements Workload {
   }
 
   private static KeyspaceRequest request(
-      Kind kind, String key, KeyspaceRequest.Form form, String... words) {
+      OperationKind kind, String key, KeyspaceRequest.Form form, String... words) {
     return new KeyspaceRequest(List.of(words), kind, key, null, form);
   }
 
   private static KeyspaceRequest write(
-      Kind kind, String key, String value, KeyspaceRequest.Form form, String... words) {
+      OperationKind kind, String key, String value, KeyspaceRequest.Form form, String... words) {
     return new KeyspaceRequest(List.of(words), kind, key, value, form);
   }
 
@@ -396,7 +413,7 @@ final class KeyspaceWorkload implements Workload {
     if (expiries.goneCount() > 0) {
       simulation.coverage().hit("value seen to be gone");
     }
-    Judgement judgement = new HistoryChecker(MAX_CONFIGURATIONS).judge(operations);
+    HistoryVerdict judgement = new HistoryChecker(MAX_CONFIGURATIONS).judge(operations);
     require(judgement.broken().isEmpty(), judgement.text());
     if (!judgement.open().isEmpty()) {
       simulation.coverage().hit("history undecided");

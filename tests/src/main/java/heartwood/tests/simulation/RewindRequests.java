@@ -4,7 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.keyspace.JobLimits;
 import heartwood.simulation.SimRandom;
-import heartwood.tests.history.Kind;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.simulation.KeyspaceRequest.Form;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ final class RewindRequests {
       return fillAndDelete("big" + ++hashCount);
     }
     String key = hash.key();
-    KeyspaceRequest read = request(Kind.GET, key, null, Form.LARGE, "HGETALL", key);
+    KeyspaceRequest read = request(OperationKind.GET, key, null, Form.LARGE, "HGETALL", key);
     if (!isRewound) {
       isRewound = true;
       return List.of(rewind(hash), read);
@@ -61,7 +61,7 @@ final class RewindRequests {
     return List.of(
         switch (random.below(6)) {
           case 0 -> fill(key, key);
-          case 1 -> request(Kind.DEL, key, null, Form.INTEGER, "DEL", key);
+          case 1 -> request(OperationKind.DEL, key, null, Form.INTEGER, "DEL", key);
           case 2, 3 -> dryRun(hash);
           default -> read;
         });
@@ -72,7 +72,7 @@ final class RewindRequests {
     return List.of(
         fill(key, register),
         request(
-            Kind.GET,
+            OperationKind.GET,
             register,
             null,
             Form.WITH_REVISION,
@@ -82,7 +82,7 @@ final class RewindRequests {
             "HGET",
             key,
             "f0"),
-        request(Kind.DEL, register, null, Form.INTEGER, "DEL", key));
+        request(OperationKind.DEL, register, null, Form.INTEGER, "DEL", key));
   }
 
   private KeyspaceRequest fill(String key, String register) {
@@ -91,7 +91,7 @@ final class RewindRequests {
     for (int i = 0; i < FIELD_COUNT; i++) {
       words.addAll(List.of("f" + i, value));
     }
-    return new KeyspaceRequest(words, Kind.SET, register, value, Form.OK);
+    return new KeyspaceRequest(words, OperationKind.SET, register, value, Form.OK);
   }
 
   private KeyspaceRequest rewind(Deleted hash) {
@@ -100,16 +100,16 @@ final class RewindRequests {
         random.chance(0.5)
             ? List.of("REWIND", key, "TO", hash.moment())
             : List.of("REWIND", "MATCH", key, "TO", hash.moment());
-    return new KeyspaceRequest(words, Kind.SET, key, hash.value(), Form.RESTORED);
+    return new KeyspaceRequest(words, OperationKind.SET, key, hash.value(), Form.RESTORED);
   }
 
   private static KeyspaceRequest dryRun(Deleted hash) {
     List<String> words = List.of("REWIND", hash.key(), "TO", hash.moment(), "DRYRUN");
-    return new KeyspaceRequest(words, Kind.GET, hash.key(), hash.value(), Form.COMPARED);
+    return new KeyspaceRequest(words, OperationKind.GET, hash.key(), hash.value(), Form.COMPARED);
   }
 
   private static KeyspaceRequest request(
-      Kind kind, String register, @Nullable String value, Form form, String... words) {
+      OperationKind kind, String register, @Nullable String value, Form form, String... words) {
     return new KeyspaceRequest(List.of(words), kind, register, value, form);
   }
 
@@ -123,7 +123,7 @@ final class RewindRequests {
       String value = KeyspaceRequest.bulk(reply.split(" ", 4)[3]);
       String moment = "@" + KeyspaceRequest.revision(reply);
       filled = value == null ? null : new Deleted(request.words().get(4), moment, value);
-    } else if (request.kind() == Kind.DEL
+    } else if (request.kind() == OperationKind.DEL
         && hash != null
         && hash.key().equals(request.words().get(1))) {
       current = hash;

@@ -6,7 +6,7 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.OutputLimits.ClientClass;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.LoopDispatcher;
@@ -189,8 +189,8 @@ final class SimConnection extends DispatchedClient implements Connection {
   }
 
   @Override
-  public Personality personality() {
-    return isProxied ? Personality.PROXY : Personality.REDIRECT;
+  public PortKind portKind() {
+    return isProxied ? PortKind.PROXY : PortKind.REDIRECT;
   }
 
   @Override

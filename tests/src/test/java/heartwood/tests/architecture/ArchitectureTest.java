@@ -180,7 +180,7 @@ class ArchitectureTest {
           .resideInAPackage("heartwood..")
           .and()
           .resideOutsideOfPackages(
-              "heartwood.server.net",
+              "heartwood.server.net..",
               "heartwood.server.admin",
               "heartwood.resp.netty",
               "heartwood.tools..", // clients of their own
@@ -208,7 +208,7 @@ class ArchitectureTest {
           .that()
           .resideInAPackage("heartwood.server..")
           .and()
-          .resideOutsideOfPackage("heartwood.server.net")
+          .resideOutsideOfPackage("heartwood.server.net..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("heartwood.resp.netty");

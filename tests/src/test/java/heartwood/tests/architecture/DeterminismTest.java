@@ -57,7 +57,7 @@ class DeterminismTest {
           "heartwood.server.replication.EntryProposal",
           "heartwood.server.replication.LongRead",
           "heartwood.server.replication.LongReads",
-          "heartwood.server.replication.Questions",
+          "heartwood.server.replication.PubSubRequests",
           "heartwood.server.replication.ReadLimit",
           "heartwood.server.replication.ReplicatedKeyspace",
           "heartwood.server.replication.SlicedWrite",

@@ -132,7 +132,7 @@ class FaultProxyTest {
   void aCutBreaksThePairsConnectionsOnlyUntilItIsHealed() throws IOException {
     try (Ends one = connect(1);
         Ends three = connect(3)) {
-      proxy.set(1, 2, Link.CUT);
+      proxy.set(1, 2, LinkCondition.CUT);
 
       assertThat(one.isBroken()).isTrue();
       try (Socket refused = call(1)) {
@@ -152,7 +152,7 @@ class FaultProxyTest {
   @Test
   void aCutOfTheOtherWayLetsWordsPassAndHoldsAnswers() throws IOException {
     try (Ends ends = connect(1)) {
-      proxy.set(2, 1, Link.CUT);
+      proxy.set(2, 1, LinkCondition.CUT);
 
       ends.answer('b');
       Await.until("the answer is held", BOUND, () -> proxy.heldBytes(2, 1) == 1);
@@ -169,7 +169,7 @@ class FaultProxyTest {
   void aClogHoldsBytesWithoutClosing() throws IOException {
     try (Ends one = connect(1);
         Ends three = connect(3)) {
-      proxy.set(1, 2, Link.CLOGGED);
+      proxy.set(1, 2, LinkCondition.CLOGGED);
 
       one.say('a');
       one.say('b');
@@ -187,7 +187,7 @@ class FaultProxyTest {
   @Test
   void aClogHidesThatTheCallerIsGone() throws IOException {
     try (Ends ends = connect(1)) {
-      proxy.set(1, 2, Link.CLOGGED);
+      proxy.set(1, 2, LinkCondition.CLOGGED);
       ends.say('a');
       ends.caller.close();
       Await.until("it is held", BOUND, () -> proxy.heldBytes(1, 2) == 1);
@@ -202,7 +202,7 @@ class FaultProxyTest {
   @Test
   void aSlowLinkIsSlowAndKeepsTheOrder() throws IOException {
     try (Ends ends = connect(1)) {
-      proxy.set(1, 2, Link.slow(40, 60));
+      proxy.set(1, 2, LinkCondition.slow(40, 60));
 
       long sentNanos = System.nanoTime();
       for (char letter = 'a'; letter <= 'j'; letter++) {

@@ -52,10 +52,10 @@ class LostWaitRepliesTest {
           "all wait", BOUND, () -> "3".equals(rig.info(leader, "clients").get("blocked_clients")));
       atHome.call("XLEN", "news"); // Runs after the reader's first read, which resolves the $.
 
-      proxy.set(leader, home, Link.CLOGGED);
+      proxy.set(leader, home, LinkCondition.CLOGGED);
       atLeader.call("RPUSH", "first", "a");
       atLeader.call("XADD", "news", "1", "f", "v");
-      proxy.set(home, leader, Link.CUT);
+      proxy.set(home, leader, LinkCondition.CUT);
       if (isKilled) {
         rig.kill(leader);
       }

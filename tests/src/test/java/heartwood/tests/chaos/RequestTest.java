@@ -3,14 +3,15 @@ package heartwood.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.tests.history.Kind;
 import heartwood.tests.history.Operation;
+import heartwood.tests.history.OperationKind;
 import heartwood.tests.history.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RequestTest {
-  private static final Request SET = new Request("k", Kind.SET, "a", List.of("SET", "k", "a"));
+  private static final Request SET =
+      new Request("k", OperationKind.SET, "a", List.of("SET", "k", "a"));
 
   private static Outcome outcome(Reply reply) {
     return SET.told(1, reply, 0, 1).outcome();
@@ -28,8 +29,8 @@ class RequestTest {
   @Test
   void longValuesAreShortInAHistoryAndTheSameWhereTheyAreTheSame() {
     String value = "c1-7" + LongText.filler(8000);
-    Request set = new Request("h/f", Kind.SET, value, List.of("HSET", "h", "f", value));
-    Request get = new Request("h/f", Kind.GET, null, List.of("HGET", "h", "f"));
+    Request set = new Request("h/f", OperationKind.SET, value, List.of("HSET", "h", "f", value));
+    Request get = new Request("h/f", OperationKind.GET, null, List.of("HGET", "h", "f"));
 
     Operation written = set.told(1, new Reply.IntegerReply(1), 0, 1);
     Operation read = get.told(1, Reply.BulkString.utf8(value), 2, 3);
@@ -41,7 +42,7 @@ class RequestTest {
   @Test
   void aReadOfThePastKnowsItsRevision() {
     Request present =
-        new Request("k", Kind.PAST, null, List.of("AT", "now", "WITHREV", "GET", "k"));
+        new Request("k", OperationKind.PAST, null, List.of("AT", "now", "WITHREV", "GET", "k"));
     Reply told =
         new Reply.Array(
             List.of(new Reply.IntegerReply(7), new Reply.IntegerReply(1000), Reply.Null.BULK));

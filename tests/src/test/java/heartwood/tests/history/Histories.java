@@ -15,17 +15,18 @@ final class Histories {
       int client,
       long from,
       long to,
-      Kind kind,
+      OperationKind kind,
       @Nullable String argument,
       @Nullable String result) {
     return add(client, from, to, kind, argument, Outcome.OK, result);
   }
 
-  Histories unknown(int client, long from, long to, Kind kind, @Nullable String argument) {
+  Histories unknown(int client, long from, long to, OperationKind kind, @Nullable String argument) {
     return add(client, from, to, kind, argument, Outcome.UNKNOWN, null);
   }
 
-  Histories notExecuted(int client, long from, long to, Kind kind, @Nullable String argument) {
+  Histories notExecuted(
+      int client, long from, long to, OperationKind kind, @Nullable String argument) {
     return add(client, from, to, kind, argument, Outcome.NOT_EXECUTED, null);
   }
 
@@ -33,7 +34,7 @@ final class Histories {
       int client,
       long from,
       long to,
-      Kind kind,
+      OperationKind kind,
       @Nullable String argument,
       Outcome outcome,
       @Nullable String result) {
@@ -46,7 +47,7 @@ final class Histories {
     return operations;
   }
 
-  Judgement judge() {
+  HistoryVerdict judge() {
     return new HistoryChecker().judge(operations);
   }
 }

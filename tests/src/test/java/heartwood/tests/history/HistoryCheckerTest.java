@@ -1,13 +1,13 @@
 package heartwood.tests.history;
 
-import static heartwood.tests.history.Kind.APPEND;
-import static heartwood.tests.history.Kind.COUNT;
-import static heartwood.tests.history.Kind.DEL;
-import static heartwood.tests.history.Kind.GET;
-import static heartwood.tests.history.Kind.INCR;
-import static heartwood.tests.history.Kind.PAST;
-import static heartwood.tests.history.Kind.READ;
-import static heartwood.tests.history.Kind.SET;
+import static heartwood.tests.history.OperationKind.APPEND;
+import static heartwood.tests.history.OperationKind.COUNT;
+import static heartwood.tests.history.OperationKind.DEL;
+import static heartwood.tests.history.OperationKind.GET;
+import static heartwood.tests.history.OperationKind.INCR;
+import static heartwood.tests.history.OperationKind.PAST;
+import static heartwood.tests.history.OperationKind.READ;
+import static heartwood.tests.history.OperationKind.SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -35,7 +35,7 @@ class HistoryCheckerTest {
             .ok(1, 2, 3, SET, "b", null)
             .ok(2, 4, 5, GET, null, "a");
 
-    Judgement judgement = history.judge();
+    HistoryVerdict judgement = history.judge();
 
     assertThat(judgement.isLinearizable()).isFalse();
     assertThat(judgement.text())
@@ -210,7 +210,7 @@ class HistoryCheckerTest {
     }
     history.ok(20, 30, 31, GET, null, "nobody's");
 
-    Judgement judgement = new HistoryChecker(100).judge(history.operations());
+    HistoryVerdict judgement = new HistoryChecker(100).judge(history.operations());
 
     assertThat(judgement.isLinearizable()).isFalse();
     assertThat(judgement.text()).contains("undecided: k: more than 100 configurations");
@@ -218,8 +218,9 @@ class HistoryCheckerTest {
 
   @Test
   void anUndecidedHistoryIsNotCalledWrong() {
-    Judgement judgement =
-        new Judgement(1, 1, 1, List.of(), List.of(new Judgement.Open("k", "too many orders")));
+    HistoryVerdict judgement =
+        new HistoryVerdict(
+            1, 1, 1, List.of(), List.of(new HistoryVerdict.Open("k", "too many orders")));
 
     assertThat(judgement.isLinearizable()).isFalse();
     assertThat(judgement.text()).startsWith("UNDECIDED");

@@ -19,10 +19,11 @@ class HistoryFileTest {
     Path file = directory.resolve("history.txt");
     List<Operation> operations =
         List.of(
-            new Operation(1, "a key %", Kind.SET, "-", Outcome.OK, null, 0, 5),
-            new Operation(2, "a key %", Kind.GET, null, Outcome.OK, "-\n", 1, 1),
-            new Operation(3, "c", Kind.INCR, null, Outcome.UNKNOWN, null, 2, Long.MAX_VALUE),
-            new Operation(4, "l", Kind.APPEND, "ä;", Outcome.NOT_EXECUTED, null, 3, 4));
+            new Operation(1, "a key %", OperationKind.SET, "-", Outcome.OK, null, 0, 5),
+            new Operation(2, "a key %", OperationKind.GET, null, Outcome.OK, "-\n", 1, 1),
+            new Operation(
+                3, "c", OperationKind.INCR, null, Outcome.UNKNOWN, null, 2, Long.MAX_VALUE),
+            new Operation(4, "l", OperationKind.APPEND, "ä;", Outcome.NOT_EXECUTED, null, 3, 4));
 
     try (HistoryFile out = HistoryFile.create(file)) {
       out.remark("seed 1\nand more");

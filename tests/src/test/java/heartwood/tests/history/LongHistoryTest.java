@@ -29,11 +29,12 @@ class LongHistoryTest {
         value = "v" + i;
       }
       String told = isWrite || value.equals(Model.ABSENT) ? null : value;
-      operations.add(at(i, isWrite ? Kind.SET : Kind.GET, argument, outcome, told));
+      operations.add(
+          at(i, isWrite ? OperationKind.SET : OperationKind.GET, argument, outcome, told));
     }
 
     assertThat(new HistoryChecker().judge(operations).isLinearizable()).isTrue();
-    operations.add(last(Kind.GET, "v0"));
+    operations.add(last(OperationKind.GET, "v0"));
     assertThat(new HistoryChecker().judge(operations).isLinearizable()).isFalse();
   }
 
@@ -47,11 +48,11 @@ class LongHistoryTest {
         sum++;
       }
       String told = outcome == Outcome.OK ? Integer.toString(sum) : null;
-      operations.add(at(i, Kind.INCR, null, outcome, told));
+      operations.add(at(i, OperationKind.INCR, null, outcome, told));
     }
 
     assertThat(new HistoryChecker().judge(operations).isLinearizable()).isTrue();
-    operations.add(last(Kind.COUNT, Integer.toString(OPERATIONS + 1)));
+    operations.add(last(OperationKind.COUNT, Integer.toString(OPERATIONS + 1)));
     assertThat(new HistoryChecker().judge(operations).isLinearizable()).isFalse();
   }
 
@@ -60,8 +61,9 @@ class LongHistoryTest {
     List<Operation> operations = new ArrayList<>();
     String value = Model.ABSENT;
     for (int i = 0; i < 2_000; i++) {
-      Kind kind = List.of(Kind.SET, Kind.DEL, Kind.GET).get(random.nextInt(3));
-      boolean isUnknown = kind != Kind.GET && random.nextInt(40) == 0;
+      OperationKind kind =
+          List.of(OperationKind.SET, OperationKind.DEL, OperationKind.GET).get(random.nextInt(3));
+      boolean isUnknown = kind != OperationKind.GET && random.nextInt(40) == 0;
       boolean isThere = !value.equals(Model.ABSENT);
       String told =
           switch (kind) {
@@ -69,34 +71,38 @@ class LongHistoryTest {
             case DEL -> isThere ? "1" : "0";
             default -> isThere ? value : null;
           };
-      if (kind != Kind.GET && (!isUnknown || random.nextBoolean())) {
-        value = kind == Kind.SET ? "v" + i : Model.ABSENT;
+      if (kind != OperationKind.GET && (!isUnknown || random.nextBoolean())) {
+        value = kind == OperationKind.SET ? "v" + i : Model.ABSENT;
       }
       operations.add(
           at(
               i,
               kind,
-              kind == Kind.SET ? "v" + i : null,
+              kind == OperationKind.SET ? "v" + i : null,
               isUnknown ? Outcome.UNKNOWN : Outcome.OK,
               isUnknown ? null : told));
     }
 
     assertThat(new HistoryChecker().judge(operations).isLinearizable()).isTrue();
-    operations.add(last(Kind.GET, "v0"));
-    Judgement broken = new HistoryChecker().judge(operations);
+    operations.add(last(OperationKind.GET, "v0"));
+    HistoryVerdict broken = new HistoryChecker().judge(operations);
     assertThat(broken.broken()).as(broken.text()).hasSize(1);
   }
 
   /** Each overlaps with some twelve others, and takes effect at its number. */
   private Operation at(
-      int number, Kind kind, @Nullable String argument, Outcome outcome, @Nullable String result) {
+      int number,
+      OperationKind kind,
+      @Nullable String argument,
+      Outcome outcome,
+      @Nullable String result) {
     long micro = 1000L * (number + 1000);
     long from = micro - random.nextInt(6_000);
     long to = micro + random.nextInt(6_000);
     return new Operation(CLIENTS + number, "k", kind, argument, outcome, result, from, to);
   }
 
-  private static Operation last(Kind kind, String result) {
+  private static Operation last(OperationKind kind, String result) {
     long late = 10L * 1000 * OPERATIONS;
     return new Operation(1, "k", kind, null, Outcome.OK, result, late, late + 1);
   }

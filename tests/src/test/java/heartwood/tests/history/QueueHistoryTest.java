@@ -1,8 +1,8 @@
 package heartwood.tests.history;
 
-import static heartwood.tests.history.Kind.LIST;
-import static heartwood.tests.history.Kind.POP;
-import static heartwood.tests.history.Kind.PUSH;
+import static heartwood.tests.history.OperationKind.LIST;
+import static heartwood.tests.history.OperationKind.POP;
+import static heartwood.tests.history.OperationKind.PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;

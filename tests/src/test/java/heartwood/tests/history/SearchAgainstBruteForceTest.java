@@ -26,7 +26,7 @@ class SearchAgainstBruteForceTest {
     for (int seed = 0; seed < HISTORIES; seed++) {
       List<Operation> operations = new SmallHistory(model, new Random(seed)).draw();
       boolean expected = BruteForce.isLinearizable(operations);
-      Judgement judgement = new HistoryChecker().judge(operations);
+      HistoryVerdict judgement = new HistoryChecker().judge(operations);
 
       assertThat(judgement.isLinearizable())
           .as("seed %s\n%s", seed, shown(operations))
@@ -60,8 +60,11 @@ class SearchAgainstBruteForceTest {
       List<String> written = new ArrayList<>(List.of("z;"));
       for (int i = 0; i < count; i++) {
         long at = 10L * i;
-        Kind kind = kind();
-        String argument = kind == Kind.SET || kind == Kind.APPEND ? (char) ('a' + i) + ";" : null;
+        OperationKind kind = kind();
+        String argument =
+            kind == OperationKind.SET || kind == OperationKind.APPEND
+                ? (char) ('a' + i) + ";"
+                : null;
         Outcome outcome = outcome();
         boolean takesEffect =
             outcome == Outcome.OK
@@ -82,7 +85,7 @@ class SearchAgainstBruteForceTest {
     private Operation operation(
         int number,
         long at,
-        Kind kind,
+        OperationKind kind,
         @Nullable String argument,
         Outcome outcome,
         @Nullable String result) {
@@ -92,14 +95,14 @@ class SearchAgainstBruteForceTest {
       return new Operation(client, "k", kind, argument, outcome, result, from + 100, to + 100);
     }
 
-    private Kind kind() {
+    private OperationKind kind() {
       return switch (model) {
         case REGISTER -> {
           int drawn = random.nextInt(isPresenceTold ? 5 : 4);
-          yield drawn < 2 ? Kind.SET : drawn < 4 ? Kind.GET : Kind.DEL;
+          yield drawn < 2 ? OperationKind.SET : drawn < 4 ? OperationKind.GET : OperationKind.DEL;
         }
-        case COUNTER -> random.nextInt(3) > 0 ? Kind.INCR : Kind.COUNT;
-        default -> random.nextInt(3) > 0 ? Kind.APPEND : Kind.READ;
+        case COUNTER -> random.nextInt(3) > 0 ? OperationKind.INCR : OperationKind.COUNT;
+        default -> random.nextInt(3) > 0 ? OperationKind.APPEND : OperationKind.READ;
       };
     }
 
@@ -109,7 +112,7 @@ class SearchAgainstBruteForceTest {
     }
 
     private @Nullable String result(
-        Kind kind, String before, @Nullable String after, List<String> written) {
+        OperationKind kind, String before, @Nullable String after, List<String> written) {
       boolean lies = random.nextInt(12) == 0;
       String now = after == null ? before : after;
       return switch (kind) {

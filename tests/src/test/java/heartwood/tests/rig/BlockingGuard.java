@@ -37,7 +37,7 @@ public final class BlockingGuard implements BlockHoundIntegration {
           // These read /proc and /sys, which no disk serves.
           "heartwood.server.status.NodeCounters.",
           "heartwood.server.admin.ProcessMetrics.",
-          "heartwood.server.net.OpenFiles",
+          "heartwood.server.net.socket.OpenFiles",
           "io.netty.util.NetUtil",
           // Like class loading, this reads the server's own jar. Only the admin loop does it.
           "heartwood.server.admin.Page.",

@@ -145,7 +145,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     List<Load> chosen = Loads.named(loads);
-    List<Shape> shapes = clients.stream().map(Shape::parse).toList();
+    List<Concurrency> shapes = clients.stream().map(Concurrency::parse).toList();
     if (peer == Peer.etcd && !List.of("set", "get").containsAll(loads)) {
       throw Failure.usage("--against etcd has only --loads set,get");
     }

@@ -28,14 +28,14 @@ final class Comparison {
    *
    * @param rounds for each server, its measurements
    */
-  record Row(Load load, Shape shape, BenchSettings settings, List<List<Measurement>> rounds) {
+  record Row(Load load, Concurrency shape, BenchSettings settings, List<List<Measurement>> rounds) {
     /** The median of a server's replies per second. */
     double perSecond(int server) {
       return new Rounds(rounds.get(server)).median(Measurement::perSecond);
     }
   }
 
-  List<Row> run(List<Load> loads, List<Shape> shapes) {
+  List<Row> run(List<Load> loads, List<Concurrency> shapes) {
 
     List<Row> rows = new ArrayList<>();
     for (Load load : loads) {
@@ -44,14 +44,14 @@ final class Comparison {
         targets.forEach(target -> LoadRun.fill(target, load, settings));
       }
       List<KeyChoice> keys = targets.stream().map(target -> settings.keyChoice(load)).toList();
-      for (Shape shape : shapes) {
+      for (Concurrency shape : shapes) {
         rows.add(row(load, shape, keys));
       }
     }
     return rows;
   }
 
-  private Row row(Load load, Shape shape, List<KeyChoice> keys) {
+  private Row row(Load load, Concurrency shape, List<KeyChoice> keys) {
     List<List<Measurement>> rounds = new ArrayList<>();
     targets.forEach(target -> rounds.add(new ArrayList<>()));
     for (int round = 0; round < settings.rounds(); round++) {

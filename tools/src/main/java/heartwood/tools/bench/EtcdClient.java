@@ -24,15 +24,20 @@ import io.netty.handler.codec.http2.Http2StreamFrame;
 final class EtcdClient extends ChannelInboundHandlerAdapter {
   private static final int KEY = 0x0a;
   private static final int VALUE = 0x12;
-  private static final byte[] PREFIX = Draw.bytes("key:");
+  private static final byte[] PREFIX = RandomRequestParts.bytes("key:");
 
   private final boolean isPut;
-  private final Draw draw;
-  private final Tally tally;
-  private final Pace pace;
+  private final RandomRequestParts draw;
+  private final LoopMeasurements tally;
+  private final RequestPacer pace;
   private final int pipeline;
 
-  EtcdClient(boolean isPut, Draw draw, Tally tally, Pace pace, int pipeline) {
+  EtcdClient(
+      boolean isPut,
+      RandomRequestParts draw,
+      LoopMeasurements tally,
+      RequestPacer pace,
+      int pipeline) {
     this.isPut = isPut;
     this.draw = draw;
     this.tally = tally;
@@ -97,7 +102,7 @@ final class EtcdClient extends ChannelInboundHandlerAdapter {
     stream.write(new DefaultHttp2HeadersFrame(headers));
     ByteBuf message = stream.alloc().buffer();
     message.writeByte(0).writeInt(0); // Not compressed; the length is filled in later.
-    field(message, KEY, Draw.numbered(PREFIX, draw.key()));
+    field(message, KEY, RandomRequestParts.numbered(PREFIX, draw.key()));
     if (isPut) {
       field(message, VALUE, draw.value());
     }

@@ -15,6 +15,6 @@ record Load(String name, @Nullable Load fill, Writer requests) {
   @FunctionalInterface
   interface Writer {
     /** Returns how many requests were written. */
-    int write(ByteBuf target, Draw draw);
+    int write(ByteBuf target, RandomRequestParts draw);
   }
 }

@@ -11,9 +11,9 @@ import io.netty.channel.SimpleChannelInboundHandler;
 /** One connection that sends requests in Redis' protocol. Confined to its event loop. */
 final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
   private final Load load;
-  private final Draw draw;
-  private final Tally tally;
-  private final Pace pace;
+  private final RandomRequestParts draw;
+  private final LoopMeasurements tally;
+  private final RequestPacer pace;
   private final String password;
   private final int pipeline;
   private final ReplyDecoder decoder = new ReplyDecoder();
@@ -25,7 +25,13 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
    * @param pipeline how many turns of the load are sent together
    */
   @SuppressWarnings("NullAway.Init") // A connection is active before it reads.
-  LoadClient(Load load, Draw draw, Tally tally, Pace pace, String password, int pipeline) {
+  LoadClient(
+      Load load,
+      RandomRequestParts draw,
+      LoopMeasurements tally,
+      RequestPacer pace,
+      String password,
+      int pipeline) {
     this.load = load;
     this.draw = draw;
     this.tally = tally;

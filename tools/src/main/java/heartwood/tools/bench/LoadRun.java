@@ -1,6 +1,6 @@
 package heartwood.tools.bench;
 
-import heartwood.server.net.Sockets;
+import heartwood.server.net.socket.Sockets;
 import heartwood.tools.console.Failure;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -30,17 +30,22 @@ final class LoadRun {
 
   private final Target target;
   private final Load load;
-  private final Shape shape;
+  private final Concurrency shape;
   private final BenchSettings settings;
   private final KeyChoice keys;
-  private final Tally tally;
+  private final LoopMeasurements tally;
 
-  LoadRun(Target target, Load load, Shape shape, BenchSettings settings, KeyChoice keys) {
-    this(target, load, shape, settings, keys, new Tally());
+  LoadRun(Target target, Load load, Concurrency shape, BenchSettings settings, KeyChoice keys) {
+    this(target, load, shape, settings, keys, new LoopMeasurements());
   }
 
   private LoadRun(
-      Target target, Load load, Shape shape, BenchSettings settings, KeyChoice keys, Tally tally) {
+      Target target,
+      Load load,
+      Concurrency shape,
+      BenchSettings settings,
+      KeyChoice keys,
+      LoopMeasurements tally) {
     this.target = target;
     this.load = load;
     this.shape = shape;
@@ -57,9 +62,9 @@ final class LoadRun {
     }
     long[] next = {0}; // Confined to the event loop.
     KeyChoice inTurn = random -> next[0]++ % settings.keys();
-    Tally tally = new Tally(() -> next[0] >= settings.keys());
+    LoopMeasurements tally = new LoopMeasurements(() -> next[0] >= settings.keys());
     int pipeline = Math.min(MAX_FILLING_PIPELINE, 1 + FILLING_BYTES / (1 + settings.valueBytes()));
-    Shape shape = new Shape(FILLING_CLIENTS, pipeline);
+    Concurrency shape = new Concurrency(FILLING_CLIENTS, pipeline);
     LoadRun filling = new LoadRun(target, fill, shape, settings, inTurn, tally);
     Measurement filled = filling.run(0, 0, TimeUnit.SECONDS.toNanos(FILL_SECONDS), 0);
     if (!filled.problem().isEmpty()) {
@@ -108,14 +113,15 @@ final class LoadRun {
     long begin = System.nanoTime();
     List<Channel> channels = new ArrayList<>();
     for (int i = 0; i < shape.clients(); i++) {
-      Draw draw = new Draw(seed * shape.clients() + i, keys, settings.valueBytes());
+      RandomRequestParts draw =
+          new RandomRequestParts(seed * shape.clients() + i, keys, settings.valueBytes());
       long first = begin + interval * i / shape.clients(); // Stagger the clients' start times.
       ChannelFuture connecting =
           new Bootstrap()
               .group(group)
               .channelFactory(Sockets.ofThisMachine().channels())
               .option(ChannelOption.TCP_NODELAY, true)
-              .handler(client(draw, new Pace(tally, interval, first)))
+              .handler(client(draw, new RequestPacer(tally, interval, first)))
               .connect(target.host(), target.port());
       if (!connecting.await(CONNECT_MILLIS) || !connecting.isSuccess()) {
         throw Failure.failed(
@@ -126,7 +132,7 @@ final class LoadRun {
     return channels;
   }
 
-  private ChannelHandler client(Draw draw, Pace pace) {
+  private ChannelHandler client(RandomRequestParts draw, RequestPacer pace) {
     if (!target.isEtcd()) {
       return new LoadClient(load, draw, tally, pace, target.password(), shape.pipeline());
     }

@@ -1,8 +1,8 @@
 package heartwood.tools.bench;
 
-import static heartwood.tools.bench.Draw.bytes;
-import static heartwood.tools.bench.Draw.numbered;
-import static heartwood.tools.bench.Draw.request;
+import static heartwood.tools.bench.RandomRequestParts.bytes;
+import static heartwood.tools.bench.RandomRequestParts.numbered;
+import static heartwood.tools.bench.RandomRequestParts.request;
 
 import heartwood.tools.bench.Load.Writer;
 import heartwood.tools.console.Failure;
@@ -114,16 +114,16 @@ final class Loads {
     return loads;
   }
 
-  private static byte[] key(Draw draw) {
+  private static byte[] key(RandomRequestParts draw) {
     return numbered(KEY, draw.key());
   }
 
-  private static byte[] hash(Draw draw) {
+  private static byte[] hash(RandomRequestParts draw) {
     return numbered(HASH, draw.key());
   }
 
   /** Picks one of a few keys whose collections grow. Each element size has its own keys. */
-  private static byte[] some(byte[] prefix, Draw draw) {
+  private static byte[] some(byte[] prefix, RandomRequestParts draw) {
     return numbered(prefix, (long) FAMILY_KEYS * draw.value().length + draw.below(FAMILY_KEYS));
   }
 
@@ -131,24 +131,24 @@ final class Loads {
    * Returns an element to push. It consumes a key number, because preloading counts one per
    * element.
    */
-  private static byte[] pushed(Draw draw) {
+  private static byte[] pushed(RandomRequestParts draw) {
     draw.key();
     return draw.value();
   }
 
   /** Pairs each pop with a push, because pops alone would soon empty the lists. */
-  private static int pushAndPop(ByteBuf out, Draw draw, String push, String pop) {
+  private static int pushAndPop(ByteBuf out, RandomRequestParts draw, String push, String pop) {
     byte[] list = some(LIST, draw);
     return request(out, bytes(push), list, draw.value()) + request(out, bytes(pop), list);
   }
 
-  private static int zadd(ByteBuf out, Draw draw) {
+  private static int zadd(ByteBuf out, RandomRequestParts draw) {
     long number = draw.key();
     byte[] score = bytes(Long.toString(number));
     return request(out, bytes("ZADD"), some(SORTED, draw), score, numbered(MEMBER, number));
   }
 
-  private static int mset(ByteBuf out, Draw draw) {
+  private static int mset(ByteBuf out, RandomRequestParts draw) {
     byte[][] words = new byte[1 + 2 * MSET_KEYS][];
     words[0] = bytes("MSET");
     for (int i = 1; i < words.length; i += 2) {
@@ -158,27 +158,27 @@ final class Loads {
     return request(out, words);
   }
 
-  private static int read(ByteBuf out, Draw draw) {
+  private static int read(ByteBuf out, RandomRequestParts draw) {
     return request(out, bytes("HGETALL"), numbered(RECORD, draw.key()));
   }
 
-  private static int readRecent(ByteBuf out, Draw draw) {
+  private static int readRecent(ByteBuf out, RandomRequestParts draw) {
     return request(out, bytes("HGETALL"), numbered(RECORD, draw.recentKey()));
   }
 
-  private static int update(ByteBuf out, Draw draw) {
+  private static int update(ByteBuf out, RandomRequestParts draw) {
     byte[] field = FIELDS[draw.below(FIELDS.length)];
     return request(out, bytes("HSET"), numbered(RECORD, draw.key()), field, draw.value());
   }
 
-  private static int readAndUpdate(ByteBuf out, Draw draw) {
+  private static int readAndUpdate(ByteBuf out, RandomRequestParts draw) {
     byte[] record = numbered(RECORD, draw.key());
     byte[] field = FIELDS[draw.below(FIELDS.length)];
     return request(out, bytes("HGETALL"), record)
         + request(out, bytes("HSET"), record, field, draw.value());
   }
 
-  private static int insert(ByteBuf out, Draw draw) {
+  private static int insert(ByteBuf out, RandomRequestParts draw) {
     byte[] record = numbered(RECORD, draw.addedKey());
     byte[][] words = new byte[2 + 2 * FIELDS.length][];
     words[0] = bytes("HSET");
@@ -190,7 +190,7 @@ final class Loads {
     return request(out, words) + request(out, bytes("ZADD"), INDEX, ZERO, record);
   }
 
-  private static int scan(ByteBuf out, Draw draw) {
+  private static int scan(ByteBuf out, RandomRequestParts draw) {
     byte[] record = numbered(RECORD, draw.key());
     byte[] count = bytes(Integer.toString(1 + draw.below(MAX_SCAN)));
     byte[] from = new byte[record.length + 1];

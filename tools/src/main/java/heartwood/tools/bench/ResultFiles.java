@@ -31,7 +31,7 @@ final class ResultFiles {
   static void write(Path directory, List<Target> targets, List<Row> rows) throws IOException {
     Files.createDirectories(directory);
     List<String> names = targets.stream().map(Target::name).toList();
-    List<Dimension> shown = Dimension.shownFor(rows);
+    List<ComparedSetting> shown = ComparedSetting.shownFor(rows);
     for (Row row : rows) {
       String file = row.load().name() + "-" + place(row, shown, "-");
       for (int i = 0; i < names.size(); i++) {
@@ -50,13 +50,13 @@ final class ResultFiles {
     }
   }
 
-  private static String place(Row row, List<Dimension> shown, String separator) {
+  private static String place(Row row, List<ComparedSetting> shown, String separator) {
     return shown.stream().map(each -> each.of(row)).collect(joining(separator));
   }
 
   private static String throughput(List<Row> rows, List<String> names) {
-    List<Dimension> shown = Dimension.shownFor(rows);
-    String axis = shown.stream().map(Dimension::label).collect(joining(" / "));
+    List<ComparedSetting> shown = ComparedSetting.shownFor(rows);
+    String axis = shown.stream().map(ComparedSetting::label).collect(joining(" / "));
     return LogChart.draw(
         rows.get(0).load().name() + ": replies a second, by " + axis,
         rows.stream().map(row -> place(row, shown, " / ")).toList(),

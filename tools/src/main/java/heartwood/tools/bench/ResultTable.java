@@ -50,7 +50,7 @@ record ResultTable(List<Target> targets, List<Row> rows) {
     Rounds rounds = new Rounds(row.rounds().get(server));
     Map<String, String> cells = new LinkedHashMap<>();
     cells.put("load", row.load().name());
-    Dimension.shownFor(rows).forEach(each -> cells.put(each.label(), each.of(row)));
+    ComparedSetting.shownFor(rows).forEach(each -> cells.put(each.label(), each.of(row)));
     cells.put("server", targets.get(server).name());
     cells.put("replies/s", number("%.0f", row.perSecond(server)));
     cells.put("±%", number("%.0f", rounds.spreadPercent() / 2));

@@ -3,10 +3,10 @@
  *
  * <ul>
  *   <li>What is sent: {@link heartwood.tools.bench.Load}, {@link heartwood.tools.bench.Loads},
- *       {@link heartwood.tools.bench.Draw}, {@link heartwood.tools.bench.KeyChoice}.
+ *       {@link heartwood.tools.bench.RandomRequestParts}, {@link heartwood.tools.bench.KeyChoice}.
  *   <li>One measurement: {@link heartwood.tools.bench.LoadRun} with a {@link
  *       heartwood.tools.bench.LoadClient} for each connection, counted by {@link
- *       heartwood.tools.bench.Tally}.
+ *       heartwood.tools.bench.LoopMeasurements}.
  *   <li>Alternating measurements: {@link heartwood.tools.bench.Comparison}, over {@link
  *       heartwood.tools.bench.Target}s.
  *   <li>What is shown: {@link heartwood.tools.bench.ResultTable}, {@link

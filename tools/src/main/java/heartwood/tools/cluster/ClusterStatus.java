@@ -10,8 +10,8 @@ import heartwood.server.report.NodeReport.Member;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.TextTable;
-import heartwood.tools.status.ClusterSight;
-import heartwood.tools.status.ClusterSight.NodeSight;
+import heartwood.tools.status.ClusterReports;
+import heartwood.tools.status.ClusterReports.NodeSight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ record ClusterStatus(
 
   /** Queries the nodes of a local cluster as a client, which shows whether they serve clients. */
   static ClusterStatus of(ClusterFiles files) {
-    return ask(files.clients(), files.numbers(), ClusterSight.NOTHING);
+    return ask(files.clients(), files.numbers(), ClusterReports.NOTHING);
   }
 
   /**
@@ -45,7 +45,7 @@ record ClusterStatus(
    * @param sight what members have reported at their admin ports. The others are asked for INFO
    */
   static ClusterStatus ask(
-      List<ClientOptions> addresses, Map<String, Integer> numbers, ClusterSight sight) {
+      List<ClientOptions> addresses, Map<String, Integer> numbers, ClusterReports sight) {
     Map<String, MemberStatus> reported = reported(sight);
     Map<String, MemberStatus> found = new LinkedHashMap<>();
     List<ClientOptions> open = new ArrayList<>(addresses);
@@ -74,7 +74,7 @@ record ClusterStatus(
   }
 
   /** The status of the members that sent a report, by their addresses for clients. */
-  private static Map<String, MemberStatus> reported(ClusterSight sight) {
+  private static Map<String, MemberStatus> reported(ClusterReports sight) {
     Map<String, MemberStatus> reported = new HashMap<>();
     for (NodeSight node : sight.nodes()) {
       if (node.report() != null) {
@@ -89,7 +89,7 @@ record ClusterStatus(
    * The numbers of all members, by their addresses for clients. Members that did not reply are
    * included.
    */
-  private static Map<String, Integer> numbers(ClusterSight sight) {
+  private static Map<String, Integer> numbers(ClusterReports sight) {
     Map<String, Integer> numbers = new HashMap<>();
     for (NodeSight node : sight.nodes()) {
       if (node.report() != null) {

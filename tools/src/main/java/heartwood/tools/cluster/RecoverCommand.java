@@ -1,11 +1,11 @@
 package heartwood.tools.cluster;
 
-import heartwood.server.Recovery;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.recovery.Recovery;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.BufferedReader;

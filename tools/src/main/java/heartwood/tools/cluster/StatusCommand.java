@@ -3,7 +3,7 @@ package heartwood.tools.cluster;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
-import heartwood.tools.status.ClusterSight;
+import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,13 +104,13 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** Shows the nodes of a local cluster. */
   static int show(ClusterFiles files, boolean isJson) {
-    ClusterSight sight = look(files.adminAddresses());
+    ClusterReports sight = look(files.adminAddresses());
     return show(ClusterStatus.ask(files.clients(), files.numbers(), sight), isJson);
   }
 
-  private static ClusterSight look(List<String> adminAddresses) {
+  private static ClusterReports look(List<String> adminAddresses) {
     return adminAddresses.isEmpty()
-        ? ClusterSight.NOTHING
+        ? ClusterReports.NOTHING
         : new StatusSource(adminAddresses, StatusSource.environmentToken()).look();
   }
 

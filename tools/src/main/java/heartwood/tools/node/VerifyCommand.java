@@ -1,9 +1,9 @@
 package heartwood.tools.node;
 
-import heartwood.server.DataCheck;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.recovery.DataCheck;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.storage.FileFault;
-import heartwood.tools.status.ClusterSight.NodeSight;
+import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -58,13 +58,13 @@ public final class StatusSource {
     this.token = token;
   }
 
-  public ClusterSight look() {
+  public ClusterReports look() {
     long atMillis = System.currentTimeMillis();
     List<NodeSight> nodes = askAll();
-    ClusterSight sight = new ClusterSight(atMillis, nodes);
+    ClusterReports sight = new ClusterReports(atMillis, nodes);
     NodeReport main = sight.main();
     if (main != null && follow(main, nodes)) {
-      return new ClusterSight(atMillis, askAll()); // Ask again with the updated members.
+      return new ClusterReports(atMillis, askAll()); // Ask again with the updated members.
     }
     return sight;
   }

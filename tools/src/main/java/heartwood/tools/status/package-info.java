@@ -3,7 +3,7 @@
  * {@code heartwood watch}.
  *
  * <pre>
- *   StatusSource ── GET /v1/status of every member ──► ClusterSight
+ *   StatusSource ── GET /v1/status of every member ──► ClusterReports
  * </pre>
  *
  * <p>Like the dashboard, this package knows the nodes only through these reports. One thread.

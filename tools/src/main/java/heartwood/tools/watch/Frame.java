@@ -5,8 +5,8 @@ import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.tools.console.TextTable;
-import heartwood.tools.status.ClusterSight;
-import heartwood.tools.status.ClusterSight.NodeSight;
+import heartwood.tools.status.ClusterReports;
+import heartwood.tools.status.ClusterReports.NodeSight;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -49,7 +49,7 @@ final class Frame {
   /**
    * @param height the number of lines that there is room for; the events take what is left
    */
-  List<String> lines(ClusterSight sight, int width, int height) {
+  List<String> lines(ClusterReports sight, int width, int height) {
     List<String> lines = new ArrayList<>();
     NodeReport main = sight.main();
     String cluster = main == null || main.cluster().isEmpty() ? "" : main.cluster() + "  ";
@@ -93,7 +93,7 @@ final class Frame {
   }
 
   /** The table with as many columns as there is room for. */
-  private static List<String> table(ClusterSight sight, @Nullable NodeReport main, int width) {
+  private static List<String> table(ClusterReports sight, @Nullable NodeReport main, int width) {
     List<Map<String, String>> rows = sight.nodes().stream().map(node -> row(node, main)).toList();
     List<String> columns = new ArrayList<>(COLUMNS);
     List<String> lines = table(columns, rows);
@@ -151,7 +151,7 @@ final class Frame {
     return durations.p99() < 0 ? "" : String.format(Locale.ROOT, "%.1f", durations.p99());
   }
 
-  private static void lanes(List<String> lines, ClusterSight sight, int width) {
+  private static void lanes(List<String> lines, ClusterReports sight, int width) {
     int names = sight.nodes().stream().mapToInt(node -> node.node().length()).max().orElse(0) + 2;
     LogLanes lanes = new LogLanes(sight.reports(), Math.max(MIN_LANE, width - names));
     String legend =
@@ -164,7 +164,7 @@ final class Frame {
     }
   }
 
-  private void events(List<String> lines, ClusterSight sight, int count) {
+  private void events(List<String> lines, ClusterReports sight, int count) {
     List<String> events =
         sight.events().stream()
             .map(event -> time(event.atMillis()) + "  " + event.text())

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
-import heartwood.tools.status.ClusterSight;
+import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class Screen {
   private final Frame frame = new Frame(ZoneId.systemDefault());
 
   /** The cluster states seen so far, kept so that the user can step back. */
-  private final List<ClusterSight> sights = new ArrayList<>();
+  private final List<ClusterReports> sights = new ArrayList<>();
 
   /** The index of the state shown while paused, or -1 to show the newest. */
   private int paused = -1;
@@ -72,7 +72,7 @@ final class Screen {
         display.resize(size);
         display.clear();
       }
-      display.update(picture(size), 0);
+      display.update(clusterState(size), 0);
       int key = keys.read(REDRAW_MILLIS);
       if (key == 'q' || key == NonBlockingReader.EOF || key == 3) { // 3 is Ctrl-C.
         return;
@@ -89,7 +89,7 @@ final class Screen {
     }
   }
 
-  private ClusterSight shown() {
+  private ClusterReports shown() {
     return sights.get(paused < 0 ? sights.size() - 1 : paused);
   }
 
@@ -120,7 +120,7 @@ final class Screen {
   }
 
   /** The lines that fit on the screen. The last line lists the keyboard shortcuts. */
-  private List<AttributedString> picture(Size size) {
+  private List<AttributedString> clusterState(Size size) {
     int rows = Math.max(2, size.getRows());
     List<String> lines = new ArrayList<>(lines(size));
     while (lines.size() < rows - 1) {

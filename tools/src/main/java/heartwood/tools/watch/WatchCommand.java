@@ -4,7 +4,7 @@ import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Terminals;
-import heartwood.tools.status.ClusterSight;
+import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ public final class WatchCommand implements Callable<Integer> {
       return streamJson(source);
     }
     if (isJson || isOnce || !Terminals.isOutput() || !Terminals.isInput()) {
-      ClusterSight sight = source.look();
+      ClusterReports sight = source.look();
       if (isJson) {
         System.out.println(sight.json());
       } else {

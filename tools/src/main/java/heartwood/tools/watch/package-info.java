@@ -2,7 +2,7 @@
  * {@code heartwood watch}: the state of a cluster in the terminal, redrawn four times a second.
  *
  * <pre>
- *   StatusSource ──► ClusterSight ──► Frame ──► Screen
+ *   StatusSource ──► ClusterReports ──► Frame ──► Screen
  * </pre>
  *
  * <p>One thread. Begin with {@code WatchCommand}.

@@ -15,9 +15,9 @@ class LoadClientTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final long now = System.nanoTime();
-  private final Tally tally = new Tally();
+  private final LoopMeasurements tally = new LoopMeasurements();
   private final Load load = Loads.named(List.of("get")).get(0);
-  private final Draw draw = new Draw(1, random -> 7, 3);
+  private final RandomRequestParts draw = new RandomRequestParts(1, random -> 7, 3);
 
   @Test
   void theNextRequestsFollowWhenAllRepliesAreThere() {
@@ -73,7 +73,8 @@ class LoadClientTest {
   }
 
   private LoadClient client(String password, int pipeline, long interval, long first) {
-    return new LoadClient(load, draw, tally, new Pace(tally, interval, first), password, pipeline);
+    return new LoadClient(
+        load, draw, tally, new RequestPacer(tally, interval, first), password, pipeline);
   }
 
   private static ByteBuf reply(String text) {

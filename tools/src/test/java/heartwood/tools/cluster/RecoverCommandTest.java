@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.resp.Reply;
-import heartwood.server.Recovery;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
+import heartwood.server.recovery.Recovery;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import java.io.BufferedReader;

@@ -10,7 +10,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
-import heartwood.tools.status.ClusterSight;
+import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.StatusSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ class StatusCommandTest {
 
   private static String sentence(ServerNode node, String password) {
     ClientOptions options = ClientOptions.of("127.0.0.1", node.port()).withLogin("", password);
-    return ClusterStatus.ask(List.of(options), Map.of(), ClusterSight.NOTHING).sentence();
+    return ClusterStatus.ask(List.of(options), Map.of(), ClusterReports.NOTHING).sentence();
   }
 
   private static int status(List<Integer> ports, String... arguments) {

@@ -3,11 +3,11 @@ package heartwood.tools.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.DataCheck;
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.recovery.DataCheck;
 import heartwood.storage.Directories;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import heartwood.tools.status.ClusterSight.NodeSight;
+import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +71,7 @@ class StatusSourceTest {
     answer(first, 200, report("n1", ports));
     answer(second, 200, report("n2", ports));
 
-    ClusterSight sight = new StatusSource(List.of(address(first)), "open").look();
+    ClusterReports sight = new StatusSource(List.of(address(first)), "open").look();
 
     assertThat(sight.nodes()).extracting(NodeSight::node).containsExactly("n1", "n2");
     assertThat(sight.nodes()).extracting(NodeSight::problem).containsOnly("");

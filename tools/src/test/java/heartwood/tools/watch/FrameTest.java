@@ -13,8 +13,8 @@ import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReport.Raft;
 import heartwood.server.report.NodeReport.TermStart;
-import heartwood.tools.status.ClusterSight;
-import heartwood.tools.status.ClusterSight.NodeSight;
+import heartwood.tools.status.ClusterReports;
+import heartwood.tools.status.ClusterReports.NodeSight;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,8 +60,8 @@ class FrameTest {
 
   @Test
   void aFrameShowsStateNodesLogsAndEvents() {
-    ClusterSight sight =
-        new ClusterSight(
+    ClusterReports sight =
+        new ClusterReports(
             NOW,
             List.of(
                 sight(report("n1", "leader", 14, 13)),
@@ -95,7 +95,7 @@ class FrameTest {
 
   @Test
   void aNarrowTerminalCutsTheTableAndWrapsSentences() {
-    ClusterSight sight = new ClusterSight(NOW, List.of(sight(report("n1", "leader", 14, 13))));
+    ClusterReports sight = new ClusterReports(NOW, List.of(sight(report("n1", "leader", 14, 13))));
 
     assertThat(frame.lines(sight, 15, 10))
         .allSatisfy(line -> assertThat(line).hasSizeLessThan(16))
@@ -116,8 +116,8 @@ class FrameTest {
 
   @Test
   void withoutAnAnswerItSaysSo() {
-    ClusterSight sight =
-        new ClusterSight(
+    ClusterReports sight =
+        new ClusterReports(
             NOW, List.of(new NodeSight("127.0.0.1:7301", "127.0.0.1:7301", null, "no answer")));
 
     assertThat(frame.lines(sight, 80, 10))

@@ -2,8 +2,35 @@ package heartwood.server.command.data;
 
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.common.SharedNotifications;
+import heartwood.server.command.data.generic.DatabaseCommands;
+import heartwood.server.command.data.generic.ExpiryCommands;
+import heartwood.server.command.data.generic.KeyCommands;
+import heartwood.server.command.data.generic.ObjectCommands;
+import heartwood.server.command.data.generic.ScanCommands;
+import heartwood.server.command.data.geo.GeoCommands;
+import heartwood.server.command.data.hash.HashCommands;
+import heartwood.server.command.data.hash.HashExpiryCommands;
+import heartwood.server.command.data.history.HistoryCommand;
+import heartwood.server.command.data.history.PinCommands;
+import heartwood.server.command.data.history.PurgeCommand;
+import heartwood.server.command.data.history.RewindCommand;
+import heartwood.server.command.data.history.TimelineCommands;
+import heartwood.server.command.data.hyperloglog.HyperLogLogCommands;
+import heartwood.server.command.data.list.BlockingListCommands;
+import heartwood.server.command.data.list.ListCommands;
+import heartwood.server.command.data.set.SetCommands;
+import heartwood.server.command.data.sort.SortCommands;
+import heartwood.server.command.data.stream.StreamCommands;
+import heartwood.server.command.data.string.BitCommands;
+import heartwood.server.command.data.string.CounterCommands;
+import heartwood.server.command.data.string.LcsCommand;
+import heartwood.server.command.data.string.StringCommands;
+import heartwood.server.command.data.string.StringRangeCommands;
+import heartwood.server.command.data.zset.BlockingSortedSetCommands;
+import heartwood.server.command.data.zset.SortedSetCommands;
 import heartwood.server.command.script.ScriptCommands;
-import heartwood.server.command.tracking.SignedWrites;
+import heartwood.server.command.tracking.AttributedWrites;
 import heartwood.server.command.transaction.TransactionCommands;
 
 /** Registers all commands that work on keys, and the scripts and transactions that call them. */
@@ -11,7 +38,7 @@ public final class DataCommands {
   private DataCommands() {}
 
   public static void register(CommandTable table) {
-    KeyEventCommands.register(table);
+    SharedNotifications.register(table);
     table.at("at");
     table.at("timeline|wait");
     KeyCommands.register(table);
@@ -22,7 +49,7 @@ public final class DataCommands {
     ObjectCommands.register(table);
     StringCommands.register(table);
     CounterCommands.register(table);
-    RangeCommands.register(table);
+    StringRangeCommands.register(table);
     LcsCommand.register(table);
     BitCommands.register(table);
     HashCommands.register(table);
@@ -43,6 +70,6 @@ public final class DataCommands {
     RewindCommand.register(table);
     ScriptCommands.register(table);
     TransactionCommands.register(table);
-    SignedWrites.register(table);
+    AttributedWrites.register(table);
   }
 }

@@ -1,12 +1,12 @@
 package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.command.AclCategory;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.spec.AclCategory;
 import heartwood.server.config.LiveConfig;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
-import heartwood.server.command.Texts;
+import heartwood.server.command.RedisText;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ final class ClientCommands {
   private final ClientRegistry clients;
   private final Clock clock;
 
-  ClientCommands(NodePorts node) {
+  ClientCommands(NodeServices node) {
     this.clients = node.clients();
     this.clock = node.clock();
   }
@@ -106,7 +106,7 @@ final class ClientCommands {
   /** CLIENT SETNAME connection-name: an empty name removes the name. */
   private static void setName(Arguments args, Connection connection, ReplySink reply) {
     String name = args.text(2);
-    if (Texts.isName(name)) {
+    if (RedisText.isName(name)) {
       connection.state().name(name);
       reply.ok();
     } else {
@@ -126,7 +126,7 @@ final class ClientCommands {
       reply.error("ERR Unrecognized option '" + args.text(2) + "'");
       return;
     }
-    if (Texts.isName(value)) {
+    if (RedisText.isName(value)) {
       attribute.accept(value);
       reply.ok();
     } else {

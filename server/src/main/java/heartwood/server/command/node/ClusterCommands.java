@@ -35,9 +35,9 @@ final class ClusterCommands {
           "set-config-epoch",
           "setslot");
 
-  private final NodePorts node;
+  private final NodeServices node;
 
-  ClusterCommands(NodePorts node) {
+  ClusterCommands(NodeServices node) {
     this.node = node;
   }
 

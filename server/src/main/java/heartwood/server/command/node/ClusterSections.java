@@ -1,7 +1,7 @@
 package heartwood.server.command.node;
 
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Topology;
@@ -13,9 +13,9 @@ import java.util.Locale;
 final class ClusterSections {
   private static final String NO_REPLICATION_ID = "0".repeat(40);
 
-  private final NodePorts node;
+  private final NodeServices node;
 
-  ClusterSections(NodePorts node) {
+  ClusterSections(NodeServices node) {
     this.node = node;
   }
 
@@ -26,21 +26,21 @@ final class ClusterSections {
    * are counted only on the leader, so WAIT with that number can succeed.
    */
   void replication(Connection connection, InfoLines lines) {
-    Personality personality = connection.personality();
+    PortKind portKind = connection.portKind();
     Topology topology = node.cluster().topology(connection);
-    boolean isMaster = personality.isMaster(topology.leads());
+    boolean isMaster = portKind.isMaster(topology.leads());
     ClusterMember own = topology.own();
     lines.put("role", isMaster ? "master" : "slave");
     if (!isMaster) {
-      putLeader(topology, personality, lines);
+      putLeader(topology, portKind, lines);
     } else if (topology.isLed() && !topology.leads()) {
       ClusterMember leader = topology.owner();
-      lines.put("proxied_to", leader.host() + ":" + leader.port(personality));
+      lines.put("proxied_to", leader.host() + ":" + leader.port(portKind));
     }
     List<ClusterMember> followers = isMaster ? ServerCommands.followers(topology) : List.of();
     lines.put("connected_slaves", followers.size());
     for (int i = 0; i < followers.size(); i++) {
-      lines.put("slave" + i, follower(followers.get(i), personality));
+      lines.put("slave" + i, follower(followers.get(i), portKind));
     }
     lines.put("master_failover_state", "no-failover");
     lines.put("master_replid", node.identity().shardId());
@@ -53,28 +53,28 @@ final class ClusterSections {
     lines.put("repl_backlog_histlen", node.cluster().raft().logBytes());
   }
 
-  private static void putLeader(Topology topology, Personality personality, InfoLines lines) {
+  private static void putLeader(Topology topology, PortKind portKind, InfoLines lines) {
     ClusterMember own = topology.own();
     ClusterMember leader = topology.owner();
     boolean isLinked = ServerCommands.isLinked(topology);
     lines.put("master_host", leader.host());
-    lines.put("master_port", leader.port(personality));
+    lines.put("master_port", leader.port(portKind));
     lines.put("master_link_status", isLinked ? "up" : "down");
     lines.put("master_last_io_seconds_ago", isLinked ? leader.lagSeconds() : -1);
     lines.put("master_sync_in_progress", own.health() == ClusterMember.Health.LOADING);
     lines.put("slave_read_repl_offset", own.appliedIndex());
     lines.put("slave_repl_offset", own.appliedIndex());
     lines.put("slave_priority", 100);
-    lines.put("slave_read_only", !personality.isProxied());
+    lines.put("slave_read_only", !portKind.isProxied());
     lines.put("replica_announced", true);
   }
 
-  private static String follower(ClusterMember follower, Personality personality) {
+  private static String follower(ClusterMember follower, PortKind portKind) {
     boolean isLoading = follower.health() == ClusterMember.Health.LOADING;
     return "ip="
         + follower.host()
         + ",port="
-        + follower.port(personality)
+        + follower.port(portKind)
         + ",state="
         + (isLoading ? "send_bulk" : "online")
         + ",offset="
@@ -84,7 +84,7 @@ final class ClusterSections {
   }
 
   void cluster(Connection connection, InfoLines lines) {
-    lines.put("cluster_enabled", connection.personality() == Personality.REDIRECT);
+    lines.put("cluster_enabled", connection.portKind() == PortKind.REDIRECT);
   }
 
   /**

@@ -1,17 +1,17 @@
 package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.command.AclCategory;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandFlag;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
-import heartwood.server.command.KeyPositions;
-import heartwood.server.command.KeySpec;
-import heartwood.server.command.Texts;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.command.spec.KeySpec;
 import heartwood.server.keyspace.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,10 +101,10 @@ final class CommandCommands {
         }
       }
     } else if (args.is(3, "pattern")) {
-      Texts.requireShortPatterns(args, 4);
+      RedisText.requireShortPatterns(args, 4);
       GlobPattern pattern = new GlobPattern(args.bytes(4));
       for (CommandSpec command : table.all()) {
-        if (pattern.matches(Texts.ascii(command.name()))) {
+        if (pattern.matches(RedisText.ascii(command.name()))) {
           found.add(command);
         }
       }

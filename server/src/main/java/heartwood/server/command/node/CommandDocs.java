@@ -1,9 +1,9 @@
 package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.command.ArgumentDoc;
-import heartwood.server.command.CommandFacts;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.ArgumentDoc;
+import heartwood.server.command.spec.CommandDescription;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +16,7 @@ final class CommandDocs {
 
   /** Writes the command's name and the map with its documentation. */
   static void write(CommandSpec command, ReplySink reply) {
-    CommandFacts facts = command.facts();
+    CommandDescription facts = command.facts();
     boolean isDeprecated = facts.deprecatedSince() != null;
     boolean hasArguments = !facts.arguments().isEmpty();
     reply.bulk(facts.name());

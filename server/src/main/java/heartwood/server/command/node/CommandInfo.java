@@ -1,10 +1,10 @@
 package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.command.CommandFacts;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.KeySpec;
-import heartwood.server.command.LegacyRange;
+import heartwood.server.command.spec.CommandDescription;
+import heartwood.server.command.spec.KeySpec;
+import heartwood.server.command.spec.LegacyRange;
 import java.util.List;
 
 /** Writes a command's entry of COMMAND INFO: ten values, which clients read by position. */
@@ -12,7 +12,7 @@ final class CommandInfo {
   private CommandInfo() {}
 
   static void write(CommandSpec command, ReplySink reply) {
-    CommandFacts facts = command.facts();
+    CommandDescription facts = command.facts();
     LegacyRange range = LegacyRange.of(facts.keySpecs());
     reply.array(10);
     reply.bulk(facts.name());

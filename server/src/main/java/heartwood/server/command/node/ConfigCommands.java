@@ -5,7 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
-import heartwood.server.command.Texts;
+import heartwood.server.command.RedisText;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
@@ -29,7 +29,7 @@ final class ConfigCommands {
   private final SharedPassword password;
   private final ConfigRewrites rewrites;
 
-  ConfigCommands(NodePorts node) {
+  ConfigCommands(NodeServices node) {
     this.config = node.config();
     this.statistics = node.statistics();
     this.password = node.password();
@@ -48,7 +48,7 @@ final class ConfigCommands {
    * A name without a wildcard is returned as the client wrote it.
    */
   private void get(Arguments args, Connection connection, ReplySink reply) {
-    Texts.requireShortPatterns(args, 2);
+    RedisText.requireShortPatterns(args, 2);
     Map<Directive<?>, String> shownNames = new LinkedHashMap<>();
     for (int i = 2; i < args.count(); i++) {
       String pattern = args.text(i);
@@ -77,16 +77,16 @@ final class ConfigCommands {
   private static Predicate<String> matchesAny(Arguments args) {
     List<GlobPattern> patterns = new ArrayList<>();
     for (int i = 2; i < args.count(); i++) {
-      patterns.add(new GlobPattern(Texts.ascii(args.text(i).toLowerCase(Locale.ROOT))));
+      patterns.add(new GlobPattern(RedisText.ascii(args.text(i).toLowerCase(Locale.ROOT))));
     }
-    return name -> patterns.stream().anyMatch(each -> each.matches(Texts.ascii(name)));
+    return name -> patterns.stream().anyMatch(each -> each.matches(RedisText.ascii(name)));
   }
 
   private static void putMatches(String pattern, Map<Directive<?>, String> shownNames) {
     byte[] lower = pattern.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     GlobPattern glob = new GlobPattern(lower);
     for (Directive<?> directive : Directives.all()) {
-      if (glob.matches(Texts.ascii(directive.name()))) {
+      if (glob.matches(RedisText.ascii(directive.name()))) {
         shownNames.putIfAbsent(directive, directive.name());
       }
     }

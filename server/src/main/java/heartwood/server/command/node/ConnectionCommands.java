@@ -10,8 +10,8 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
-import heartwood.server.command.Personality;
-import heartwood.server.command.Texts;
+import heartwood.server.command.PortKind;
+import heartwood.server.command.RedisText;
 import heartwood.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +20,10 @@ final class ConnectionCommands {
   private static final String WRONG_PASSWORD =
       "WRONGPASS invalid username-password pair or user is disabled.";
 
-  private final NodePorts node;
+  private final NodeServices node;
   private final Passwords passwords;
 
-  ConnectionCommands(NodePorts node) {
+  ConnectionCommands(NodeServices node) {
     this.node = node;
     this.passwords = new Passwords(node.config());
   }
@@ -206,14 +206,14 @@ final class ConnectionCommands {
           + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and"
           + " select the RESP protocol version at the same time";
     }
-    return name == null || Texts.isName(name) ? null : ClientCommands.BAD_NAME;
+    return name == null || RedisText.isName(name) ? null : ClientCommands.BAD_NAME;
   }
 
   /** The reply to HELLO; clients rely on the types of its values. */
   private void introduce(Connection connection, ReplySink reply) {
-    Personality personality = connection.personality();
-    boolean isSentinel = personality == Personality.SENTINEL; // A Sentinel reports no role.
-    boolean isMaster = personality.isMaster(node.cluster().topology().leads());
+    PortKind portKind = connection.portKind();
+    boolean isSentinel = portKind == PortKind.SENTINEL; // A Sentinel reports no role.
+    boolean isMaster = portKind.isMaster(node.cluster().topology().leads());
     reply.map(isSentinel ? 6 : 7);
     reply.bulk("server");
     reply.bulk("redis");
@@ -224,7 +224,7 @@ final class ConnectionCommands {
     reply.bulk("id");
     reply.integer(connection.id());
     reply.bulk("mode");
-    reply.bulk(personality.mode());
+    reply.bulk(portKind.mode());
     if (!isSentinel) {
       reply.bulk("role");
       reply.bulk(isMaster ? "master" : "replica");

@@ -7,7 +7,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
-import heartwood.server.command.SyntaxText;
+import heartwood.server.command.spec.SyntaxText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

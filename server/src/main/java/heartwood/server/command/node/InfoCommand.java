@@ -28,7 +28,7 @@ final class InfoCommand {
   }
 
   /** INFO of the port that answers like Redis Sentinel. */
-  static InfoCommand ofSentinel(NodePorts node, SentinelCommands sentinel) {
+  static InfoCommand ofSentinel(NodeServices node, SentinelCommands sentinel) {
     NodeSections ofNode = new NodeSections(node);
     return new InfoCommand(
         List.of(
@@ -37,7 +37,7 @@ final class InfoCommand {
             new NamedSection("Sentinel", true, sentinel::info)));
   }
 
-  InfoCommand(NodePorts node) {
+  InfoCommand(NodeServices node) {
     NodeSections ofNode = new NodeSections(node);
     ClusterSections ofCluster = new ClusterSections(node);
     StatisticsSections statistics =

@@ -1,6 +1,6 @@
 package heartwood.server.command.node;
 
-import heartwood.server.command.Texts;
+import heartwood.server.command.RedisText;
 import java.util.HexFormat;
 
 /** The lines of a section of INFO, each ended by CR LF. Confined to one thread. */
@@ -37,7 +37,7 @@ final class InfoLines {
   /** Adds a number of bytes, and a second line with the same number in a readable form. */
   void putBytes(String name, long bytes) {
     put(name, bytes);
-    put(name + "_human", Texts.human(bytes));
+    put(name + "_human", RedisText.human(bytes));
   }
 
   @Override

@@ -13,7 +13,7 @@ public final class NodeCommands {
    *
    * @param node the node's parts, with the client registry of the Sentinel port
    */
-  public static void registerAtSentinel(CommandTable table, NodePorts node, SentinelView view) {
+  public static void registerAtSentinel(CommandTable table, NodeServices node, SentinelView view) {
     SentinelCommands sentinel = new SentinelCommands(node, view);
     sentinel.register(table);
     new ConnectionCommands(node).registerWithoutData(table);
@@ -26,7 +26,7 @@ public final class NodeCommands {
   }
 
   /** Registers all commands of the ports with data. */
-  public static void register(CommandTable table, NodePorts node) {
+  public static void register(CommandTable table, NodeServices node) {
     new ConnectionCommands(node).register(table);
     new ClientCommands(node).register(table);
     new CommandCommands(table).register();

@@ -1,7 +1,7 @@
 package heartwood.server.command.node;
 
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.Directives;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.NodeStatistics.Listeners;
@@ -14,14 +14,14 @@ import java.util.function.ToLongFunction;
 final class NodeSections {
   private static final long SECONDS_PER_DAY = 86_400;
 
-  private final NodePorts node;
+  private final NodeServices node;
 
-  NodeSections(NodePorts node) {
+  NodeSections(NodeServices node) {
     this.node = node;
   }
 
   void server(Connection connection, InfoLines lines) {
-    Personality personality = connection.personality();
+    PortKind portKind = connection.portKind();
     NodeIdentity identity = node.identity();
     Instant now = node.clock().instant();
     long uptimeSeconds = (now.toEpochMilli() - identity.startedMillis()) / 1000;
@@ -30,7 +30,7 @@ final class NodeSections {
     lines.put("heartwood_version", identity.version());
     lines.put("redis_git_sha1", "00000000");
     lines.put("redis_git_dirty", 0);
-    lines.put("redis_mode", personality.mode());
+    lines.put("redis_mode", portKind.mode());
     lines.put("os", property("os.name") + " " + property("os.version") + " " + property("os.arch"));
     lines.put("arch_bits", 64);
     lines.put("java_version", property("java.version"));
@@ -47,8 +47,7 @@ final class NodeSections {
   private int port(Connection connection) {
     String address = connection.localAddress();
     int local = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    if (connection.personality() == Personality.SENTINEL
-        || connection.personality() == Personality.REPLICA) {
+    if (connection.portKind() == PortKind.SENTINEL || connection.portKind() == PortKind.REPLICA) {
       return local;
     }
     // With cluster-enabled no, a node can have two proxy ports.
@@ -56,7 +55,7 @@ final class NodeSections {
     boolean isSecond =
         !node.config().get(Directives.CLUSTER_ENABLED)
             && local != node.config().get(Directives.PROXY_PORT);
-    return isSecond ? own.redirectPort() : own.port(connection.personality());
+    return isSecond ? own.redirectPort() : own.port(connection.portKind());
   }
 
   private static String property(String name) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftCommands {
   private final ClusterView cluster;
 
-  RaftCommands(NodePorts node) {
+  RaftCommands(NodeServices node) {
     this.cluster = node.cluster();
   }
 

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * it has none. All of these accept every command.
  */
 final class SentinelCommands {
-  private final NodePorts node;
+  private final NodeServices node;
   private final SentinelView sentinel;
   private final String masterName;
 
-  SentinelCommands(NodePorts node, SentinelView sentinel) {
+  SentinelCommands(NodeServices node, SentinelView sentinel) {
     this.node = node;
     this.sentinel = sentinel;
     this.masterName = node.config().get(Directives.SENTINEL_MASTER_NAME);
@@ -73,7 +73,7 @@ final class SentinelCommands {
               + ",status="
               + (isReached(master) && !sentinel.isCutOff() ? "ok" : "sdown")
               + ",address="
-              + SentinelFacts.address(master)
+              + SentinelNodeInfo.address(master)
               + ",slaves="
               + (topology.members().size() - 1)
               + ",sentinels="
@@ -93,7 +93,7 @@ final class SentinelCommands {
     }
     reply.array(2);
     reply.bulk(master.host());
-    reply.bulk(Integer.toString(SentinelFacts.port(master)));
+    reply.bulk(Integer.toString(SentinelNodeInfo.port(master)));
   }
 
   private void master(Arguments args, Connection connection, ReplySink reply) {
@@ -110,8 +110,8 @@ final class SentinelCommands {
     }
   }
 
-  private SentinelFacts describe(ClusterMember master, Topology topology) {
-    return facts("master", masterName, master, SentinelFacts.port(master))
+  private SentinelNodeInfo describe(ClusterMember master, Topology topology) {
+    return facts("master", masterName, master, SentinelNodeInfo.port(master))
         .with("role-reported", "master")
         .with("config-epoch", topology.term())
         .with("num-slaves", topology.members().size() - 1)
@@ -129,12 +129,12 @@ final class SentinelCommands {
     reply.array(others.size());
     for (ClusterMember other : others) {
       int replicaPort = sentinel.replicaPort(other.number());
-      int port = replicaPort == 0 ? SentinelFacts.port(other) : replicaPort;
+      int port = replicaPort == 0 ? SentinelNodeInfo.port(other) : replicaPort;
       facts("slave", other.host() + ":" + port, other, port)
           .with("master-link-down-time", 0)
           .with("master-link-status", isReached(other) ? "ok" : "err")
           .with("master-host", master.host())
-          .with("master-port", SentinelFacts.port(master))
+          .with("master-port", SentinelNodeInfo.port(master))
           .with("slave-priority", 100)
           .with("slave-repl-offset", other.appliedIndex())
           .with("replica-announced", 1)
@@ -157,9 +157,9 @@ final class SentinelCommands {
     }
   }
 
-  private SentinelFacts facts(String kind, String name, ClusterMember member, int port) {
+  private SentinelNodeInfo facts(String kind, String name, ClusterMember member, int port) {
     boolean isUp = isReached(member) && (kind.equals("sentinel") || !sentinel.isCutOff());
-    return new SentinelFacts()
+    return new SentinelNodeInfo()
         .with("name", name)
         .with("ip", member.host())
         .with("port", port)
@@ -201,7 +201,7 @@ final class SentinelCommands {
     boolean isDown =
         node.cluster().topology(connection).members().stream()
             .anyMatch(
-                member -> SentinelFacts.address(member).equals(address) && !isReached(member));
+                member -> SentinelNodeInfo.address(member).equals(address) && !isReached(member));
     reply.array(3);
     reply.integer(isDown ? 1 : 0);
     reply.bulk("*");

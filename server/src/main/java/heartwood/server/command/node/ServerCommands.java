@@ -4,7 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.Topology;
 import java.time.Instant;
@@ -13,9 +13,9 @@ import java.util.List;
 
 /** Small commands about the node: TIME, ROLE, LASTSAVE, MODULE LIST. */
 final class ServerCommands {
-  private final NodePorts node;
+  private final NodeServices node;
 
-  ServerCommands(NodePorts node) {
+  ServerCommands(NodeServices node) {
     this.node = node;
   }
 
@@ -40,15 +40,15 @@ final class ServerCommands {
    * port none is.
    */
   private void role(Arguments args, Connection connection, ReplySink reply) {
-    Personality personality = connection.personality();
+    PortKind portKind = connection.portKind();
     Topology topology = node.cluster().topology(connection);
     ClusterMember own = topology.own();
-    if (!personality.isMaster(topology.leads())) {
+    if (!portKind.isMaster(topology.leads())) {
       ClusterMember leader = topology.owner();
       reply.array(5);
       reply.bulk("slave");
       reply.bulk(leader.host());
-      reply.integer(leader.port(personality));
+      reply.integer(leader.port(portKind));
       reply.bulk(linkState(topology));
       reply.integer(own.appliedIndex());
       return;
@@ -61,7 +61,7 @@ final class ServerCommands {
     for (ClusterMember follower : followers) {
       reply.array(3);
       reply.bulk(follower.host());
-      reply.bulk(Integer.toString(follower.port(personality)));
+      reply.bulk(Integer.toString(follower.port(portKind)));
       reply.bulk(Long.toString(follower.appliedIndex()));
     }
   }

@@ -2,7 +2,7 @@ package heartwood.server.command.node;
 
 import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
-import heartwood.server.command.Texts;
+import heartwood.server.command.RedisText;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
@@ -83,14 +83,14 @@ final class StatisticsSections {
     lines.putBytes("used_memory_scripts", 0);
     lines.putBytes("maxmemory", 0);
     lines.put("maxmemory_policy", "noeviction");
-    lines.put("mem_fragmentation_ratio", Texts.fixed(ratio(memory.resident(), memory.used())));
+    lines.put("mem_fragmentation_ratio", RedisText.fixed(ratio(memory.resident(), memory.used())));
     lines.put("mem_allocator", "jvm");
     lines.put("mem_fragmentation_bytes", Math.max(0, memory.resident() - memory.used()));
     NO_MEMORY.forEach(name -> lines.put(name, 0));
   }
 
   private static String percent(long part, long whole) {
-    return Texts.fixed(100 * ratio(part, whole)) + "%";
+    return RedisText.fixed(100 * ratio(part, whole)) + "%";
   }
 
   private static double ratio(long part, long whole) {
@@ -149,8 +149,8 @@ final class StatisticsSections {
     lines.put("instantaneous_ops_per_sec", traffic.commandsPerSecond());
     lines.put("total_net_input_bytes", traffic.netInputBytes());
     lines.put("total_net_output_bytes", traffic.netOutputBytes());
-    lines.put("instantaneous_input_kbps", Texts.fixed(traffic.netInputKilobytesPerSecond()));
-    lines.put("instantaneous_output_kbps", Texts.fixed(traffic.netOutputKilobytesPerSecond()));
+    lines.put("instantaneous_input_kbps", RedisText.fixed(traffic.netInputKilobytesPerSecond()));
+    lines.put("instantaneous_output_kbps", RedisText.fixed(traffic.netOutputKilobytesPerSecond()));
     lines.put("rejected_connections", traffic.rejectedConnections());
     lines.put("sync_full", 0);
     lines.put("sync_partial_ok", 0);
@@ -201,7 +201,7 @@ final class StatisticsSections {
               + ",usec="
               + command.micros()
               + ",usec_per_call="
-              + Texts.fixed(ratio(command.micros(), command.calls()))
+              + RedisText.fixed(ratio(command.micros(), command.calls()))
               + ",rejected_calls="
               + command.rejectedCalls()
               + ",failed_calls="

@@ -3,7 +3,7 @@
  *
  * <p>The node runs them itself, in order with the connection's other commands. They never go
  * through the log. They see the connection and the node through interfaces that the network, the
- * log and the storage implement. {@link heartwood.server.command.node.NodePorts} collects these:
+ * log and the storage implement. {@link heartwood.server.command.node.NodeServices} collects these:
  *
  * <pre>
  *   Connection      one client's socket, and its ClientState: name, database, protocol

@@ -1,7 +1,7 @@
 package heartwood.server.command.pubsub;
 
 import heartwood.server.command.CommandTable;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.pubsub.SubscriberRegistry;
 
 /** Registers the commands of pub/sub. */
 public final class PubSubCommands {
@@ -12,13 +12,13 @@ public final class PubSubCommands {
    *
    * @param hub the subscribers of this node
    */
-  public static void register(CommandTable table, Hub hub) {
+  public static void register(CommandTable table, SubscriberRegistry hub) {
     registerSubscribing(table, hub);
     PublishCommands.register(table);
   }
 
   /** Registers only the commands that subscribe and unsubscribe. */
-  public static void registerSubscribing(CommandTable table, Hub hub) {
+  public static void registerSubscribing(CommandTable table, SubscriberRegistry hub) {
     new SubscribeCommands(hub).register(table);
   }
 }

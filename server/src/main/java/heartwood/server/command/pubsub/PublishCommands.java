@@ -7,9 +7,9 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.NodesCommand;
 import heartwood.server.command.NodesCommand.Asked;
-import heartwood.server.pubsub.Question;
-import heartwood.server.pubsub.Question.Kind;
-import heartwood.server.pubsub.Tally;
+import heartwood.server.pubsub.PubSubRequest;
+import heartwood.server.pubsub.PubSubRequest.Kind;
+import heartwood.server.pubsub.SubscriberCounts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,7 +45,7 @@ final class PublishCommands {
     NodesCommand outside =
         args ->
             new Asked(
-                new Question(kind, null, List.of(args.bytes(1), args.bytes(2))),
+                new PubSubRequest(kind, null, List.of(args.bytes(1), args.bytes(2))),
                 (tally, reply) -> reply.integer(tally.of(new byte[0])));
     table.telling(
         name,
@@ -63,7 +63,7 @@ final class PublishCommands {
   private static Asked counts(Kind kind, Arguments args) {
     List<byte[]> channels = words(args);
     return new Asked(
-        new Question(kind, null, channels),
+        new PubSubRequest(kind, null, channels),
         (tally, reply) -> {
           reply.array(2 * channels.size());
           for (byte[] channel : channels) {
@@ -81,10 +81,10 @@ final class PublishCommands {
               + args.text(1)
               + "'. Try PUBSUB HELP.");
     }
-    return new Asked(new Question(kind, null, words(args)), PublishCommands::replyNames);
+    return new Asked(new PubSubRequest(kind, null, words(args)), PublishCommands::replyNames);
   }
 
-  private static void replyNames(Tally tally, ReplySink reply) {
+  private static void replyNames(SubscriberCounts tally, ReplySink reply) {
     reply.array(tally.counts().size());
     tally.counts().keySet().forEach(name -> reply.bulk(name.duplicate()));
   }
@@ -92,7 +92,7 @@ final class PublishCommands {
   /** PUBSUB NUMPAT: replies with the number of different patterns. */
   private static Asked patterns(Arguments args) {
     return new Asked(
-        new Question(Kind.PATTERNS, null, List.of()),
+        new PubSubRequest(Kind.PATTERNS, null, List.of()),
         (tally, reply) -> reply.integer(tally.counts().size()));
   }
 

@@ -5,7 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.pubsub.Subscriptions;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * runs them. Each name gets a push of its own as the reply.
  */
 final class SubscribeCommands {
-  private final Hub hub;
+  private final SubscriberRegistry hub;
 
-  SubscribeCommands(Hub hub) {
+  SubscribeCommands(SubscriberRegistry hub) {
     this.hub = hub;
   }
 

@@ -48,7 +48,7 @@ class DifferentialTest {
 
   @Test
   void placesAreFoundAsInARealRedis() {
-    compare(COMMANDS / 2, new RandomPlaces(SEED)::next);
+    compare(COMMANDS / 2, new RandomGeoCommands(SEED)::next);
   }
 
   @Test

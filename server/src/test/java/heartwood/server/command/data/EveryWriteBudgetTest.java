@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandFlag;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.TreeSink;
+import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;

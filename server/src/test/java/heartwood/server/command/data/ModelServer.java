@@ -159,7 +159,7 @@ final class ModelServer implements Server {
     }
   }
 
-  Picture picture() {
+  Picture clusterState() {
     return new Picture(databases, stampMillis);
   }
 

@@ -80,7 +80,7 @@ class PastModelTest {
   private void run(long seed, Consumer<RandomCommands> betweenEntries) {
     RandomCommands commands = new RandomCommands(seed);
     model.stampMillis = ours.stampMillis;
-    pictures.put(ours.revision, model.picture());
+    pictures.put(ours.revision, model.clusterState());
     store.raiseHorizon(ours.revision);
     for (int i = 0; i < COMMANDS; i++) {
       switch (commands.random.nextInt(60)) {
@@ -97,7 +97,7 @@ class PastModelTest {
           model.call(command);
         }
       }
-      pictures.putIfAbsent(ours.revision, model.picture());
+      pictures.putIfAbsent(ours.revision, model.clusterState());
       assertThat(ours.executor.internalErrors()).as("seed %d, command %d", seed, i).isZero();
       if (commands.random.nextInt(3) > 0) {
         endEntry(commands);
@@ -109,7 +109,7 @@ class PastModelTest {
   /** Ends an entry; the next one may be of a later time. */
   private void endEntry(RandomCommands commands) {
     ours.endEntry();
-    pictures.put(ours.revision, model.picture());
+    pictures.put(ours.revision, model.clusterState());
     if (commands.random.nextInt(60) == 0) {
       ours.reload();
     }
@@ -143,12 +143,14 @@ class PastModelTest {
   }
 
   /** A time, how commands say it, and what was there. */
-  private record Moment(long revision, ModelServer.Picture picture, String text)
+  private record Moment(long revision, ModelServer.Picture clusterState, String text)
       implements Comparable<Moment> {
     @Override
     public int compareTo(Moment other) {
       int order = Long.compare(revision, other.revision);
-      return order != 0 ? order : Long.compare(picture.stampMillis, other.picture.stampMillis);
+      return order != 0
+          ? order
+          : Long.compare(clusterState.stampMillis, other.clusterState.stampMillis);
     }
   }
 
@@ -160,7 +162,7 @@ class PastModelTest {
       long drawn =
           isLast ? ours.revision : commands.random.nextLong(pictures.firstKey(), ours.revision + 1);
       long revision = requireNonNull(pictures.floorKey(drawn));
-      return new Moment(revision, picture(revision), "@" + revision);
+      return new Moment(revision, clusterState(revision), "@" + revision);
     }
     long millis = commands.random.nextLong(firstMillis, ours.stampMillis);
     return pictures.descendingMap().entrySet().stream()
@@ -170,13 +172,13 @@ class PastModelTest {
         .orElseThrow();
   }
 
-  private ModelServer.Picture picture(long revision) {
+  private ModelServer.Picture clusterState(long revision) {
     return requireNonNull(pictures.floorEntry(revision)).getValue();
   }
 
   /** Of an event that is older than all that is remembered: what is left of it. */
   private ModelServer.Picture pictureSince(long revision) {
-    return picture(Math.max(revision, pictures.firstKey()));
+    return clusterState(Math.max(revision, pictures.firstKey()));
   }
 
   /** Whether something older than all that is remembered is told exactly if it is there. */
@@ -186,7 +188,7 @@ class PastModelTest {
 
   /** What was there just before a revision. */
   private ModelServer.Picture before(long revision) {
-    return picture(revision - 1).at(picture(revision).stampMillis);
+    return clusterState(revision - 1).at(clusterState(revision).stampMillis);
   }
 
   /** Each event shows what the picture shows, and no change between pictures lacks its event. */
@@ -201,10 +203,10 @@ class PastModelTest {
                 .isEqualTo(pictureSince(revision).outline(ours.database, key));
           }
         });
-    checkEarlier(events.keySet(), picture(pictures.firstKey()).has(ours.database, key));
+    checkEarlier(events.keySet(), clusterState(pictures.firstKey()).has(ours.database, key));
     for (long revision : revisionsBehindAnother()) {
       String before = before(revision).texts(ours.database).get(key);
-      String after = picture(revision).texts(ours.database).get(key);
+      String after = clusterState(revision).texts(ours.database).get(key);
       if (!Objects.equals(before, after)) {
         assertThat(events).as(before + " became " + after).containsKey(revision);
       }
@@ -240,11 +242,11 @@ class PastModelTest {
                 .isEqualTo(pictureSince(revision).field(ours.database, key, field));
           }
         });
-    String earliest = picture(pictures.firstKey()).field(ours.database, key, field);
+    String earliest = clusterState(pictures.firstKey()).field(ours.database, key, field);
     checkEarlier(events.keySet(), !earliest.startsWith("nil"));
     for (long revision : revisionsBehindAnother()) {
       String before = before(revision).field(ours.database, key, field);
-      String after = picture(revision).field(ours.database, key, field);
+      String after = clusterState(revision).field(ours.database, key, field);
       if (!before.equals(after)) {
         assertThat(events).as(before + " became " + after).containsKey(revision);
       }
@@ -302,14 +304,14 @@ class PastModelTest {
   private Map<String, String> shown(Moment moment) {
     Map<String, String> shown = new HashMap<>();
     moment
-        .picture
+        .clusterState
         .texts(ours.database)
         .forEach((key, text) -> shown.put(TreeSink.quoted(bytes(key)), text));
     return shown;
   }
 
   private boolean wasWritten(String quotedKey, Moment first, Moment second) {
-    for (String key : second.picture.texts(ours.database).keySet()) {
+    for (String key : second.clusterState.texts(ours.database).keySet()) {
       if (TreeSink.quoted(bytes(key)).equals(quotedKey)) {
         return events(key).keySet().stream()
             .anyMatch(each -> each > first.revision && each <= second.revision);
@@ -321,7 +323,7 @@ class PastModelTest {
   private void rewind(String key, Moment moment) {
     List<?> reply = list(call("REWIND", key, "TO", moment.text));
 
-    String outcome = moment.picture.rewind(key);
+    String outcome = moment.clusterState.rewind(key);
     assertThat(list(reply.get(0)).get(1)).isEqualTo("\"" + outcome + "\"");
     assertSame();
   }
@@ -344,9 +346,9 @@ class PastModelTest {
       cursor = part.get(1).toString().replace("\"", "");
     } while (!cursor.equals("0"));
 
-    List<String> keys = new ArrayList<>(moment.picture.texts(ours.database).keySet());
+    List<String> keys = new ArrayList<>(moment.clusterState.texts(ours.database).keySet());
     keys.addAll(model.keys(ours.database).keySet());
-    keys.forEach(moment.picture::rewind);
+    keys.forEach(moment.clusterState::rewind);
     assertSame();
   }
 

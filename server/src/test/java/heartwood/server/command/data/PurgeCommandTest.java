@@ -3,9 +3,9 @@ package heartwood.server.command.data;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.AclCategory;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.spec.AclCategory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

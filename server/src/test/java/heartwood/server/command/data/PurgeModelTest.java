@@ -60,7 +60,7 @@ class PurgeModelTest {
     removing.raiseHorizon(horizon);
     for (int i = 0; i < COMMANDS; i++) {
       write();
-      pictures.put(any.revision, picture());
+      pictures.put(any.revision, clusterState());
       check();
       if (random.nextInt(3) == 0) {
         endEntry();
@@ -164,13 +164,13 @@ class PurgeModelTest {
     }
   }
 
-  private Map<String, String> picture() {
-    Map<String, String> picture = new HashMap<>();
+  private Map<String, String> clusterState() {
+    Map<String, String> clusterState = new HashMap<>();
     for (int i = 0; i < 6; i++) {
       String key = "k" + i;
-      picture.put(key, tell(key, command -> any.call(CommandLine.parse(command)).toString()));
+      clusterState.put(key, tell(key, command -> any.call(CommandLine.parse(command)).toString()));
     }
-    return picture;
+    return clusterState;
   }
 
   private interface Asked {
@@ -202,7 +202,7 @@ class PurgeModelTest {
   private void endEntry() {
     nodes.forEach(DataServer::endEntry);
     requireSameState();
-    pictures.put(any.revision, picture());
+    pictures.put(any.revision, clusterState());
     nodes.forEach(node -> node.stampMillis += 3);
     switch (random.nextInt(4)) {
       case 0 -> removing.checkpoint();

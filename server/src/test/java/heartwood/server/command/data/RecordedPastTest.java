@@ -70,7 +70,7 @@ class RecordedPastTest {
     RandomSortedSetCommands sortedSets = new RandomSortedSetCommands(commands);
     RandomStreamCommands streams = new RandomStreamCommands(commands);
     RandomSorts sorts = new RandomSorts(seed);
-    RandomPlaces places = new RandomPlaces(seed);
+    RandomGeoCommands places = new RandomGeoCommands(seed);
     RandomHyperLogLogs logs = new RandomHyperLogLogs(seed);
     store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {

@@ -7,7 +7,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.HistorySettingsText;
-import heartwood.server.command.KeyPositions;
+import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Pins;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package heartwood.server.command.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class AtMetadataTest {
 
   AtMetadataTest() throws ConfigException {
     node = new FakeNode();
-    client = node.connect(Personality.REDIRECT);
+    client = node.connect(PortKind.REDIRECT);
   }
 
   private String call(String command) {

@@ -3,15 +3,15 @@ package heartwood.server.command.node;
 import static heartwood.server.command.node.ConnectionCommandsTest.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.OutputLimits.ClientClass;
 import org.junit.jupiter.api.Test;
 
 class ClientCommandsTest {
   private final FakeNode node = new FakeNode();
-  private final FakeConnection first = node.connect(Personality.REDIRECT);
-  private final FakeConnection second = node.connect(Personality.PROXY);
+  private final FakeConnection first = node.connect(PortKind.REDIRECT);
+  private final FakeConnection second = node.connect(PortKind.PROXY);
 
   ClientCommandsTest() throws ConfigException {}
 

@@ -3,7 +3,7 @@ package heartwood.server.command.node;
 import static heartwood.server.command.node.ConnectionCommandsTest.lines;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterMember.Health;
@@ -17,7 +17,7 @@ class ClusterCommandsTest {
   private static final String ID3 = FakeNode.THIRD;
 
   private final FakeNode node = new FakeNode();
-  private final FakeConnection client = node.connect(Personality.REDIRECT);
+  private final FakeConnection client = node.connect(PortKind.REDIRECT);
 
   ClusterCommandsTest() throws ConfigException {}
 
@@ -165,7 +165,7 @@ class ClusterCommandsTest {
 
   @Test
   void aProxyKnowsNoCluster() {
-    FakeConnection proxy = node.connect(Personality.PROXY);
+    FakeConnection proxy = node.connect(PortKind.PROXY);
     for (String line : List.of("CLUSTER SLOTS", "CLUSTER HELP", "READONLY", "ASKING")) {
       assertThat(node.send(proxy, line))
           .isEqualTo("-ERR This instance has cluster support disabled\r\n");

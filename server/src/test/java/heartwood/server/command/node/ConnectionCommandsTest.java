@@ -3,7 +3,7 @@ package heartwood.server.command.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.Directives;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class ConnectionCommandsTest {
   @Test
   void helloAnswersInTheProtocolThatItAsksFor() throws Exception {
     FakeNode node = new FakeNode();
-    FakeConnection client = node.connect(Personality.REDIRECT);
+    FakeConnection client = node.connect(PortKind.REDIRECT);
 
     assertThat(node.send(client, "HELLO"))
         .isEqualTo(
@@ -32,16 +32,16 @@ class ConnectionCommandsTest {
     FakeNode node = new FakeNode();
     node.topology = FakeNode.topology(FakeNode.FIRST, FakeNode.SECOND);
 
-    assertThat(node.send(node.connect(Personality.REDIRECT), "HELLO"))
+    assertThat(node.send(node.connect(PortKind.REDIRECT), "HELLO"))
         .contains(lines("$7 cluster $4 role $7 replica"));
-    assertThat(node.send(node.connect(Personality.PROXY), "HELLO"))
+    assertThat(node.send(node.connect(PortKind.PROXY), "HELLO"))
         .contains(lines("$10 standalone $4 role $6 master"));
   }
 
   @Test
   void aRefusedHelloChangesNothing() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
-    FakeConnection client = node.connect(Personality.PROXY);
+    FakeConnection client = node.connect(PortKind.PROXY);
 
     assertThat(node.send(client, "HELLO 3 SETNAME me"))
         .startsWith("-NOAUTH HELLO must be called with the client already authenticated");
@@ -56,7 +56,7 @@ class ConnectionCommandsTest {
   @Test
   void helloCanLogIn() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
-    FakeConnection client = node.connect(Personality.PROXY);
+    FakeConnection client = node.connect(PortKind.PROXY);
 
     assertThat(node.send(client, "HELLO 3 AUTH default secret")).startsWith("%7");
     assertThat(node.send(client, "PING")).isEqualTo("+PONG\r\n");
@@ -66,8 +66,8 @@ class ConnectionCommandsTest {
   void selectIsAllowedInBothPersonalities() throws Exception {
     FakeNode node = new FakeNode();
     int last = node.config.get(Directives.DATABASES) - 1; // What clients are told.
-    for (Personality personality : List.of(Personality.REDIRECT, Personality.PROXY)) {
-      FakeConnection client = node.connect(personality);
+    for (PortKind portKind : List.of(PortKind.REDIRECT, PortKind.PROXY)) {
+      FakeConnection client = node.connect(portKind);
 
       assertThat(node.send(client, "SELECT " + last)).isEqualTo("+OK\r\n");
       assertThat(node.send(client, "SELECT " + (last + 1)))
@@ -79,7 +79,7 @@ class ConnectionCommandsTest {
   @Test
   void quitSaysOkAndCloses() throws Exception {
     FakeNode node = new FakeNode();
-    FakeConnection client = node.connect(Personality.REDIRECT);
+    FakeConnection client = node.connect(PortKind.REDIRECT);
 
     assertThat(node.send(client, "QUIT")).isEqualTo("+OK\r\n");
     assertThat(client.closesAfterReply).isTrue();
@@ -88,7 +88,7 @@ class ConnectionCommandsTest {
   @Test
   void resetForgetsAllButTheLibrary() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
-    FakeConnection client = node.connect(Personality.REDIRECT);
+    FakeConnection client = node.connect(PortKind.REDIRECT);
     node.send(client, "HELLO 3 AUTH default secret SETNAME me");
     node.send(client, "SELECT 2");
     node.send(client, "READONLY");
@@ -108,18 +108,18 @@ class ConnectionCommandsTest {
   @Test
   void aPasswordSetWhileRunningIsAskedOfNewConnections() throws Exception {
     FakeNode node = new FakeNode();
-    FakeConnection old = node.connect(Personality.REDIRECT);
+    FakeConnection old = node.connect(PortKind.REDIRECT);
 
     assertThat(node.send(old, "CONFIG SET requirepass secret")).isEqualTo("+OK\r\n");
 
     assertThat(node.send(old, "PING")).isEqualTo("+PONG\r\n");
-    assertThat(node.send(node.connect(Personality.REDIRECT), "PING")).startsWith("-NOAUTH");
+    assertThat(node.send(node.connect(PortKind.REDIRECT), "PING")).startsWith("-NOAUTH");
   }
 
   @Test
   void arityIsCheckedBeforeThePasswordAndThePasswordBeforeThePersonality() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
-    FakeConnection client = node.connect(Personality.PROXY);
+    FakeConnection client = node.connect(PortKind.PROXY);
 
     assertThat(node.send(client, "READONLY x")).startsWith("-ERR wrong number");
     assertThat(node.send(client, "READONLY")).startsWith("-NOAUTH");
@@ -132,7 +132,7 @@ class ConnectionCommandsTest {
   void sentinelIsUnknown() throws Exception {
     FakeNode node = new FakeNode();
 
-    assertThat(node.send(node.connect(Personality.PROXY), "SENTINEL MASTERS"))
+    assertThat(node.send(node.connect(PortKind.PROXY), "SENTINEL MASTERS"))
         .isEqualTo("-ERR unknown command 'SENTINEL', with args beginning with: 'MASTERS' \r\n");
   }
 

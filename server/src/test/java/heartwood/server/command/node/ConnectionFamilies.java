@@ -13,7 +13,7 @@ public final class ConnectionFamilies {
 
   public static void register(CommandTable table) {
     try {
-      NodePorts ports = new FakeNode("--requirepass", PASSWORD).ports;
+      NodeServices ports = new FakeNode("--requirepass", PASSWORD).ports;
       new ConnectionCommands(ports).register(table);
       new ClientCommands(ports).register(table);
       WaitCommand.register(table);

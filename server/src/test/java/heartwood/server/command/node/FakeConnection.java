@@ -3,14 +3,14 @@ package heartwood.server.command.node;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.OutputLimits.ClientClass;
 import org.jspecify.annotations.Nullable;
 
 /** A connection without a socket. */
 public final class FakeConnection implements Connection {
   private final long id;
-  private final Personality personality;
+  private final PortKind portKind;
   private final ClientState state;
   @Nullable CommandSpec lastCommand;
   ClientClass clientClass = ClientClass.NORMAL;
@@ -21,9 +21,9 @@ public final class FakeConnection implements Connection {
   boolean closesAfterReply;
   boolean isClosed;
 
-  public FakeConnection(long id, Personality personality, boolean isAuthenticated) {
+  public FakeConnection(long id, PortKind portKind, boolean isAuthenticated) {
     this.id = id;
-    this.personality = personality;
+    this.portKind = portKind;
     this.state = new ClientState(isAuthenticated);
   }
 
@@ -43,8 +43,8 @@ public final class FakeConnection implements Connection {
   }
 
   @Override
-  public Personality personality() {
-    return personality;
+  public PortKind portKind() {
+    return portKind;
   }
 
   @Override

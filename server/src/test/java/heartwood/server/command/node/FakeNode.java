@@ -7,7 +7,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.command.RespText;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.data.DataCommands;
@@ -19,7 +19,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeStatistics;
@@ -53,7 +53,7 @@ public final class FakeNode
   public final LiveConfig config;
   final SlowLog slowLog;
   public final CommandTable table = new CommandTable();
-  final NodePorts ports;
+  final NodeServices ports;
   private final CommandTable sentinelTable = CommandTable.ofSentinel();
   final List<Connection> connections = new ArrayList<>();
   final Map<String, Long> errors = new TreeMap<>(Map.of("ERR", 4L));
@@ -72,11 +72,11 @@ public final class FakeNode
     NodeIdentity identity =
         new NodeIdentity(FIRST, SHARD, "c".repeat(40), "0.1.0", NOW_MILLIS - 90_000_000);
     DataCommands.register(table);
-    ports = new NodePorts(identity, this, this, this, config, slowLog, this, clock);
-    PubSubCommands.register(table, new Hub(MAX_LISTENER_BYTES));
+    ports = new NodeServices(identity, this, this, this, config, slowLog, this, clock);
+    PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     NodeCommands.register(table, ports);
-    PubSubCommands.registerSubscribing(sentinelTable, new Hub());
+    PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());
     NodeCommands.registerAtSentinel(sentinelTable, ports, this);
   }
 
@@ -108,9 +108,9 @@ public final class FakeNode
         NOW_MILLIS);
   }
 
-  public FakeConnection connect(Personality personality) {
+  public FakeConnection connect(PortKind portKind) {
     boolean isOpen = config.current().text(Directives.REQUIREPASS).isEmpty();
-    FakeConnection connection = new FakeConnection(connections.size() + 1, personality, isOpen);
+    FakeConnection connection = new FakeConnection(connections.size() + 1, portKind, isOpen);
     connection.createdMillis = NOW_MILLIS - 5000;
     connections.add(connection);
     return connection;
@@ -123,7 +123,7 @@ public final class FakeNode
 
   public String send(FakeConnection connection, String... words) {
     Arguments args = Arguments.of(words);
-    boolean isAtSentinel = connection.personality() == Personality.SENTINEL;
+    boolean isAtSentinel = connection.portKind() == PortKind.SENTINEL;
     CommandTable commands = isAtSentinel ? sentinelTable : table;
     CommandSpec command = commands.lookup(args);
     RespText reply = new RespText(connection.state()::version);

@@ -2,7 +2,7 @@ package heartwood.server.command.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +12,8 @@ class ListenerLimitsTest {
   private static final String LONG = "n".repeat(FakeNode.MAX_LISTENER_BYTES / 2);
 
   private final FakeNode node = new FakeNode();
-  private final FakeConnection first = node.connect(Personality.PROXY);
-  private final FakeConnection second = node.connect(Personality.PROXY);
+  private final FakeConnection first = node.connect(PortKind.PROXY);
+  private final FakeConnection second = node.connect(PortKind.PROXY);
 
   ListenerLimitsTest() throws ConfigException {}
 

@@ -2,7 +2,7 @@ package heartwood.server.command.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +13,7 @@ class SentinelCommandsTest {
   @BeforeEach
   void connect() throws Exception {
     node = new FakeNode();
-    client = node.connect(Personality.SENTINEL);
+    client = node.connect(PortKind.SENTINEL);
     client.localAddress = "127.0.0.1:26379";
   }
 
@@ -88,7 +88,7 @@ class SentinelCommandsTest {
 
   @Test
   void theReplicaPortSaysSlaveEvenOnTheLeader() {
-    FakeConnection reader = node.connect(Personality.REPLICA);
+    FakeConnection reader = node.connect(PortKind.REPLICA);
 
     assertThat(node.send(reader, "ROLE"))
         .startsWith(lines("*5 $5 slave $9 127.0.0.1 :7101 $9 connected"));
@@ -128,7 +128,7 @@ class SentinelCommandsTest {
   @Test
   void thePasswordIsAskedForHereToo() throws Exception {
     FakeNode guarded = new FakeNode("--requirepass", "secret", "--sentinel-master-name", "orders");
-    FakeConnection stranger = guarded.connect(Personality.SENTINEL);
+    FakeConnection stranger = guarded.connect(PortKind.SENTINEL);
 
     assertThat(guarded.send(stranger, "SENTINEL MASTERS")).startsWith("-NOAUTH");
     assertThat(guarded.send(stranger, "AUTH secret")).isEqualTo("+OK\r\n");

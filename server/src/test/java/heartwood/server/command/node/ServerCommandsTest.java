@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.Personality;
+import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class ServerCommandsTest {
   private final FakeNode node = new FakeNode();
-  private final FakeConnection client = node.connect(Personality.REDIRECT);
-  private final FakeConnection proxy = node.connect(Personality.PROXY);
+  private final FakeConnection client = node.connect(PortKind.REDIRECT);
+  private final FakeConnection proxy = node.connect(PortKind.PROXY);
 
   ServerCommandsTest() throws ConfigException {}
 

@@ -11,7 +11,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.KeyspaceEvent.Published;
-import heartwood.server.pubsub.Hub;
+import heartwood.server.pubsub.SubscriberRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ class PublishInsideTest {
   private static final CommandTable TABLE = new CommandTable();
 
   static {
-    PubSubCommands.register(TABLE, new Hub());
+    PubSubCommands.register(TABLE, new SubscriberRegistry());
   }
 
   private final DataServer server = new DataServer();

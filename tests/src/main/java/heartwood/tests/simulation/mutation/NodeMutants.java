@@ -11,7 +11,7 @@ import java.util.List;
 final class NodeMutants {
   private static final String SERVER = "server/src/main/java/heartwood/server/";
   private static final String STATE = SERVER + "replication/ReplicatedKeyspace.java";
-  private static final String PRESENT = SERVER + "replication/PresentState.java";
+  private static final String PRESENT = SERVER + "replication/CurrentState.java";
   private static final String BATCH_READS = SERVER + "replication/BatchReads.java";
   private static final String BLOCKED = SERVER + "dispatch/BlockedClients.java";
   private static final String WRITE_PATH = SERVER + "dispatch/WritePath.java";

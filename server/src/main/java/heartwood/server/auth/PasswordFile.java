@@ -1,0 +1,83 @@
+package heartwood.server.auth;
+
+import heartwood.server.config.ConfigFile;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.storage.Directories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file {@code PASSWORD} in a node's directory, with the last change of the password. Only its
+ * owner may read it. Confined to one thread at a time.
+ *
+ * <pre>
+ *   number millis node
+ *   requirepass of that change: sha256:… or an empty line
+ *   requirepass of the configuration when this was written, in the same form
+ * </pre>
+ */
+final class PasswordFile {
+  /**
+   * @param configured the configuration's password at that time. If it is different now, the
+   *     configuration was edited since
+   */
+  record Content(PasswordChange change, String configured) {}
+
+  private final Path directory;
+
+  PasswordFile(Path directory) {
+    this.directory = directory;
+  }
+
+  /**
+   * Reads the last change. Returns null if the password was never changed while the cluster was
+   * running.
+   */
+  @Nullable Content read() {
+    Path file = file();
+    if (!Files.exists(file)) {
+      return null;
+    }
+    try {
+      List<String> lines = Files.readAllLines(file);
+      String[] head = lines.get(0).split(" ", -1);
+      return new Content(
+          new PasswordChange(
+              Long.parseLong(head[0]),
+              Long.parseLong(head[1]),
+              Integer.parseInt(head[2]),
+              lines.get(1)),
+          lines.get(2));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
+      // A damaged file must not open the node to clients without a password.
+      throw new UnusableDirectoryException(
+          file
+              + " is damaged: remove it, and the node starts with the requirepass of its configuration"
+              + " until the other nodes tell it the cluster's",
+          e);
+    }
+  }
+
+  /** Writes the file. It is durable on return. */
+  void write(Content content) throws IOException {
+    PasswordChange change = content.change();
+    ConfigFile.replace(
+        file(),
+        List.of(
+            change.number() + " " + change.millis() + " " + change.node(),
+            change.requirepass(),
+            content.configured()));
+    Directories.sync(directory);
+  }
+
+  private Path file() {
+    return directory.resolve("PASSWORD");
+  }
+}

@@ -1,0 +1,56 @@
+package heartwood.server.command;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+
+/** Formats and checks short texts as Redis does. Stateless. */
+public final class RedisText {
+  private static final long KILO = 1024;
+  private static final int MAX_PATTERN_BYTES = 16 * 1024;
+
+  private RedisText() {}
+
+  public static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /**
+   * Refuses long patterns in the arguments starting at {@code from}. The event loop matches them
+   * with short names, so a long pattern would only waste its time.
+   */
+  public static void requireShortPatterns(Arguments args, int from) {
+    long bytes = 0;
+    for (int i = from; i < args.count(); i++) {
+      bytes += args.length(i) + 1L;
+    }
+    if (bytes > MAX_PATTERN_BYTES) {
+      throw new CommandException(
+          "ERR patterns: " + bytes + " bytes (expected: <= " + MAX_PATTERN_BYTES + ")");
+    }
+  }
+
+  /** Bytes in a readable form: 1.50M. */
+  public static String human(long bytes) {
+    if (bytes < KILO) {
+      return bytes + "B";
+    }
+    String units = "KMGTPE";
+    double value = (double) bytes / KILO;
+    int unit = 0;
+    while (value >= KILO) {
+      value /= KILO;
+      unit++;
+    }
+    return fixed(value) + units.charAt(unit);
+  }
+
+  /** A number with two decimals and a point, in every locale. */
+  public static String fixed(double value) {
+    return String.format(Locale.ROOT, "%.2f", value);
+  }
+
+  /** Whether Redis accepts the text as a name: printable ASCII without spaces. */
+  public static boolean isName(String text) {
+    return text.chars().allMatch(letter -> letter >= '!' && letter <= '~');
+  }
+}

@@ -1,0 +1,26 @@
+package heartwood.server.command;
+
+/**
+ * Says what created a revision. The store keeps this number for HISTORY: the command's id, or one
+ * of the numbers below if it was not a command. Command ids are below {@link #FIRST_RESERVED}.
+ * Stateless.
+ */
+public final class RevisionCauses {
+  static final int FIRST_RESERVED = 65_000;
+
+  /** Expired keys and fields were removed. */
+  public static final int EXPIRED = 65_001;
+
+  private static final int UNKNOWN = 0;
+
+  private RevisionCauses() {}
+
+  /** The name of a command or of another operation. */
+  public static String name(int operation, CommandTable table) {
+    if (operation == EXPIRED) {
+      return "expired";
+    }
+    CommandSpec command = operation == UNKNOWN ? null : table.byId(operation);
+    return command == null ? "unknown" : command.name();
+  }
+}

@@ -1,0 +1,40 @@
+package heartwood.server.command.data.common;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
+
+/**
+ * How many members HRANDFIELD, SRANDMEMBER and ZRANDMEMBER draw: {@code count [option]}. Immutable.
+ *
+ * @param count not negative
+ * @param mayRepeat whether the count was negative, so that a member may come several times
+ * @param hasOption whether the reply has the values or scores too
+ */
+public record RandomDraw(long count, boolean mayRepeat, boolean hasOption) {
+  /** Limits the reply of a negative count. Redis has no limit. */
+  private static final long MAX_REPEATED = 1 << 20;
+
+  private static final int COUNT = 2;
+
+  public static RandomDraw parse(Arguments args, String option) {
+    long count = Numbers.requireLong(args, COUNT);
+    if (count == Long.MIN_VALUE) {
+      throw new CommandException(Errors.NOT_A_COUNT);
+    }
+    boolean hasOption = args.count() == COUNT + 2 && args.is(COUNT + 1, option);
+    if (args.count() > COUNT + 1 && !hasOption) {
+      throw Errors.syntax();
+    }
+    if (count < -MAX_REPEATED) {
+      throw new CommandException(Errors.OUT_OF_RANGE);
+    }
+    return new RandomDraw(Math.abs(count), count < 0, hasOption);
+  }
+
+  /** The number of members to draw from a collection of the given size. */
+  public long outOf(long size) {
+    return mayRepeat && size > 0 ? count : Math.min(count, size);
+  }
+}

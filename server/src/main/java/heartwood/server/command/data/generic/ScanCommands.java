@@ -1,0 +1,97 @@
+package heartwood.server.command.data.generic;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.ScanOptions;
+import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Slots;
+
+/** Commands that walk over the keys of a database. */
+public final class ScanCommands {
+  private ScanCommands() {}
+
+  public static void register(CommandTable table) {
+    table.read("keys", ScanCommands::keys);
+    table.read("scan", ScanCommands::scan);
+    table.read("randomkey", ScanCommands::randomkey);
+    table.read("cluster|countkeysinslot", ScanCommands::countkeysinslot);
+    table.read("cluster|getkeysinslot", ScanCommands::getkeysinslot);
+  }
+
+  /** KEYS pattern: replies with all keys that match. */
+  private static void keys(Arguments args, Keyspace keyspace, ReplySink reply) {
+    GlobPattern pattern = new GlobPattern(args.bytes(1));
+    FoundKeys found = new FoundKeys(keyspace);
+    keyspace
+        .scan()
+        .all(
+            (key, type) -> {
+              if (pattern.matches(key, keyspace.budget())) {
+                found.add(key);
+              }
+            });
+    found.reply(reply);
+  }
+
+  /** SCAN cursor [MATCH pattern] [COUNT n] [TYPE type]: replies with the next cursor and keys. */
+  private static void scan(Arguments args, Keyspace keyspace, ReplySink reply) {
+    long cursor = ScanOptions.requireCursor(args, 1);
+    ScanOptions options = ScanOptions.ofScan(args);
+    String wanted = options.type();
+    FoundKeys found = new FoundKeys(keyspace);
+    long next =
+        keyspace
+            .scan()
+            .page(
+                cursor,
+                options.count(),
+                (key, type) -> {
+                  if ((wanted == null || wanted.equals(type.redisName()))
+                      && options.matches(key, keyspace.budget())) {
+                    found.add(key);
+                  }
+                });
+    reply.array(2);
+    reply.bulk(Long.toUnsignedString(next));
+    found.reply(reply);
+  }
+
+  /** RANDOMKEY: replies with a random key, or null if there is none. */
+  private static void randomkey(Arguments args, Keyspace keyspace, ReplySink reply) {
+    byte[] key = keyspace.scan().random();
+    if (key == null) {
+      reply.nullBulk();
+    } else {
+      reply.bulk(key);
+    }
+  }
+
+  /** CLUSTER COUNTKEYSINSLOT slot. */
+  private static void countkeysinslot(Arguments args, Keyspace keyspace, ReplySink reply) {
+    int slot = requireSlot(Numbers.requireLong(args, 2));
+    reply.integer(keyspace.scan().slot(slot, Long.MAX_VALUE, (key, type) -> {}));
+  }
+
+  /** CLUSTER GETKEYSINSLOT slot count. */
+  private static void getkeysinslot(Arguments args, Keyspace keyspace, ReplySink reply) {
+    long slot = Numbers.requireLong(args, 2);
+    long limit = Numbers.requireLong(args, 3);
+    if (slot < 0 || slot >= Slots.COUNT || limit < 0) {
+      throw new CommandException("ERR Invalid slot or number of keys");
+    }
+    FoundKeys found = new FoundKeys(keyspace);
+    keyspace.scan().slot((int) slot, limit, (key, type) -> found.add(key));
+    found.reply(reply);
+  }
+
+  private static int requireSlot(long slot) {
+    if (slot < 0 || slot >= Slots.COUNT) {
+      throw new CommandException("ERR Invalid slot");
+    }
+    return (int) slot;
+  }
+}

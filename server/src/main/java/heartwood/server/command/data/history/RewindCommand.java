@@ -1,0 +1,318 @@
+package heartwood.server.command.data.history;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Numbers;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.HistoryEvent;
+import heartwood.server.keyspace.KeyDiff;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyHistory;
+import heartwood.server.keyspace.KeyRewinder;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.RewindJob;
+import heartwood.server.keyspace.RewindJob.Plan;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * REWIND: restores keys to old values, as a new revision. The word TO decides between its forms:
+ * MATCH is not a key if TO follows the pattern after it, and DB is not a key if TO follows it.
+ */
+public final class RewindCommand {
+  /** A page ends once it has this many rows to copy. */
+  private static final long MAX_PAGE_ROWS = 10_000;
+
+  /** A page also ends once its keys, without their elements, take this part of the budget. */
+  private static final int PAGES_IN_BUDGET = 4;
+
+  /** The most rows that one revision writes for several named keys. */
+  private static final long MAX_ROWS_OF_KEYS = 100_000;
+
+  private static final int CHUNK_BYTES = 4096;
+  private static final int MAX_VERSIONS_BACK = 1000;
+  private static final String TOO_MANY_VERSIONS =
+      "ERR more than " + KeyHistory.MAX_VERSIONS + " versions to read: ";
+
+  private RewindCommand() {}
+
+  public static void register(CommandTable table) {
+    table.write("rewind", RewindCommand::rewind);
+    RewindSlices.register(table);
+  }
+
+  /** Rewinds in one revision, as leaders log it before cluster version 3. */
+  private static void rewind(Arguments args, Keyspace keyspace, ReplySink reply) {
+    Plan plan = plan(args, keyspace, false);
+    KeyRewinder rewinding = new KeyRewinder(keyspace, plan.isDryRun());
+    List<KeyRewinder.Result> results = new ArrayList<>();
+    for (int i = 0; i < plan.keys().size(); i++) {
+      results.add(rewinding.rewind(plan.keys().get(i), plan.moments().get(i)));
+    }
+    reply(results, plan.keys()::get, plan.cursor(), keyspace, reply);
+  }
+
+  /**
+   * Finds the keys that a command rewinds and their moments, and checks that each old value can be
+   * read. Writes nothing.
+   *
+   * @param isSliced whether a {@link RewindJob} copies the elements
+   */
+  static Plan plan(Arguments args, Keyspace keyspace, boolean isSliced) {
+    if (args.count() >= 5 && args.is(1, "match") && args.is(3, "to")) {
+      return planMatching(args, keyspace);
+    } else if (args.is(1, "db") && args.is(2, "to")) {
+      return planDatabase(args, keyspace);
+    }
+    return planKeys(args, keyspace, isSliced);
+  }
+
+  /**
+   * For named keys, replies for each key with its name, the result, and the revision that wrote the
+   * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
+   * 0, and its own revision, which the next call must confirm.
+   */
+  static void reply(
+      List<KeyRewinder.Result> results,
+      IntFunction<byte[]> keys,
+      long cursor,
+      Keyspace keyspace,
+      ReplySink reply) {
+    if (cursor != RewindJob.NONE) {
+      reply.array(3);
+      reply.integer(results.stream().filter(RewindCommand::isRewound).count());
+      reply.bulk(Long.toString(cursor));
+      reply.integer(keyspace.context().revision());
+      return;
+    }
+    reply.array(results.size());
+    for (int i = 0; i < results.size(); i++) {
+      reply.array(3);
+      reply.bulk(keys.apply(i));
+      reply.bulk(results.get(i).outcome().name().toLowerCase(Locale.ROOT));
+      reply.integer(results.get(i).origin());
+    }
+  }
+
+  private static boolean isRewound(KeyRewinder.Result result) {
+    return result.outcome() == KeyRewinder.Outcome.RESTORED
+        || result.outcome() == KeyRewinder.Outcome.DELETED;
+  }
+
+  /** REWIND key [key ...] TO time [DRYRUN]. TO ~n goes back n versions of each key. */
+  private static Plan planKeys(Arguments args, Keyspace keyspace, boolean isSliced) {
+    int last = args.count() - 1;
+    boolean isDryRun = args.is(last, "dryrun");
+    int time = isDryRun ? last - 1 : last;
+    int keyCount = time - 2;
+    if (keyCount < 1 || !args.is(time - 1, "to")) {
+      throw Errors.syntax();
+    }
+    List<Keyspace> moments = moments(args, time, keyCount, keyspace);
+    List<byte[]> keys = new ArrayList<>();
+    long rows = 0;
+    for (int i = 0; i < keyCount; i++) {
+      keys.add(args.bytes(1 + i));
+      KeyEntry was = moments.get(i).find(keys.get(i));
+      rows += isSliced ? 1 : rowsOf(was);
+    }
+    if (keyCount > 1 && rows > MAX_ROWS_OF_KEYS) {
+      throw new CommandException(
+          "ERR these keys have over " + MAX_ROWS_OF_KEYS + " elements: name fewer keys");
+    }
+    return new Plan(keys, moments, isDryRun, RewindJob.NONE, RewindJob.NONE);
+  }
+
+  /** The number of rows to copy for a key. */
+  private static long rowsOf(KeyEntry entry) {
+    boolean isString = entry.type() == KeyType.STRING;
+    return 1 + (isString ? entry.size() / CHUNK_BYTES : entry.size());
+  }
+
+  /** Finds the moment for each key. This happens for all keys before the first is written. */
+  private static List<Keyspace> moments(Arguments args, int time, int keyCount, Keyspace keyspace) {
+    List<Keyspace> moments = new ArrayList<>();
+    boolean isVersion = args.length(time) > 0 && args.byteAt(time, 0) == '~';
+    if (isVersion) {
+      long versionsBack = requireVersionsBack(args, time);
+      if (versionsBack * keyCount > KeyHistory.MAX_VERSIONS) {
+        throw new CommandException(TOO_MANY_VERSIONS + "name fewer keys");
+      }
+      for (int i = 0; i < keyCount; i++) {
+        moments.add(versionBack(keyspace, args.bytes(1 + i), versionsBack));
+      }
+      return moments;
+    }
+    Timeline.Point point = new Moments(keyspace).find(args, time);
+    Keyspace then = keyspace.at(point.revision(), point.stampMillis());
+    for (int i = 0; i < keyCount; i++) {
+      moments.add(then);
+    }
+    return moments;
+  }
+
+  private static long requireVersionsBack(Arguments args, int argument) {
+    String text = args.text(argument);
+    long versionsBack =
+        Numbers.requireLong(RedisText.ascii(text.substring(1)), Errors.NOT_AN_INTEGER);
+    if (versionsBack < 1 || versionsBack > MAX_VERSIONS_BACK) {
+      throw new CommandException("ERR '" + text + "' must be between ~1 and ~" + MAX_VERSIONS_BACK);
+    }
+    return versionsBack;
+  }
+
+  /** The moment before one of a key's last events. The stamp 0 hides no expired values. */
+  private static Keyspace versionBack(Keyspace keyspace, byte[] key, long versionsBack) {
+    List<HistoryEvent> events = new ArrayList<>();
+    KeyHistory history = new KeyHistory(keyspace, key);
+    long horizon = history.horizon();
+    boolean isWhole =
+        history.walk(
+            horizon,
+            keyspace.lastRevision(),
+            event -> {
+              events.add(event);
+              return events.size() < versionsBack;
+            });
+    if (!isWhole) {
+      throw new CommandException(TOO_MANY_VERSIONS + "give a revision or a time");
+    }
+    if (events.size() == versionsBack) {
+      return keyspace.at(events.get(events.size() - 1).revision() - 1, 0);
+    }
+    history.requireAskable(horizon - 1);
+    String name = new String(key, StandardCharsets.UTF_8);
+    if (horizon > 0) {
+      throw new CommandException(
+          "COMPACTED version ~" + versionsBack + " of '" + name + "' is no longer kept");
+    }
+    throw new CommandException("ERR '" + name + "' has no version ~" + versionsBack);
+  }
+
+  /** REWIND MATCH pattern TO time [CURSOR cursor] [COUNT n] [DRYRUN]. */
+  private static Plan planMatching(Arguments args, Keyspace keyspace) {
+    PageRequest request = new PageRequest(args, 4, keyspace);
+    request.options.pattern = new GlobPattern(args.bytes(2));
+    if (request.confirmed != null) {
+      throw Errors.syntax();
+    }
+    return request.plan(RewindJob.NONE);
+  }
+
+  /**
+   * REWIND DB TO time CONFIRM revision [CURSOR cursor] [COUNT n] [DRYRUN]: fails if the database
+   * has changed since the revision that the caller confirms.
+   */
+  private static Plan planDatabase(Arguments args, Keyspace keyspace) {
+    if (args.count() < 4) {
+      throw Errors.syntax();
+    }
+    PageRequest request = new PageRequest(args, 3, keyspace);
+    Moment.Revision confirmed = request.confirmed;
+    if (confirmed == null) {
+      throw new CommandException(
+          "ERR add CONFIRM and the last revision that you have seen, as TIMELINE NOW shows it");
+    }
+    requireUnchanged(keyspace, request.moments.find(confirmed).revision());
+    return request.plan(keyspace.lastRevision());
+  }
+
+  /** Throws if the selected database has changed after a revision. */
+  static void requireUnchanged(Keyspace keyspace, long seen) {
+    long changed = KeyDiff.firstChange(keyspace, seen);
+    if (changed == KeyDiff.UNKNOWN) {
+      throw new CommandException(
+          "ERR more than "
+              + KeyDiff.MAX_CHANGES
+              + " changes since @"
+              + seen
+              + ": confirm a later revision");
+    }
+    if (changed != 0) {
+      throw new CommandException(
+          "ERR the database has changed since @" + seen + ": in @" + changed);
+    }
+  }
+
+  /**
+   * Finds one page of the keys that differ from the moment. Keys of an earlier page may appear
+   * again. They are equal by then and do not count.
+   */
+  private static final class PageRequest {
+    private final Keyspace keyspace;
+    private final Moments moments;
+    private final Moment moment;
+    private final TimelineCommands.PageOptions options = new TimelineCommands.PageOptions();
+    private boolean isDryRun;
+    private Moment.@Nullable Revision confirmed;
+    private long pageRows;
+
+    /** What the revision that switches the page's keys writes, without their elements. */
+    private long pageBytes;
+
+    PageRequest(Arguments args, int time, Keyspace keyspace) {
+      this.keyspace = keyspace;
+      this.moments = new Moments(keyspace);
+      this.moment = Moment.parse(args.text(time));
+      options.count = TimelineCommands.MAX_COUNT;
+      for (int i = time + 1; i < args.count(); i++) {
+        if (args.is(i, "dryrun")) {
+          isDryRun = true;
+        } else if (args.is(i, "confirm") && i + 1 < args.count()) {
+          confirmed = revision(args, ++i);
+        } else {
+          i = options.take(args, i);
+          if (i == 0) {
+            throw Errors.syntax();
+          }
+        }
+      }
+      Moments.requireFixed(moment, options.cursor);
+    }
+
+    private static Moment.Revision revision(Arguments args, int argument) {
+      String text = args.text(argument);
+      String written = text.startsWith("@") ? text : "@" + text;
+      return (Moment.Revision) Moment.parse(written);
+    }
+
+    Plan plan(long confirmedRevision) {
+      Timeline.Point point = moments.find(moment);
+      Keyspace then = keyspace.at(point.revision(), point.stampMillis());
+      KeyDiff diff =
+          new KeyDiff(keyspace, then, point.revision(), keyspace, keyspace.lastRevision(), true);
+      TimelineCommands.requireCursor(diff, options.cursor);
+      List<byte[]> keys = new ArrayList<>();
+      RevisionMeter meter = keyspace.meter();
+      long maxBytes = meter.isOn() ? meter.budgetBytes() / PAGES_IN_BUDGET : Long.MAX_VALUE;
+      long next =
+          diff.page(
+              options.cursor,
+              options.count,
+              (key, change, type, revision, laterRevision) -> {
+                if (options.pattern.matches(key, keyspace.budget())) {
+                  keys.add(key);
+                  KeyEntry was = then.find(key);
+                  pageRows += rowsOf(was);
+                  pageBytes += KeyRewinder.keyBytes(was);
+                }
+                return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
+              });
+      return new Plan(
+          keys, Collections.nCopies(keys.size(), then), isDryRun, next, confirmedRevision);
+    }
+  }
+}

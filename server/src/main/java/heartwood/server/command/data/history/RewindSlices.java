@@ -1,0 +1,97 @@
+package heartwood.server.command.data.history;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.Write;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.DiscardException;
+import heartwood.server.command.Moment;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.Timeline;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.keyspace.BelowFloorException;
+import heartwood.server.keyspace.Jobs;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RewindJob;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Runs the internal commands of {@link SlicedRewind}. The slice that ends the job has the reply of
+ * REWIND. No client gets the reply of an earlier slice.
+ */
+final class RewindSlices {
+  private static final String UNFINISHED = "UNFINISHED";
+
+  private static final String TOO_MANY_JOBS =
+      "BUSY " + Jobs.MAX_JOBS + " large REWINDs are running, the command was not executed";
+
+  private static final String ABANDONED =
+      "ERR REWIND was abandoned because it made no progress, and changed nothing";
+
+  private RewindSlices() {}
+
+  static void register(CommandTable table) {
+    Set<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.DENYOOM);
+    int version = SlicedRewind.CLUSTER_VERSION;
+    table.internal(SlicedRewind.BEGIN, version, "rewind", flags, new Write(RewindSlices::begin));
+    table.internal(SlicedRewind.SLICE, version, "rewind", flags, new Write(RewindSlices::slice));
+  }
+
+  private static void begin(Arguments request, Keyspace keyspace, ReplySink reply) {
+    RewindJob.Plan plan = RewindCommand.plan(SlicedRewind.rewindOf(request), keyspace, true);
+    RewindJob job = RewindJob.begin(keyspace, plan, SlicedRewind.limitsOf(request));
+    if (job.advance()) {
+      finish(job, keyspace, reply);
+    } else if (Jobs.hasRoom(keyspace)) {
+      job.save();
+      reply.simpleString(UNFINISHED);
+    } else {
+      throw new DiscardException(TOO_MANY_JOBS);
+    }
+  }
+
+  private static void slice(Arguments request, Keyspace keyspace, ReplySink reply) {
+    RewindJob job = RewindJob.find(keyspace, SlicedRewind.jobOf(request));
+    if (job == null) {
+      throw new CommandException(ABANDONED);
+    }
+    boolean isReady;
+    try {
+      requireStillAllowed(job, keyspace);
+      isReady = job.advance();
+    } catch (CommandException e) {
+      abandon(job, e.reply(), reply);
+      return;
+    } catch (BelowFloorException e) {
+      abandon(job, Timeline.belowFloor(e), reply);
+      return;
+    }
+    if (isReady) {
+      finish(job, keyspace, reply);
+    } else {
+      job.save();
+      reply.simpleString(UNFINISHED);
+    }
+  }
+
+  /** Repeats the checks of the command. With history turned off, the horizon passes any pin. */
+  private static void requireStillAllowed(RewindJob job, Keyspace keyspace) {
+    new Moments(keyspace).find(new Moment.Revision(job.oldestRevision()));
+    if (job.confirmedRevision() != RewindJob.NONE) {
+      RewindCommand.requireUnchanged(keyspace, job.confirmedRevision());
+      job.confirm(keyspace.lastRevision());
+    }
+  }
+
+  private static void abandon(RewindJob job, String error, ReplySink reply) {
+    job.abandon();
+    reply.error(error);
+  }
+
+  private static void finish(RewindJob job, Keyspace keyspace, ReplySink reply) {
+    keyspace.beginInner(SlicedRewind.REWIND);
+    RewindCommand.reply(job.finish(), job::key, job.cursor(), keyspace, reply);
+  }
+}

@@ -1,0 +1,114 @@
+package heartwood.server.command.data.stream;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.StreamId;
+import heartwood.server.keyspace.StreamValue;
+
+/**
+ * The options of XADD and XTRIM: {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, and
+ * NOMKSTREAM. Immutable.
+ *
+ * @param isTrimming whether there is a threshold
+ * @param maxLength the maximum number of entries to keep
+ * @param minId the lowest id to keep
+ * @param limit how many entries to remove at most; 0: no limit
+ * @param end the argument after the options
+ */
+record TrimRequest(
+    boolean isTrimming,
+    long maxLength,
+    StreamId minId,
+    boolean isApproximate,
+    long limit,
+    boolean mayCreate,
+    int end) {
+
+  /** Redis removes at most a hundred blocks of {@code stream-node-max-entries} at a time. */
+  private static final long USUAL_LIMIT = 10_000;
+
+  private static final long NOT_GIVEN = -1;
+
+  static TrimRequest parse(Arguments args, boolean isAdding) {
+    long maxLength = Long.MAX_VALUE;
+    StreamId minId = StreamId.ZERO;
+    boolean isTrimming = false;
+    boolean isApproximate = false;
+    boolean mayCreate = true;
+    long limit = NOT_GIVEN;
+    int i = 2;
+    for (; i < args.count(); i++) {
+      boolean hasNext = i + 1 < args.count();
+      if (hasNext && (args.is(i, "maxlen") || args.is(i, "minid"))) {
+        if (isTrimming) {
+          throw new CommandException(
+              "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
+        }
+        boolean isLength = args.is(i, "maxlen");
+        i++;
+        if (i + 1 < args.count() && (args.is(i, "~") || args.is(i, "="))) {
+          isApproximate = args.is(i, "~");
+          i++;
+        }
+        if (isLength) {
+          maxLength = requirePositive(args, i, "MAXLEN");
+        } else {
+          minId = StreamIds.require(args, i);
+        }
+        isTrimming = true;
+      } else if (hasNext && args.is(i, "limit")) {
+        limit = requirePositive(args, ++i, "LIMIT");
+      } else if (isAdding && args.is(i, "nomkstream")) {
+        mayCreate = false;
+      } else if (isAdding) {
+        break;
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    requireConsistent(isAdding, isTrimming, isApproximate, limit);
+    return new TrimRequest(
+        isTrimming,
+        maxLength,
+        minId,
+        isApproximate,
+        limit == NOT_GIVEN ? USUAL_LIMIT : limit,
+        mayCreate,
+        i);
+  }
+
+  private static long requirePositive(Arguments args, int argument, String option) {
+    long value = Numbers.requireLong(args, argument);
+    if (value < 0) {
+      throw new CommandException("ERR The " + option + " argument must be >= 0.");
+    }
+    return value;
+  }
+
+  private static void requireConsistent(
+      boolean isAdding, boolean isTrimming, boolean isApproximate, long limit) {
+    if (limit > 0 && !isTrimming) {
+      throw new CommandException(
+          "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
+    }
+    if (!isAdding && !isTrimming) {
+      throw new CommandException("ERR syntax error, XTRIM must be called with a trimming strategy");
+    }
+    if (limit != NOT_GIVEN && !isApproximate) {
+      throw new CommandException(
+          "ERR syntax error, LIMIT cannot be used without the special ~ option");
+    }
+  }
+
+  /** Removes old entries and returns how many. */
+  long apply(StreamValue stream) {
+    if (!isTrimming) {
+      return 0;
+    }
+    return isApproximate
+        ? stream.trimBlocks(maxLength, minId, limit)
+        : stream.trim(maxLength, minId);
+  }
+}

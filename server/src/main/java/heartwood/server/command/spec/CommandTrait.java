@@ -1,0 +1,44 @@
+package heartwood.server.command.spec;
+
+/**
+ * How the node treats a command, where Redis has no flag for it. A command file lists the traits in
+ * lower case after {@code traits=}. COMMAND does not show them.
+ */
+public enum CommandTrait {
+  /**
+   * A write whose cost depends only on the size of the request, so it may run on the raft loop.
+   * Redis' "fast" flag does not guarantee that: LPOP has it, yet may remove millions of elements.
+   */
+  QUICK,
+  /** A write whose reply may be as large as a value. */
+  RETURNS_DATA,
+  /** A write that Redis shows without the flag {@code write}. */
+  LOGGED,
+  /** A write that a full disk refuses, although Redis shows it without {@code denyoom}. */
+  ADDS_DATA,
+  /** A write that the leader logs as a job, in slices. */
+  SLICED,
+  /** Runs a script, which may read and write each of its keys. */
+  RUNS_SCRIPT,
+
+  // For blocked clients. By default, a write adds one element to each "insert" or "OW" key.
+  /** Adds one element for each argument after the key. */
+  PUSHES,
+  /** Adds a member of a sorted set for each score among its arguments, unless the member exists. */
+  ADDS_SCORES,
+  /** May give a stream new entries for a reader. */
+  ADDS_ENTRIES,
+  /** May add elements to keys that it does not name, or in another database. */
+  ADDS_ANYWHERE,
+  /** Adds only to a value that has elements, on which no client is blocked. */
+  EXTENDS_ONLY,
+
+  /** A client with subscriptions can run it in RESP2. */
+  WHILE_SUBSCRIBED,
+  /** Runs at once after MULTI, and discards the transaction. */
+  ENDS_TRANSACTION,
+  /** Its argument is the database of the following commands. */
+  SELECTS_DATABASE,
+  /** Client libraries begin a connection with it; redis-cli by default does not. */
+  HANDSHAKE
+}

@@ -1,0 +1,99 @@
+package heartwood.server.dispatch;
+
+import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.ReadReplyOrder;
+
+/**
+ * Collects the commands of one turn of an event loop, in a batch for each lane, and hands the
+ * batches on at the end of the turn. So a hundred clients cost one hand-over. Confined to the loop.
+ */
+final class BatchAccumulator {
+  private final LoopThreads threads;
+  private final Routes routes;
+
+  private CommandBatch log = new CommandBatch();
+  private CommandBatch reads = new CommandBatch();
+  private CommandBatch boundedReads = new CommandBatch();
+  private CommandBatch localReads = new CommandBatch();
+  private final ReadReplyOrder readLine = new ReadReplyOrder();
+  private final ReadReplyOrder boundedReadLine = new ReadReplyOrder();
+  private boolean isHandOverDue;
+
+  BatchAccumulator(LoopThreads threads, Routes routes) {
+    this.threads = threads;
+    this.routes = routes;
+  }
+
+  /**
+   * The batch to add commands of this lane to. It is handed on when this turn has read all sockets,
+   * or when it has reached the size of an entry.
+   *
+   * @param term the term of the leader that the client's unanswered commands were sent to
+   */
+  CommandBatch batch(Lane lane, long term) {
+    if (log.bytes() >= WritePath.MAX_ENTRY_BYTES) {
+      handOver();
+    }
+    if (lane == Lane.LOG && log.term() != term) {
+      if (log.count() > 0) {
+        handOver();
+      }
+      log.term(term);
+    }
+    if (!isHandOverDue) {
+      isHandOverDue = true;
+      threads.loop().execute(this::handOver);
+    }
+    return switch (lane) {
+      case LOG -> log;
+      case READ -> reads;
+      case BOUNDED -> boundedReads;
+      default -> localReads;
+    };
+  }
+
+  private void handOver() {
+    isHandOverDue = false;
+    if (localReads.count() > 0) {
+      CommandBatch batch = localReads;
+      localReads = new CommandBatch();
+      threads.apply().execute(() -> routes.ends().executeStale(batch));
+    }
+    // This is decided here and not on the raft loop, because an empty batch stays with this loop.
+    boolean hasLog = log.count() > 0;
+    boolean hasReads = reads.count() > 0;
+    boolean hasBoundedReads = boundedReads.count() > 0;
+    if (!hasLog && !hasReads && !hasBoundedReads) {
+      return;
+    }
+    CommandBatch nextLog = log;
+    CommandBatch nextReads = reads;
+    CommandBatch nextBoundedReads = boundedReads;
+    if (hasLog) {
+      log = new CommandBatch();
+    }
+    if (hasReads) {
+      reads.join(readLine);
+      reads = new CommandBatch();
+    }
+    if (hasBoundedReads) {
+      boundedReads.join(boundedReadLine);
+      boundedReads = new CommandBatch();
+    }
+    threads
+        .raftLoop()
+        .execute(
+            () -> {
+              if (hasLog) {
+                routes.writes().submit(nextLog);
+              }
+              if (hasReads) {
+                routes.reads().read(nextReads);
+              }
+              if (hasBoundedReads) {
+                routes.staleReads().read(nextBoundedReads);
+              }
+            });
+  }
+}

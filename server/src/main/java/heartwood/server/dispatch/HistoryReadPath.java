@@ -1,0 +1,205 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.HistoryRead;
+import heartwood.server.command.Moment;
+import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.CommandBatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends reads of the past to a node that can answer them: AT, TIMELINE WAIT, and all reads of
+ * frozen connections. {@link HistoryReadRouting} decides which node that is. Confined to an event
+ * loop.
+ */
+final class HistoryReadPath {
+  private final CommandTable table;
+  private final LeadershipView leadership;
+  private final AppliedView applied;
+  private final LongSupplier momentWaitMillis;
+  private final LeaderWait clock;
+  private final SlotRules slots;
+  private final LocalReplies answers;
+  private final BatchAccumulator accumulator;
+  private final HeldClients held;
+  private final Forwarding forwarding;
+  private final PendingBytes backlog;
+  private final HistoryReadRouting routing;
+
+  /**
+   * Whether the read being dispatched is an internal query for a moment, rather than a client's
+   * read.
+   */
+  private boolean isAsking;
+
+  HistoryReadPath(
+      CommandEngine engine,
+      SlotRules slots,
+      LocalReplies answers,
+      BatchAccumulator accumulator,
+      HeldClients held,
+      Forwarding forwarding,
+      PendingBytes backlog) {
+    table = engine.table();
+    leadership = engine.leadership();
+    applied = engine.state().applied();
+    momentWaitMillis = engine.settings().momentWaitMillis();
+    clock = engine.leaderWait();
+    this.slots = slots;
+    this.answers = answers;
+    this.accumulator = accumulator;
+    this.held = held;
+    this.forwarding = forwarding;
+    this.backlog = backlog;
+    routing = new HistoryReadRouting(applied, engine.logClock()::millis, momentWaitMillis);
+  }
+
+  /** Takes AT or TIMELINE WAIT. */
+  Outcome at(DispatchedClient client, CommandSpec spec, Request request) {
+    HistoryRead asked;
+    try {
+      asked = HistoryRead.parse(table, spec, request);
+    } catch (CommandException e) {
+      return answers.reject(client, spec, e.reply());
+    }
+    String refusal = client.refusal(asked.spec(), asked.request().count());
+    return refusal == null
+        ? checkSlots(client, asked)
+        : answers.reject(client, asked.spec(), refusal);
+  }
+
+  /** Takes any command of a frozen connection. */
+  Outcome frozen(DispatchedClient client, Moment frozenAt, CommandSpec spec, Request request) {
+    if (!spec.isRead()) {
+      return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
+    }
+    HistoryRead asked;
+    try {
+      asked = HistoryRead.of(frozenAt, spec, request);
+    } catch (CommandException e) {
+      return answers.reject(client, spec, e.reply());
+    }
+    return checkSlots(client, asked);
+  }
+
+  private Outcome checkSlots(DispatchedClient client, HistoryRead asked) {
+    boolean hasSlots = asked.hasCommand() && !client.isProxied();
+    return hasSlots && slots.commonSlot(asked.spec(), asked.request()) == SlotRules.CROSS
+        ? answers.reject(client, asked.spec(), ErrorReplies.CROSS_SLOT)
+        : read(client, asked);
+  }
+
+  /**
+   * Asks for the revision and time of the moment that a command about the connection names. The
+   * command is held, and finds the answer when it is dispatched again.
+   */
+  Outcome ask(DispatchedClient client, Moment moment) {
+    if (client.lane() != Lane.NONE) {
+      return Outcome.HELD;
+    }
+    isAsking = true;
+    Outcome outcome = read(client, HistoryRead.ofMoment(moment, table.at()));
+    isAsking = false;
+    boolean isOnItsWay = client.lane() != Lane.NONE;
+    return isOnItsWay
+        ? Outcome.HELD
+        : outcome; // Otherwise the question was refused, or waits for a leader.
+  }
+
+  /** Takes a read of the past, which may have been sent before and have come back. */
+  Outcome read(DispatchedClient client, HistoryRead asked) {
+    AppliedView.Point reached = applied.present();
+    HistoryReadRouting.Way way = routing.wayOf(asked.moment(), reached);
+    return switch (way.place()) {
+      case HERE -> readHere(client, asked, way.moment());
+      case AT_LEADER -> readAtLeader(client, asked, way.moment());
+      case LATER -> await(client, asked, way.error(), reached);
+      case NOWHERE -> reject(client, asked, way.error());
+    };
+  }
+
+  /** Reads on this node, in the client's present lane if that is possible. */
+  private Outcome readHere(DispatchedClient client, HistoryRead asked, Moment moment) {
+    Lane lane = client.lane();
+    boolean rides = (lane == Lane.LOG || lane == Lane.READ) && leadership.present().isSelf();
+    if (!rides && !client.canEnter(Lane.LOCAL)) {
+      return Outcome.HELD;
+    }
+    return add(client, rides ? lane : Lane.LOCAL, asked, moment);
+  }
+
+  private Outcome readAtLeader(DispatchedClient client, HistoryRead asked, Moment moment) {
+    Leadership present = leadership.present();
+    if (present.isSelf()) {
+      if (held.tryHoldForFirstEntry(client, present)) {
+        return Outcome.HELD;
+      }
+      boolean rides = moment instanceof Moment.Now && client.lane() == Lane.LOG;
+      if (!rides && !client.canEnter(Lane.READ)) {
+        return Outcome.HELD; // A moment that is not over cannot be read in the middle of an entry.
+      }
+      return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
+    }
+    if (client.isForwarded()) {
+      return reject(client, asked, ErrorReplies.NOT_EXECUTED);
+    }
+    if (!present.isKnown()) {
+      return held.tryHoldForLeader(client, present)
+          ? Outcome.HELD
+          : answers.reject(client, asked.spec(), ErrorReplies.NO_LEADER);
+    }
+    if (!client.canEnter(Lane.FORWARD) || !client.pace().allowsAnother()) {
+      return Outcome.HELD;
+    }
+    Request request = asked.asRequest(moment);
+    enter(client, Lane.FORWARD, request);
+    client.pace().onSent();
+    forwarding.forward(client, table.at(), request);
+    return Outcome.TAKEN;
+  }
+
+  private Outcome add(DispatchedClient client, Lane lane, HistoryRead asked, Moment moment) {
+    if (lane == Lane.LOG) {
+      if (!client.pace().allowsAnother()) {
+        return Outcome.HELD;
+      }
+      client.pace().onSent();
+    }
+    enter(client, lane, asked.request());
+    accumulator.batch(lane, client.term()).addPastRead(client, asked, moment);
+    return Outcome.TAKEN;
+  }
+
+  private void enter(DispatchedClient client, Lane lane, Request request) {
+    client.endAwait();
+    client.enter(lane, CommandBatch.commandBytes(request), backlog);
+    if (isAsking) {
+      client.ask();
+    }
+  }
+
+  private Outcome await(
+      DispatchedClient client, HistoryRead asked, String error, AppliedView.Point reached) {
+    boolean isUsual = asked.waitMillis() == HistoryRead.USUAL_WAIT;
+    long waitMillis = isUsual ? momentWaitMillis.getAsLong() : asked.waitMillis();
+    if (client.awaitNanos(clock.nowNanos()) >= TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
+      return reject(client, asked, error);
+    }
+    held.holdForMoment(client, reached);
+    return Outcome.HELD;
+  }
+
+  private Outcome reject(DispatchedClient client, HistoryRead asked, String error) {
+    Outcome outcome = answers.reject(client, asked.spec(), error);
+    if (outcome == Outcome.TAKEN) {
+      client.endAwait();
+    }
+    return outcome;
+  }
+}

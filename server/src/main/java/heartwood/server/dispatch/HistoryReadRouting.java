@@ -1,0 +1,79 @@
+package heartwood.server.dispatch;
+
+import heartwood.server.command.Moment;
+import heartwood.server.replication.AppliedView;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides where a read of the past can be answered. Any node can read a moment that no later entry
+ * can change. Only the leader knows the present, and the time since the last entry. A read of a
+ * future moment waits, if the moment comes soon. Thread-safe.
+ */
+final class HistoryReadRouting {
+  /** Where a read can be answered. */
+  enum Place {
+    HERE,
+    AT_LEADER,
+    /** No node can answer yet. */
+    LATER,
+    /** No node will be able to answer within the time limit. */
+    NOWHERE
+  }
+
+  /**
+   * @param moment the moment to read at, in a form that means the same on every node
+   * @param error the reply if no node can answer
+   */
+  record Way(Place place, Moment moment, String error) {}
+
+  private final AppliedView applied;
+  private final LongSupplier clockMillis;
+  private final LongSupplier momentWaitMillis;
+
+  HistoryReadRouting(AppliedView applied, LongSupplier clockMillis, LongSupplier momentWaitMillis) {
+    this.applied = applied;
+    this.clockMillis = clockMillis;
+    this.momentWaitMillis = momentWaitMillis;
+  }
+
+  /**
+   * @param reached how far this node has applied the log
+   */
+  Way wayOf(Moment asked, AppliedView.Point reached) {
+    Moment moment = absolute(asked);
+    if (moment instanceof Moment.Now) {
+      return new Way(Place.AT_LEADER, moment, "");
+    }
+    if (moment instanceof Moment.Time time && time.millis() >= reached.stampMillis()) {
+      long aheadMillis = time.millis() - clockMillis.getAsLong();
+      if (aheadMillis <= 0) {
+        return new Way(Place.AT_LEADER, moment, "");
+      }
+      return new Way(
+          aheadMillis > momentWaitMillis.getAsLong() ? Place.NOWHERE : Place.LATER,
+          moment,
+          ErrorReplies.futureTime(time.millis(), time.millis() - aheadMillis));
+    }
+    long revision = revisionOf(moment);
+    boolean isForeign = moment instanceof Moment.Revision of && of.isForeign(applied.incarnation());
+    if (revision > reached.revision() && !isForeign) {
+      return new Way(Place.LATER, moment, ErrorReplies.future(revision, reached.revision()));
+    }
+    return new Way(Place.HERE, moment, "");
+  }
+
+  /** Converts a relative time to an absolute log time, which means the same on every node. */
+  private Moment absolute(Moment moment) {
+    if (moment instanceof Moment.Ago ago) {
+      return new Moment.Time(Math.max(0, clockMillis.getAsLong() - ago.millis()));
+    }
+    return moment instanceof Moment.Time time && time.millis() < 0 ? new Moment.Time(0) : moment;
+  }
+
+  private static long revisionOf(Moment moment) {
+    if (moment instanceof Moment.Revision asked) {
+      return asked.revision();
+    }
+    return moment instanceof Moment.Resolved resolved ? resolved.revision() : 0;
+  }
+}

@@ -1,0 +1,28 @@
+package heartwood.server.dispatch;
+
+import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.SliceQueue;
+
+/**
+ * Where a node's commands can go. All its event loops share these.
+ *
+ * @param writes takes writes, and reads sent after unanswered writes
+ * @param reads takes reads of clients without unanswered writes
+ * @param staleReads takes reads after READONLY
+ * @param waits takes WAIT and WAITAOF
+ * @param blocked takes blocking commands such as BLPOP
+ * @param slices takes the later steps of REWIND
+ * @param membership takes requests to change the membership
+ * @param ends answers commands that are not applied
+ * @param applied reports how far this node has applied the log
+ */
+record Routes(
+    WritePath writes,
+    ReadPath reads,
+    BoundedStaleness staleReads,
+    ReplicationWaits waits,
+    BlockedClients blocked,
+    SliceQueue slices,
+    MembershipRequests membership,
+    BatchCompletion ends,
+    AppliedView applied) {}

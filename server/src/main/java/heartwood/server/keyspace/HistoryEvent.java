@@ -1,0 +1,77 @@
+package heartwood.server.keyspace;
+
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One event in the history of a key or a field: its value from a revision on. Immutable.
+ *
+ * @param type the type from the revision on; null if the key or field was deleted
+ * @param objectId where the elements are, if any
+ * @param size bytes of a string or of a field, elements of any other type
+ * @param expiry milliseconds since 1970, or {@link KeyEntry#NO_EXPIRY}
+ * @param goneAt when it disappears if it is not written again, or {@link KeyEntry#NO_EXPIRY}. A
+ *     hash may disappear with its last field, and a field with its key
+ * @param value of a field or a short string; null for other types, and if the caller did not
+ *     request values
+ */
+public record HistoryEvent(
+    long revision,
+    @Nullable KeyType type,
+    long objectId,
+    long size,
+    long expiry,
+    long goneAt,
+    byte @Nullable [] value) {
+
+  /** The event of a revision that deleted the key or field. */
+  static HistoryEvent absence(long revision) {
+    return ofType(revision, null);
+  }
+
+  /** The event of a revision that wrote a value of this type, without the other details. */
+  static HistoryEvent ofType(long revision, @Nullable KeyType type) {
+    return new HistoryEvent(
+        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null);
+  }
+
+  /** The event of a revision that wrote this directory row. */
+  static HistoryEvent ofRow(long revision, byte[] key, byte[] rawKey, ByteBuffer row) {
+    KeyEntry entry = new KeyEntry(key, rawKey, new NamespaceCounts(0));
+    entry.load(new Row(revision, row), 0);
+    byte[] value = null;
+    if (entry.type() == KeyType.STRING && !entry.hasObject()) {
+      value = new byte[entry.payloadLength()];
+      entry.copyPayload(0, value, 0, value.length);
+    }
+    return new HistoryEvent(
+        revision,
+        entry.type(),
+        entry.objectId(),
+        entry.size(),
+        entry.expiry(),
+        entry.goneAt(),
+        value);
+  }
+
+  /** Returns a copy of this event with the given revision. */
+  HistoryEvent in(long laterRevision) {
+    return new HistoryEvent(laterRevision, type, objectId, size, expiry, goneAt, value);
+  }
+
+  /** Whether both events belong to the same object. Its fields or members may differ. */
+  boolean isSameObject(HistoryEvent other) {
+    return hasFields() && other.hasFields() && objectId == other.objectId;
+  }
+
+  /** Whether the value has parts that are found by their bytes: fields or members. */
+  boolean hasFields() {
+    return type == KeyType.HASH || type == KeyType.SET || type == KeyType.SORTED_SET;
+  }
+
+  /** Whether the key or field still exists at a stamp if it was not written since. */
+  public boolean isThereAt(long stampMillis) {
+    return goneAt == KeyEntry.NO_EXPIRY || goneAt > stampMillis;
+  }
+}

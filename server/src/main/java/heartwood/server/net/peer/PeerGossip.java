@@ -1,0 +1,192 @@
+package heartwood.server.net.peer;
+
+import heartwood.raft.message.MalformedException;
+import heartwood.raft.message.NodeId;
+import heartwood.server.config.ClusterVersion;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.config.PasswordHash;
+import heartwood.server.report.FailedMembers;
+import heartwood.server.report.NamedMaster;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Small facts that a node tells its peers about itself: once a second, when they connect, and when
+ * one of them changes. Immutable.
+ *
+ * <p>The body is a list of facts, big endian. A fact of an unknown type is skipped, so a later
+ * version may add types without a change of the protocol.
+ *
+ * <pre>
+ *   0  type    2
+ *   2  length  2   bytes of the value, unsigned
+ *   4  value
+ *
+ *   type 1  CLOCK     millis(8)  the sender's wall clock when it wrote this
+ *   type 2  PASSWORD  number(8) millis(8) node(4) hash(32), or no hash: there is no password;
+ *                     missing if it was never changed while the cluster ran
+ *   type 3  VERSION   number(2)  the cluster version up to which the sender goes; missing: 0
+ *   type 4  FAILED    term(8) node(4)...  the members that the sender, which leads this term,
+ *                     considers failed; missing if it does not lead
+ *   type 5  SENTINEL  port(2)  where the sender answers like Redis Sentinel; missing: nowhere
+ *   type 6  MASTER    term(8) node(4)  the member that the sender, which leads this term, names to
+ *                     Sentinel clients as the master; missing if it does not lead
+ *   type 7  BUDGET    bytes(8)  the largest command budget that the sender accepts; missing if its
+ *                     release has none
+ *   type 8  REPLICA   port(2)  where the sender says that it is a replica; missing: nowhere
+ * </pre>
+ *
+ * @param clockMillis the sender's wall clock
+ * @param password the last change that the sender has on disk
+ * @param clusterVersion the highest cluster version that the sender accepts: see {@link
+ *     ClusterVersion}
+ * @param failed null if the sender does not lead
+ * @param sentinelPort 0 if there is none
+ * @param master null if the sender does not lead
+ * @param budgetBytes 0 if the sender's release has no command budget
+ * @param replicaPort 0 if there is none
+ */
+public record PeerGossip(
+    long clockMillis,
+    @Nullable PasswordChange password,
+    int clusterVersion,
+    @Nullable FailedMembers failed,
+    int sentinelPort,
+    @Nullable NamedMaster master,
+    long budgetBytes,
+    int replicaPort) {
+  private static final short CLOCK = 1;
+  private static final short PASSWORD = 2;
+  private static final short VERSION = 3;
+  private static final short FAILED = 4;
+  private static final short SENTINEL = 5;
+  private static final short MASTER = 6;
+  private static final short BUDGET = 7;
+  private static final short REPLICA = 8;
+
+  private static final int HEAD_BYTES = 4;
+  private static final int CHANGE_BYTES = 20;
+  private static final int HASH_BYTES = 32;
+  private static final int MASTER_BYTES = Long.BYTES + Integer.BYTES;
+
+  ByteBuffer encode() {
+    int failedBytes = failed == null ? 0 : Long.BYTES + Integer.BYTES * failed.nodes().size();
+    ByteBuffer body =
+        ByteBuffer.allocate(
+            4 * HEAD_BYTES
+                + 2 * Long.BYTES
+                + Short.BYTES
+                + CHANGE_BYTES
+                + HASH_BYTES
+                + (failed == null ? 0 : HEAD_BYTES + failedBytes)
+                + (sentinelPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
+                + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
+                + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
+    body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
+    body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
+    if (budgetBytes != 0) {
+      body.putShort(BUDGET).putShort((short) Long.BYTES).putLong(budgetBytes);
+    }
+    if (failed != null) {
+      body.putShort(FAILED).putShort((short) failedBytes).putLong(failed.term());
+      failed.nodes().forEach(node -> body.putInt(node.number()));
+    }
+    if (sentinelPort != 0) {
+      body.putShort(SENTINEL).putShort((short) Short.BYTES).putShort((short) sentinelPort);
+    }
+    if (replicaPort != 0) {
+      body.putShort(REPLICA).putShort((short) Short.BYTES).putShort((short) replicaPort);
+    }
+    if (master != null) {
+      body.putShort(MASTER).putShort((short) MASTER_BYTES);
+      body.putLong(master.term()).putInt(master.node().number());
+    }
+    PasswordChange change = password;
+    if (change != null) {
+      boolean isNone = change.requirepass().isEmpty();
+      byte[] hash = isNone ? new byte[0] : PasswordHash.of(change.requirepass());
+      body.putShort(PASSWORD).putShort((short) (CHANGE_BYTES + hash.length));
+      body.putLong(change.number()).putLong(change.millis()).putInt(change.node()).put(hash);
+    }
+    return body.flip();
+  }
+
+  /**
+   * @throws MalformedException when a fact is cut short, or the clock is missing
+   */
+  public static PeerGossip decode(ByteBuffer body) {
+    Long clockMillis = null;
+    PasswordChange password = null;
+    int clusterVersion = 0;
+    FailedMembers failed = null;
+    int sentinelPort = 0;
+    int replicaPort = 0;
+    NamedMaster master = null;
+    long budgetBytes = 0;
+    try {
+      while (body.hasRemaining()) {
+        short type = body.getShort();
+        int length = Short.toUnsignedInt(body.getShort());
+        ByteBuffer value = body.slice(body.position(), length);
+        body.position(body.position() + length);
+        if (type == CLOCK) {
+          clockMillis = value.getLong();
+        } else if (type == PASSWORD) {
+          password = decodePassword(value);
+        } else if (type == VERSION) {
+          clusterVersion = Short.toUnsignedInt(value.getShort());
+        } else if (type == FAILED) {
+          failed = decodeFailed(value);
+        } else if (type == SENTINEL) {
+          sentinelPort = Short.toUnsignedInt(value.getShort());
+        } else if (type == REPLICA) {
+          replicaPort = Short.toUnsignedInt(value.getShort());
+        } else if (type == MASTER) {
+          master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
+        } else if (type == BUDGET) {
+          budgetBytes = value.getLong();
+        }
+      }
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new MalformedException("news: a fact is cut short");
+    }
+    if (clockMillis == null) {
+      throw new MalformedException("news without the sender's clock");
+    }
+    return new PeerGossip(
+        clockMillis,
+        password,
+        clusterVersion,
+        failed,
+        sentinelPort,
+        master,
+        budgetBytes,
+        replicaPort);
+  }
+
+  private static FailedMembers decodeFailed(ByteBuffer value) {
+    long term = value.getLong();
+    Set<NodeId> nodes = new TreeSet<>();
+    while (value.hasRemaining()) {
+      nodes.add(new NodeId(value.getInt()));
+    }
+    return new FailedMembers(term, nodes);
+  }
+
+  private static PasswordChange decodePassword(ByteBuffer value) {
+    long number = value.getLong();
+    long millis = value.getLong();
+    int node = value.getInt();
+    byte[] hash = new byte[value.remaining()];
+    value.get(hash);
+    if (number < 1 || (hash.length != 0 && hash.length != HASH_BYTES)) {
+      throw new MalformedException(
+          "news: password change " + number + " with a hash of " + hash.length + " bytes");
+    }
+    return new PasswordChange(
+        number, millis, node, hash.length == 0 ? "" : PasswordHash.withoutText(hash));
+  }
+}

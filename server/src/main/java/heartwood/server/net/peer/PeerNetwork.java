@@ -1,0 +1,121 @@
+package heartwood.server.net.peer;
+
+import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.log.PeerBindings;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.server.config.ClusterVersion;
+import heartwood.server.net.socket.Sockets;
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shared by all peer connections of a node. Thread-safe.
+ *
+ * @param self this node with its addresses, which it tells its peers
+ * @param silenceMillis after this time a connection that accepts no bytes is given up
+ * @param clusterVersion the version that a peer must know, see {@link ClusterVersion}
+ * @param joiner joins and reads messages that came in fragments, one at a time
+ * @param binder writes the binding of a peer at the first contact
+ * @param faults the faults injected into the connections; null without the directive dev
+ */
+public record PeerNetwork(
+    NodeIdentity identity,
+    Member self,
+    PeerBindings bindings,
+    Sockets sockets,
+    int silenceMillis,
+    IntSupplier clusterVersion,
+    Executor joiner,
+    Executor binder,
+    HostResolver resolver,
+    @Nullable PeerFaults faults) {
+  private static final int SILENT_ELECTION_TIMEOUTS = 3;
+  private static final int MIN_SILENCE_MILLIS = 1000;
+  private static final int RESOLVER_THREADS = 16;
+
+  /** While the disk is stalled, further connections of new peers are closed. They will retry. */
+  private static final int MAX_WAITING_BINDINGS = 64;
+
+  public PeerNetwork(
+      NodeIdentity identity,
+      Member self,
+      PeerBindings bindings,
+      Sockets sockets,
+      int silenceMillis,
+      IntSupplier clusterVersion,
+      @Nullable PeerFaults faults) {
+    this(
+        identity,
+        self,
+        bindings,
+        sockets,
+        silenceMillis,
+        clusterVersion,
+        idleThreads(identity.nodeId() + "-joiner", 1, Integer.MAX_VALUE),
+        idleThreads(identity.nodeId() + "-binder", 1, MAX_WAITING_BINDINGS),
+        new HostResolver(
+            InetAddress::getByName,
+            idleThreads(identity.nodeId() + "-resolver", RESOLVER_THREADS, Integer.MAX_VALUE)),
+        faults);
+  }
+
+  /** Threads that end when they have nothing to do, and start again when needed. */
+  private static Executor idleThreads(String name, int count, int maxWaitingTasks) {
+    ThreadPoolExecutor thread =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(maxWaitingTasks),
+            new DefaultThreadFactory(name, true));
+    thread.allowCoreThreadTimeOut(true);
+    return thread;
+  }
+
+  /**
+   * How long a connection may be unresponsive before it is closed. By then the other nodes have
+   * elected a new leader, or are about to.
+   */
+  public static int silenceMillis(int electionTimeoutMillis) {
+    return Math.max(MIN_SILENCE_MILLIS, SILENT_ELECTION_TIMEOUTS * electionTimeoutMillis);
+  }
+
+  /** How long to wait for an answer of a peer that may have failed: one election timeout. */
+  int patienceMillis() {
+    return silenceMillis / SILENT_ELECTION_TIMEOUTS;
+  }
+
+  /** The reason to refuse a peer whose frames have this protocol; null if it may connect. */
+  public @Nullable String refusalOf(NodeId peer, int protocol) {
+    int needed = clusterVersion.getAsInt();
+    if (ClusterVersion.knownTo(protocol) >= needed) {
+      return null;
+    }
+    return peer
+        + " runs an earlier heartwood, which does not know cluster version "
+        + needed
+        + ": install a later one there";
+  }
+
+  /**
+   * Lets TCP notice a peer that disappeared without closing the connection. Otherwise the side that
+   * writes notices after some fifteen minutes, and the side that only reads never does. Must be
+   * called before handlers are added.
+   */
+  public void watch(Channel connection) {
+    if (faults != null) {
+      faults.watch(connection);
+    }
+    sockets.keepAlive(connection, (int) TimeUnit.MILLISECONDS.toSeconds(silenceMillis));
+    sockets.giveUpAfter(connection, silenceMillis);
+  }
+}

@@ -1,0 +1,135 @@
+package heartwood.server.net.peer;
+
+import heartwood.raft.message.Frame;
+import heartwood.raft.message.MalformedException;
+import heartwood.raft.message.Member;
+import heartwood.server.pubsub.SubscriberCounts;
+import io.netty.channel.EventLoop;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection on which a leader asks a peer about its subscribers, and sends it published
+ * messages. The peer answers on it, in order. It is separate from Raft's connections, so that no
+ * vote waits behind a message. Confined to the raft loop.
+ *
+ * <p>A peer that is slow holds up a question only once: the questions after that do not wait for
+ * its answers until it is quick again. When it stops reading, messages to it are lost.
+ */
+final class PubSubRequestLink extends PeerLink {
+  private static final Logger logger = LoggerFactory.getLogger(PubSubRequestLink.class);
+
+  /** Distinguishes this link from the connection for votes. A peer of any release accepts both. */
+  private static final int STREAM = 1;
+
+  /** How long a question waits for the peer's answer. */
+  private final long patienceNanos;
+
+  private final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
+  private boolean isSlow;
+  private boolean isLosing;
+
+  /** A question that is still waiting for answers. */
+  interface Waiting {
+    /** The peer's answer, or an empty one if it gives none. Called once for each peer. */
+    void answered(SubscriberCounts answer);
+  }
+
+  private static final class Sent {
+    final long id;
+    final long atNanos;
+    final Waiting waiting;
+    boolean isGivenUp;
+
+    Sent(long id, long atNanos, Waiting waiting) {
+      this.id = id;
+      this.atNanos = atNanos;
+      this.waiting = waiting;
+    }
+
+    void end(SubscriberCounts answer) {
+      if (!isGivenUp) {
+        isGivenUp = true;
+        waiting.answered(answer);
+      }
+    }
+  }
+
+  PubSubRequestLink(PeerNetwork network, EventLoop loop, Member peer) {
+    super(network, loop, peer, PeerFrames.Purpose.CONTROL);
+    patienceNanos = TimeUnit.MILLISECONDS.toNanos(network.patienceMillis());
+  }
+
+  @Override
+  protected int stream() {
+    return STREAM;
+  }
+
+  /** Sends a question. If it cannot be sent, an empty answer is reported at once. */
+  void ask(long id, ByteBuffer question, Waiting waiting) {
+    if (!tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
+      if (isReady() && !isLosing) {
+        isLosing = true;
+        logger.warn("dropping published messages: peer {} cannot accept them", peer().id());
+      }
+      waiting.answered(new SubscriberCounts());
+      return;
+    }
+    isLosing = false;
+    Sent sent = new Sent(id, System.nanoTime(), waiting);
+    unanswered.addLast(sent);
+    if (isSlow) {
+      sent.end(new SubscriberCounts());
+    }
+  }
+
+  @Override
+  protected void onFrame(Frame frame) {
+    if (frame.kind() != PeerFrames.ANSWER) {
+      super.onFrame(frame);
+      return;
+    }
+    ByteBuffer body = frame.body();
+    // After a malformed answer the question stays in the queue, so that onBroken ends it.
+    Sent first = unanswered.peekFirst();
+    try {
+      if (first == null || body.getLong() != first.id) {
+        throw new MalformedException("answer does not match a pending question");
+      }
+    } catch (BufferUnderflowException e) {
+      throw new MalformedException("answer is too short");
+    }
+    isSlow = System.nanoTime() - first.atNanos > patienceNanos;
+    SubscriberCounts answer = PubSubRequestFormat.decodeAnswer(body);
+    unanswered.removeFirst().end(answer);
+  }
+
+  /** Stops waiting for answers that take too long. To be called regularly. */
+  void tick(long nowNanos) {
+    Iterator<Sent> oldest = unanswered.iterator();
+    while (oldest.hasNext()) {
+      Sent sent = oldest.next();
+      if (nowNanos - sent.atNanos <= patienceNanos) {
+        return;
+      }
+      if (!isSlow) {
+        isSlow = true;
+        unanswered.forEach(each -> each.end(new SubscriberCounts()));
+        return;
+      }
+    }
+  }
+
+  @Override
+  protected void onBroken() {
+    while (!unanswered.isEmpty()) {
+      unanswered.removeFirst().end(new SubscriberCounts());
+    }
+    isSlow = false;
+  }
+}

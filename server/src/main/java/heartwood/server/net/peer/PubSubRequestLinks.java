@@ -1,0 +1,70 @@
+package heartwood.server.net.peer;
+
+import heartwood.server.pubsub.MessageExchange;
+import heartwood.server.pubsub.PubSubRequest;
+import heartwood.server.pubsub.SubscriberCounts;
+import io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Asks all other nodes, and adds up their answers. The apply thread asks; the rest is confined to
+ * the raft loop.
+ */
+public final class PubSubRequestLinks implements MessageExchange.OtherNodes {
+  private final EventLoop raftLoop;
+  private final Executor apply;
+  private volatile List<PubSubRequestLink> links = List.of();
+  private long lastId;
+
+  public PubSubRequestLinks(EventLoop raftLoop, Executor apply) {
+    this.raftLoop = raftLoop;
+    this.apply = apply;
+  }
+
+  /** Sets the links to the current members. */
+  void follow(Collection<PubSubRequestLink> present) {
+    links = List.copyOf(present);
+  }
+
+  @Override
+  public void ask(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
+    raftLoop.execute(() -> askAll(question, onAnswers));
+  }
+
+  private void askAll(PubSubRequest question, Consumer<SubscriberCounts> onAnswers) {
+    List<PubSubRequestLink> asked = links;
+    long id = ++lastId;
+    ByteBuffer body = PubSubRequestFormat.encode(id, question);
+    Sum sum = new Sum(asked.size() + 1, onAnswers);
+    asked.forEach(link -> link.ask(id, body.duplicate(), sum));
+    sum.answered(new SubscriberCounts()); // Completes the sum even if there are no peers to ask.
+  }
+
+  public void tick() {
+    long now = System.nanoTime();
+    links.forEach(link -> link.tick(now));
+  }
+
+  private final class Sum implements PubSubRequestLink.Waiting {
+    private final Consumer<SubscriberCounts> onAnswers;
+    private final SubscriberCounts total = new SubscriberCounts();
+    private int missing;
+
+    Sum(int missing, Consumer<SubscriberCounts> onAnswers) {
+      this.missing = missing;
+      this.onAnswers = onAnswers;
+    }
+
+    @Override
+    public void answered(SubscriberCounts answer) {
+      total.addAll(answer);
+      if (--missing == 0) {
+        apply.execute(() -> onAnswers.accept(total));
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package heartwood.server.pubsub;
+
+import heartwood.server.pubsub.PubSubRequest.Place;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Brings messages to the subscribers of all nodes, and counts them. Confined to the apply thread,
+ * except {@link #hub} and {@link #answer}.
+ */
+public final class MessageExchange {
+  /**
+   * Messages that wait for this node to apply the log may use the heap size divided by this number.
+   */
+  private static final int WAITING_SHARE = 32;
+
+  /** The other nodes of the cluster. */
+  public interface OtherNodes {
+    /**
+     * Sends a question to all other nodes, after any earlier questions. Never blocks.
+     *
+     * @param onAnswers gets the sum of the answers, on the apply thread. A node that cannot be
+     *     reached, or does not answer soon, is left out
+     */
+    void ask(PubSubRequest question, Consumer<SubscriberCounts> onAnswers);
+  }
+
+  private static final OtherNodes NONE =
+      (question, onAnswers) -> onAnswers.accept(new SubscriberCounts());
+
+  private final SubscriberRegistry hub = new SubscriberRegistry();
+  private final MessageInbox inbox = new MessageInbox(hub);
+  private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / WAITING_SHARE;
+  private final LongSupplier leaderTerm;
+  private OtherNodes others = NONE;
+  private long term;
+  private long lastNumber;
+
+  /**
+   * @param leaderTerm the term in which this node leads, or 0 if it does not
+   */
+  public MessageExchange(LongSupplier leaderTerm) {
+    this.leaderTerm = leaderTerm;
+  }
+
+  /** Connects this node with the others. Must be called before the first question. */
+  public void attachTo(OtherNodes newOthers) {
+    others = newOthers;
+  }
+
+  /** The subscribers of this node. Any thread. */
+  public SubscriberRegistry hub() {
+    return hub;
+  }
+
+  /** Whether this node leads, and so may ask. */
+  public boolean mayAsk() {
+    return leaderTerm.getAsLong() > 0;
+  }
+
+  /**
+   * Asks all nodes, this one included. A message gets its number and is delivered.
+   *
+   * @param revision the last one that this node has applied
+   * @param onAnswers gets the sum of all answers, on the apply thread
+   */
+  public void ask(PubSubRequest question, long revision, Consumer<SubscriberCounts> onAnswers) {
+    PubSubRequest asked = question;
+    SubscriberCounts sum = question.answer(hub);
+    if (question.isMessage()) {
+      Place place = nextPlace(revision);
+      asked = question.at(place);
+      inbox.advanceTo(revision);
+      inbox.receive(place, question.message(), maxWaitingBytes);
+    }
+    others.ask(
+        asked,
+        answers -> {
+          sum.addAll(answers);
+          onAnswers.accept(sum);
+        });
+  }
+
+  private Place nextPlace(long revision) {
+    long present = leaderTerm.getAsLong();
+    if (present > 0 && present != term) {
+      term = present;
+      lastNumber = 0;
+    }
+    return new Place(term, ++lastNumber, revision);
+  }
+
+  /**
+   * Answers the leader's question. A message must also be given to {@link #receive}. Any thread.
+   */
+  public SubscriberCounts answer(PubSubRequest question) {
+    return question.answer(hub);
+  }
+
+  /** Queues the published message in a leader's question for delivery. Ignores other questions. */
+  public void receive(PubSubRequest question) {
+    Place place = question.place();
+    if (place != null) {
+      inbox.receive(place, question.message(), maxWaitingBytes);
+    }
+  }
+
+  /** This node has applied a revision, and all before it. */
+  public void advanceTo(long revision) {
+    inbox.advanceTo(revision);
+  }
+}

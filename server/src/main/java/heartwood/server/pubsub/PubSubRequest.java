@@ -1,0 +1,100 @@
+package heartwood.server.pubsub;
+
+import heartwood.server.keyspace.GlobPattern;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader asks all nodes about their subscribers. A message that is published is also a
+ * question: how many receive it? Immutable.
+ *
+ * @param place the position of a published message in the global order; null for other questions
+ * @param words for a message its channel and payload; for the others see {@link Kind}
+ */
+public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words) {
+  /** The kinds of questions. Their order is part of the peer protocol. */
+  public enum Kind {
+    PUBLISH,
+    SPUBLISH,
+    /** How many clients have subscribed to each of these channels? */
+    NUMSUB,
+    SHARDNUMSUB,
+    /** Which channels have subscribers, and match the pattern if there is one? */
+    CHANNELS,
+    SHARDCHANNELS,
+    /** Which patterns have subscribers? */
+    PATTERNS
+  }
+
+  /**
+   * A message's position in the global order. Terms increase, and numbers begin at 1 in each term.
+   *
+   * @param revision the leader's applied revision, which a node must reach before it delivers the
+   *     message
+   */
+  public record Place(long term, long number, long revision) {
+    boolean isAfter(Place other) {
+      return term > other.term || (term == other.term && number > other.number);
+    }
+  }
+
+  /** The message; only for a question with a {@link #place}. */
+  Message message() {
+    return new Message(kind == Kind.SPUBLISH, words.get(0), words.get(1));
+  }
+
+  boolean isMessage() {
+    return kind == Kind.PUBLISH || kind == Kind.SPUBLISH;
+  }
+
+  PubSubRequest at(Place newPlace) {
+    return new PubSubRequest(kind, newPlace, words);
+  }
+
+  /** This node's answer. */
+  SubscriberCounts answer(SubscriberRegistry hub) {
+    return switch (kind) {
+      case PUBLISH, SPUBLISH -> receivers(hub);
+      case NUMSUB -> subscribers(hub, ChannelKind.CHANNEL);
+      case SHARDNUMSUB -> subscribers(hub, ChannelKind.SHARD);
+      case CHANNELS -> names(hub, ChannelKind.CHANNEL);
+      case SHARDCHANNELS -> names(hub, ChannelKind.SHARD);
+      case PATTERNS -> names(hub, ChannelKind.PATTERN);
+    };
+  }
+
+  private SubscriberCounts receivers(SubscriberRegistry hub) {
+    SubscriberCounts tally = new SubscriberCounts();
+    tally.add(ByteBuffer.allocate(0), hub.receivers(message()));
+    return tally;
+  }
+
+  private SubscriberCounts subscribers(SubscriberRegistry hub, ChannelKind channelKind) {
+    SubscriberCounts tally = new SubscriberCounts();
+    for (byte[] word : words) {
+      ByteBuffer name = ByteBuffer.wrap(word);
+      if (!tally.counts().containsKey(name)) {
+        tally.add(name, hub.subscribers(channelKind, name));
+      }
+    }
+    return tally;
+  }
+
+  private static byte[] bytesOf(ByteBuffer name) {
+    byte[] bytes = new byte[name.remaining()];
+    name.duplicate().get(bytes); // Other threads read the buffer too.
+    return bytes;
+  }
+
+  private SubscriberCounts names(SubscriberRegistry hub, ChannelKind channelKind) {
+    SubscriberCounts tally = new SubscriberCounts();
+    GlobPattern pattern = words.isEmpty() ? null : new GlobPattern(words.get(0));
+    for (ByteBuffer name : hub.names(channelKind)) {
+      if (pattern == null || pattern.matches(bytesOf(name))) {
+        tally.add(name, 1);
+      }
+    }
+    return tally;
+  }
+}

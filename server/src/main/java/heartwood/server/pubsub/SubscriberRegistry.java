@@ -1,0 +1,193 @@
+package heartwood.server.pubsub;
+
+import heartwood.server.keyspace.GlobPattern;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscribers of this node, by channel. Clients subscribe on their event loops, and the apply
+ * thread delivers. Thread-safe.
+ */
+public final class SubscriberRegistry {
+  /** How the channels of all keyspace notifications begin. */
+  private static final String NOTIFICATION_PREFIX = "__key";
+
+  /** Subscriptions may use the heap size divided by this number. */
+  private static final int HEAP_SHARE = 4;
+
+  /** The approximate memory of a subscription, without its name. */
+  private static final int SUBSCRIPTION_BYTES = 400;
+
+  /** The subscribers of one name. Invariant: not empty while it is in the map. */
+  private static final class Audience {
+    final Set<Subscriptions> clients = ConcurrentHashMap.newKeySet();
+    final @Nullable GlobPattern pattern;
+
+    Audience(ChannelKind kind, byte[] name) {
+      pattern = kind == ChannelKind.PATTERN ? new GlobPattern(name) : null;
+    }
+  }
+
+  private final Map<ChannelKind, ConcurrentHashMap<ByteBuffer, Audience>> audiences =
+      new EnumMap<>(ChannelKind.class);
+
+  private final long maxBytes;
+
+  /** The approximate memory of all subscriptions. */
+  private final AtomicLong bytes = new AtomicLong();
+
+  public SubscriberRegistry() {
+    this(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+  }
+
+  /**
+   * @param maxBytes the memory that all subscriptions together may take
+   */
+  public SubscriberRegistry(long maxBytes) {
+    this.maxBytes = maxBytes;
+    for (ChannelKind kind : ChannelKind.values()) {
+      audiences.put(kind, new ConcurrentHashMap<>());
+    }
+  }
+
+  private ConcurrentHashMap<ByteBuffer, Audience> of(ChannelKind kind) {
+    ConcurrentHashMap<ByteBuffer, Audience> found = audiences.get(kind);
+    if (found == null) {
+      throw new AssertionError(kind);
+    }
+    return found;
+  }
+
+  /** Whether a client may subscribe to these names. Those that it has already take no memory. */
+  public boolean hasRoom(Subscriptions client, ChannelKind kind, List<byte[]> names) {
+    long wanted = 0;
+    for (byte[] name : names) {
+      wanted += client.has(kind, ByteBuffer.wrap(name)) ? 0 : SUBSCRIPTION_BYTES + name.length;
+    }
+    return wanted == 0 || bytes.get() + wanted <= maxBytes;
+  }
+
+  /** Subscribes a client. On the client's event loop. */
+  public void subscribe(Subscriptions client, ChannelKind kind, byte[] name) {
+    ByteBuffer key = ByteBuffer.wrap(name);
+    if (client.add(kind, key)) {
+      bytes.addAndGet(SUBSCRIPTION_BYTES + name.length);
+      of(kind)
+          .compute(
+              key,
+              (same, present) -> {
+                Audience audience = present == null ? new Audience(kind, name) : present;
+                audience.clients.add(client);
+                return audience;
+              });
+    }
+  }
+
+  /** Ends a subscription, if there is one. On the client's event loop. */
+  public void unsubscribe(Subscriptions client, ChannelKind kind, ByteBuffer name) {
+    if (client.remove(kind, name)) {
+      bytes.addAndGet(-(SUBSCRIPTION_BYTES + name.remaining()));
+      of(kind)
+          .computeIfPresent(
+              name,
+              (same, audience) -> {
+                audience.clients.remove(client);
+                return audience.clients.isEmpty() ? null : audience;
+              });
+    }
+  }
+
+  /** Ends all subscriptions of a client. On the client's event loop. */
+  public void leave(Subscriptions client) {
+    if (client.isAny()) {
+      for (ChannelKind kind : ChannelKind.values()) {
+        client.all(kind).forEach(name -> unsubscribe(client, kind, name));
+      }
+    }
+  }
+
+  /** Gives a message to all clients of this node that want it. */
+  public void deliver(Message message) {
+    ByteBuffer channel = ByteBuffer.wrap(message.channel());
+    ChannelKind kind = kindOf(message);
+    Audience audience = of(kind).get(channel);
+    if (audience != null) {
+      push(audience, new Push.Delivery(kind, channel, message));
+    }
+    if (!message.isSharded()) {
+      of(ChannelKind.PATTERN)
+          .forEach(
+              (name, listening) -> {
+                if (matches(listening, message.channel())) {
+                  push(listening, new Push.Delivery(ChannelKind.PATTERN, name, message));
+                }
+              });
+    }
+  }
+
+  /** Disconnects the clients that may have missed keyspace notifications, so that they know. */
+  void onNotificationsLost() {
+    of(ChannelKind.CHANNEL).forEach((name, audience) -> maybeDisconnect(name, audience, false));
+    of(ChannelKind.PATTERN).forEach((name, audience) -> maybeDisconnect(name, audience, true));
+  }
+
+  /** A pattern may match notifications unless its literal start differs from their prefix. */
+  private static void maybeDisconnect(ByteBuffer name, Audience audience, boolean isPattern) {
+    for (int i = 0; i < NOTIFICATION_PREFIX.length(); i++) {
+      int letter = i < name.remaining() ? name.get(name.position() + i) : -1;
+      if (isPattern && "*?[\\".indexOf(letter) >= 0) {
+        break;
+      }
+      if (letter != NOTIFICATION_PREFIX.charAt(i)) {
+        return;
+      }
+    }
+    audience.clients.forEach(Subscriptions::onMessagesLost);
+  }
+
+  private static ChannelKind kindOf(Message message) {
+    return message.isSharded() ? ChannelKind.SHARD : ChannelKind.CHANNEL;
+  }
+
+  private static void push(Audience audience, Push push) {
+    audience.clients.forEach(client -> client.push(push));
+  }
+
+  private static boolean matches(Audience audience, byte[] channel) {
+    GlobPattern pattern = audience.pattern;
+    return pattern != null && pattern.matches(channel);
+  }
+
+  /** How many times a message would be delivered now. */
+  long receivers(Message message) {
+    long receivers = subscribers(kindOf(message), ByteBuffer.wrap(message.channel()));
+    if (!message.isSharded()) {
+      for (Audience listening : of(ChannelKind.PATTERN).values()) {
+        receivers += matches(listening, message.channel()) ? listening.clients.size() : 0;
+      }
+    }
+    return receivers;
+  }
+
+  /** The number of clients that have subscribed to a name. */
+  long subscribers(ChannelKind kind, ByteBuffer name) {
+    Audience audience = of(kind).get(name);
+    return audience == null ? 0 : audience.clients.size();
+  }
+
+  /** The names of a kind that have subscribers. */
+  Set<ByteBuffer> names(ChannelKind kind) {
+    return of(kind).keySet();
+  }
+
+  /** How many names of a kind have subscribers. */
+  public int nameCount(ChannelKind kind) {
+    return of(kind).size();
+  }
+}

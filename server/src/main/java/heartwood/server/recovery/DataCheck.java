@@ -1,0 +1,165 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.log.LogException;
+import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.message.LogEntry;
+import heartwood.server.StartException;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.StateCheck;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Checks the data directory of a stopped node: the checksum and the chain of every log entry, and
+ * every row and version of the state.
+ *
+ * <p>It makes only the changes that a normal start makes: it moves the journal into the log's
+ * tables, and removes what interrupted steps have left.
+ */
+public final class DataCheck {
+  private static final int READ_BYTES = 4 << 20;
+  private static final long ENTRIES_PER_REPORT = 1_000_000;
+
+  private DataCheck() {}
+
+  /**
+   * Checks the directory that a configuration names.
+   *
+   * @param told receives the findings, line by line
+   * @return whether the data is complete and a node can start from it
+   * @throws StartException if the data is missing, in use, or of another version
+   */
+  public static boolean run(ServerConfig config, Consumer<String> told) {
+    Path directory = Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
+    if (!Files.isDirectory(directory.resolve("log"))) {
+      throw new StartException(
+          "dir "
+              + directory
+              + " has no node's data: name the node's configuration file, or its directory with"
+              + " --dir");
+    }
+    try (LmdbLogStore log =
+        openLog(
+            directory.resolve("log"),
+            LmdbOptions.forLog().withMinMapSizeBytes(config.get(Directives.LOG_MAP_SIZE)))) {
+      NodeIdentity identity = log.identity();
+      told.accept(
+          String.format(
+              "%s: data of %s, cluster %016x, incarnation %016x",
+              directory, identity.nodeId(), identity.clusterId(), identity.incarnation()));
+      boolean isSound = checkLog(log, told);
+      return checkState(config, directory.resolve("state"), log, told) && isSound;
+    } catch (LogException.Corrupt damage) {
+      told.accept("log: damaged: " + damage.getMessage());
+      return false;
+    } catch (LogException | StorageException e) {
+      throw new StartException(FileFault.told(e), e);
+    }
+  }
+
+  private static LmdbLogStore openLog(Path path, LmdbOptions options) {
+    LmdbLogStore.readThrough(path);
+    return LmdbLogStore.open(path, options);
+  }
+
+  private static boolean checkLog(LmdbLogStore log, Consumer<String> told) {
+    long index = log.baseIndex() + 1;
+    try {
+      while (index <= log.lastIndex()) {
+        for (LogEntry entry : log.read(index, log.lastIndex(), READ_BYTES)) {
+          index = entry.index() + 1;
+          if (index % ENTRIES_PER_REPORT == 0) {
+            told.accept("log: " + index + " of " + log.lastIndex() + " entries read");
+          }
+        }
+      }
+    } catch (LogException.Corrupt damage) {
+      told.accept("log: entry " + index + " or a later one is damaged: " + damage.getMessage());
+      return false;
+    }
+    told.accept(
+        "log: entries "
+            + (log.baseIndex() + 1)
+            + " to "
+            + log.lastIndex()
+            + " are sound, term="
+            + log.hardState().currentTerm()
+            + " votedFor="
+            + (log.hardState().votedFor() == null ? "none" : log.hardState().votedFor())
+            + " commitIndex="
+            + log.hardState().commitIndex());
+    return true;
+  }
+
+  private static boolean checkState(
+      ServerConfig config, Path path, LmdbLogStore log, Consumer<String> told) {
+    LmdbOptions options =
+        LmdbOptions.forState().withMinMapSizeBytes(config.get(Directives.STATE_MAP_SIZE));
+    StateCheck state;
+    boolean isMarked;
+    try (StateDirectory directory = StateDirectory.open(path, options);
+        LmdbTables tables = directory.openTablesAsTheyAre()) {
+      directory
+          .damage()
+          .ifPresent(what -> told.accept("state: the node itself found damage: " + what));
+      state = StateCheck.of(tables, rows -> told.accept("state: " + rows + " rows read"));
+      isMarked = directory.damage().isPresent();
+    } catch (StorageException.Corrupt damage) {
+      told.accept("state: damaged: " + damage.getMessage());
+      return false;
+    }
+    if (state.applied().isLost()) {
+      told.accept("state: lost. When the node starts, it gets a snapshot from its leader");
+      return false;
+    }
+    told.accept("state: rows with correct checksums: " + counts(state.rowsByTable()));
+    long applied = state.applied().index();
+    told.accept(
+        String.format(
+            "state: index %d, revision %d: %d rows, %d versions of the past, %d changes are sound%s",
+            applied,
+            state.applied().revision(),
+            state.rows(),
+            state.versions(),
+            state.changes(),
+            state.isWhole() ? "" : "; a checkpoint was interrupted, and the next start undoes it"));
+    if (isMarked) {
+      told.accept(
+          "state: the damage that the node found cannot be read again, so its disk or memory is"
+              + " not reliable. Remove the file DAMAGED to let a single node start from this state");
+      return false;
+    }
+    if (applied < log.baseIndex()) {
+      told.accept("entries are missing between the state and the log: the node cannot start");
+      return false;
+    }
+    if (applied > log.lastIndex()) {
+      told.accept(
+          "the log ends before the state, as after a snapshot: the next start begins a new log");
+    }
+    return true;
+  }
+
+  /**
+   * Formats the number of rows for each table. The many tables with old versions are shown as one.
+   */
+  private static String counts(Map<String, Long> rowsByTable) {
+    Map<String, Long> counts = new TreeMap<>();
+    rowsByTable.forEach(
+        (table, rows) -> counts.merge(table.replaceFirst("-[0-9]+$", ""), rows, Long::sum));
+    StringJoiner text = new StringJoiner(", ");
+    counts.forEach((table, rows) -> text.add(table + " " + rows));
+    return text.toString();
+  }
+}

@@ -1,0 +1,58 @@
+package heartwood.server.recovery;
+
+import heartwood.server.StartException;
+import heartwood.server.directory.RecoveryMark;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/**
+ * A recovery that was interrupted after it had written its log, and must be finished. Confined to
+ * one thread.
+ */
+final class InterruptedRecovery implements Recovery {
+  private final RecoveryFiles files;
+  private final RecoveryMark mark;
+
+  InterruptedRecovery(RecoveryFiles files, RecoveryMark mark) {
+    this.files = files;
+    this.mark = mark;
+  }
+
+  @Override
+  public String begunAs() {
+    return mark.clusterName();
+  }
+
+  @Override
+  public List<String> plan(String newClusterId) {
+    requireSameName(newClusterId);
+    return List.of(
+        String.format(
+            "%s: an earlier run wrote the log of a new cluster, %s. It was interrupted, or the node's"
+                + " configuration does not name that cluster yet.",
+            files.directory(), mark.clusterName()),
+        String.format("It did: %s.", mark.line()),
+        "This run only does the steps that are left.");
+  }
+
+  @Override
+  public void carryOut(String newClusterId) {
+    requireSameName(newClusterId);
+    try {
+      files.finish(mark);
+    } catch (UncheckedIOException e) {
+      throw files.told(e);
+    }
+  }
+
+  private void requireSameName(String newClusterId) {
+    if (!newClusterId.equals(mark.clusterName())) {
+      throw new StartException(
+          String.format(
+              "dir %s: an earlier recovery, as cluster %s, is not finished. Run heartwood recover"
+                  + " with --new-cluster-id %s, and put cluster-id %s into the node's configuration,"
+                  + " before you choose another name.",
+              files.directory(), mark.clusterName(), mark.clusterName(), mark.clusterName()));
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogBatch;
+import heartwood.raft.log.LogException;
+import heartwood.raft.log.LogStore;
+import heartwood.raft.log.NodeIdentity;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.ConfigurationCodec;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
+import heartwood.raft.message.Member;
+import heartwood.server.StartException;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.RecoveryMark;
+import heartwood.server.replication.EntryFormat;
+import heartwood.storage.Applied;
+import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.LogVerdict;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.VersionedStore;
+import java.io.UncheckedIOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** A recovery that begins from the first step. Confined to one thread. */
+final class NewRecovery implements Recovery {
+  private static final int COPY_BYTES = 4 << 20;
+
+  private final RecoveryFiles files;
+  private final ServerConfig config;
+  private final NodeIdentity identity;
+  private final Applied applied;
+  private final Configuration before;
+  private final HardState hardState;
+
+  /** The last index of the log when the recovery was planned. */
+  private final long foundLastIndex;
+
+  /** Whether the log is kept, or only the state. */
+  private final LogVerdict verdict;
+
+  /** The last index that is kept. Invariant: not below the applied index. */
+  private final long lastIndex;
+
+  private NewRecovery(RecoveryFiles files, ServerConfig config, Applied applied, LmdbLogStore log) {
+    this.files = files;
+    this.config = config;
+    this.identity = log.identity();
+    this.applied = applied;
+    this.hardState = log.hardState();
+    this.foundLastIndex = log.lastIndex();
+    this.verdict = LogVerdict.judge(applied, log);
+    if (applied.isLost()) {
+      throw new StartException(
+          "dir "
+              + files.directory()
+              + ": the state is lost, and the node was waiting for a snapshot from its leader. Recover"
+              + " from another surviving node, or restore a backup. The unusable state is in "
+              + files.state()
+              + ", in a folder whose name begins with damaged-.");
+    }
+    if (verdict == LogVerdict.REFUSE) {
+      throw new StartException(
+          String.format(
+              "dir %s: entries are missing between the state and the log: the state ends with entry"
+                  + " %d, the log begins after entry %d. Recover from another surviving node, or"
+                  + " restore a backup.",
+              files.directory(), applied.index(), log.baseIndex()));
+    }
+    this.lastIndex = verdict == LogVerdict.KEEP ? log.lastIndex() : applied.index();
+    this.before = configurationOf(applied, log, lastIndex);
+  }
+
+  /**
+   * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
+   * entry.
+   */
+  static NewRecovery of(ServerConfig config, RecoveryFiles files) {
+    Applied applied = appliedOf(config, files);
+    try (LmdbLogStore log = LmdbLogStore.open(files.log(), logOptions(config))) {
+      return new NewRecovery(files, config, applied, log);
+    }
+  }
+
+  private static Configuration configurationOf(Applied applied, LogStore log, long lastIndex) {
+    Configuration last = ConfigurationCodec.decode(applied.configuration());
+    for (long index = applied.index() + 1; index <= lastIndex; ) {
+      for (LogEntry entry : log.read(index, lastIndex, COPY_BYTES)) {
+        if (entry.kind() == EntryKind.CONFIGURATION) {
+          last = ConfigurationCodec.decode(entry.payload());
+        }
+        index = entry.index() + 1;
+      }
+    }
+    return last;
+  }
+
+  private static Applied appliedOf(ServerConfig config, RecoveryFiles files) {
+    LmdbOptions options =
+        LmdbOptions.forState().withMinMapSizeBytes(config.get(Directives.STATE_MAP_SIZE));
+    try (StateDirectory state = StateDirectory.open(files.state(), options);
+        LmdbTables tables = state.openTables()) {
+      return VersionedStore.appliedOf(tables);
+    }
+  }
+
+  private static LmdbOptions logOptions(ServerConfig config) {
+    return LmdbOptions.forLog().withMinMapSizeBytes(config.get(Directives.LOG_MAP_SIZE));
+  }
+
+  @Override
+  public @Nullable String begunAs() {
+    return null;
+  }
+
+  @Override
+  public List<String> plan(String newClusterId) {
+    return List.of(
+        String.format(
+            "%s holds %s of cluster %016x, whose voters were %s.",
+            files.directory(),
+            identity.nodeId(),
+            identity.clusterId(),
+            new TreeSet<>(before.voters())),
+        verdict == LogVerdict.KEEP ? planOfTheLog() : planWithoutTheLog(),
+        String.format(
+            "%s becomes the only member of a new cluster, %s. No node of the old one can come"
+                + " back. Make sure that none of them runs: otherwise there are two clusters, and"
+                + " their data drifts apart.",
+            identity.nodeId(), newClusterId),
+        planOfTheIncarnation());
+  }
+
+  private String planOfTheIncarnation() {
+    return renewsIncarnation()
+        ? "The cluster gets a new incarnation, so it refuses revisions that name the old one. That"
+            + " raises the cluster's version to at least "
+            + EntryFormat.NEW_INCARNATION_VERSION
+            + "."
+        : "The cluster keeps its incarnation, because cluster-version-max is below "
+            + EntryFormat.NEW_INCARNATION_VERSION
+            + ". Revisions that clients saved earlier may name other data afterwards.";
+  }
+
+  private boolean renewsIncarnation() {
+    return config.get(Directives.CLUSTER_VERSION_MAX) >= EntryFormat.NEW_INCARNATION_VERSION;
+  }
+
+  private String planOfTheLog() {
+    return String.format(
+        "Its log ends with entry %d. The node does not know whether the last %d were committed."
+            + " All are kept, so writes that were never committed may take effect. Later entries"
+            + " that only the other nodes had are lost.",
+        lastIndex, Math.max(0, lastIndex - knownCommitted()));
+  }
+
+  private String planWithoutTheLog() {
+    return String.format(
+        "A snapshot brought its state to entry %d, and its log does not continue from there. The"
+            + " state is kept and the log is not. Later entries that only the other nodes had are"
+            + " lost.",
+        lastIndex);
+  }
+
+  private long knownCommitted() {
+    return Math.max(hardState.commitIndex(), applied.index());
+  }
+
+  @Override
+  public void carryOut(String newClusterId) {
+    long newId = NodeData.clusterId(newClusterId);
+    if (newId == identity.clusterId()) {
+      throw new StartException("the new cluster needs a name that differs from the old one");
+    }
+    if (newClusterId.isBlank() || newClusterId.indexOf('\n') >= 0) {
+      throw new StartException("the new cluster's name must be one line, and not empty");
+    }
+    try {
+      files.removeUnfinished();
+      write(newId);
+      RecoveryMark mark = new RecoveryMark(newClusterId, line(newClusterId, newId));
+      mark.write(files.recovered());
+      files.finish(mark);
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw files.told(e);
+    }
+  }
+
+  private void write(long newId) {
+    NodeIdentity renewed =
+        new NodeIdentity(newId, identity.nodeId(), new SecureRandom().nextLong() & Long.MAX_VALUE);
+    long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
+    long index = lastIndex + 1;
+    List<LogEntry> founding = foundingEntries(index, term);
+    try (LmdbLogStore old = LmdbLogStore.open(files.log(), logOptions(config))) {
+      requireAsFound(old);
+      try (LmdbLogStore fresh =
+          LmdbLogStore.create(files.recovered(), renewed, logOptions(config))) {
+        fresh.reset(applied.index(), applied.term());
+        HardState meanwhile = new HardState(term, null, applied.index());
+        for (long next = applied.index() + 1; next < index; next = fresh.lastIndex() + 1) {
+          fresh.write(new LogBatch(old.read(next, index - 1, COPY_BYTES), meanwhile));
+        }
+        fresh.write(new LogBatch(founding, new HardState(term, null, lastIndex + founding.size())));
+      }
+    }
+  }
+
+  /**
+   * The new cluster's first entries. The incarnation changes through the log, so nodes that join
+   * later get the same one.
+   */
+  private List<LogEntry> foundingEntries(long index, long term) {
+    byte[] alone = ConfigurationCodec.encode(Configuration.of(List.of(self())));
+    LogEntry members = new LogEntry(index, term, EntryKind.CONFIGURATION, alone);
+    if (!renewsIncarnation()) {
+      return List.of(members);
+    }
+    byte[] renewal = EntryFormat.newIncarnation(new SecureRandom().nextLong());
+    return List.of(members, new LogEntry(index + 1, term, EntryKind.COMMANDS, renewal));
+  }
+
+  /**
+   * Checks that the node has not run since the plan was made. The operator may take a long time to
+   * decide, and newer entries must not be lost.
+   */
+  private void requireAsFound(LmdbLogStore log) {
+    if (log.lastIndex() != foundLastIndex || !log.hardState().equals(hardState)) {
+      throw new StartException(
+          String.format(
+              "dir %s: the node has run since the plan was made: its log ends with entry %d"
+                  + " (expected: %d). Stop the node, and run heartwood recover again.",
+              files.directory(), log.lastIndex(), foundLastIndex));
+    }
+  }
+
+  /** The node's address from its configuration or, if there is none, from the old cluster. */
+  private Member self() {
+    @Nullable Member told = NodeData.addressOf(config);
+    Member self = told == null ? before.member(identity.nodeId()) : told;
+    if (self == null) {
+      throw new StartException(
+          "cluster-members must have the address of node " + identity.nodeId().number());
+    }
+    return self;
+  }
+
+  private String line(String newClusterId, long newId) {
+    return String.format(
+        "RECOVER %s from cluster %016x, voters %s, %s to %d committed to %d, as cluster %s (%016x)",
+        identity.nodeId(),
+        identity.clusterId(),
+        new TreeSet<>(before.voters()),
+        verdict == LogVerdict.KEEP ? "log" : "state without log",
+        lastIndex,
+        knownCommitted(),
+        newClusterId,
+        newId);
+  }
+}

@@ -1,0 +1,77 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.log.LogException;
+import heartwood.server.StartException;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.RecoveryMark;
+import heartwood.storage.StorageException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a new cluster with a single member from the data of a surviving node, when the majority
+ * of the old cluster is permanently lost. The node must be stopped.
+ *
+ * <p>Like etcd, it keeps all entries of the log and treats them as committed. A node learns only
+ * later that an entry is committed, so dropping the others could lose acknowledged writes. The
+ * price is that writes may take effect that were never committed. The plan contains the highest
+ * possible number of these. Committed entries that this node never received are lost. A log is
+ * dropped only if a normal start would also drop it, because it does not continue from the state.
+ *
+ * <p>If a run is interrupted, the next one finishes it, under the name from the first run. {@link
+ * RecoveryFiles} explains how.
+ *
+ * <p>Confined.
+ */
+public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
+  /**
+   * Reads a node's data. Makes only the changes that a normal start makes, and changes no log
+   * entry.
+   *
+   * @throws StartException if the node is running, or its data cannot start a cluster
+   */
+  static Recovery of(ServerConfig config) {
+    RecoveryFiles files =
+        new RecoveryFiles(Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize());
+    try {
+      RecoveryMark begun = files.cutShort(config.get(Directives.CLUSTER_ID));
+      return begun == null ? NewRecovery.of(config, files) : new InterruptedRecovery(files, begun);
+    } catch (LogException.Corrupt e) {
+      throw new StartException(
+          "dir "
+              + files.directory()
+              + ": "
+              + e.getMessage()
+              + ". Recover from another node that survived, or restore a backup.",
+          e);
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw files.told(e);
+    }
+  }
+
+  /**
+   * The name that an interrupted earlier run gave the new cluster, or null if there was no such
+   * run.
+   */
+  @Nullable String begunAs();
+
+  /**
+   * Describes what was found and what the recovery will do, in sentences for the operator who must
+   * decide.
+   *
+   * @throws StartException if an earlier run used another name
+   */
+  List<String> plan(String newClusterId);
+
+  /**
+   * Carries out the plan. Durable on return.
+   *
+   * @param newClusterId the new cluster's name, which the node's configuration must contain from
+   *     now on
+   * @throws StartException if the recovery is impossible, or impossible under this name
+   */
+  void carryOut(String newClusterId);
+}

@@ -1,0 +1,63 @@
+package heartwood.server.replication;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.AskNodes;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.NodesCommand.Asked;
+import heartwood.server.pubsub.MessageExchange;
+
+/**
+ * Runs PUBLISH and the other commands that the leader answers with the help of all nodes. The
+ * client's later replies wait for the answer, and nothing else does. Confined to the apply thread.
+ */
+final class PubSubRequests {
+  private final CurrentState state;
+  private final BatchReplies replies;
+  private final MessageExchange exchange;
+  private final String refusal;
+  private final Arguments arguments = new Arguments();
+
+  /**
+   * @param refusal the error if this node is no longer the leader
+   */
+  PubSubRequests(
+      CurrentState state, BatchReplies replies, MessageExchange exchange, String refusal) {
+    this.state = state;
+    this.replies = replies;
+    this.exchange = exchange;
+    this.refusal = refusal;
+  }
+
+  /** Runs the operation if it involves all nodes. Otherwise returns false. */
+  boolean tryAsk(CommandBatch batch, int operation) {
+    if (!(batch.spec(operation).action() instanceof AskNodes command)) {
+      return false;
+    }
+    if (!exchange.mayAsk()) {
+      replies.reject(batch, operation, refusal);
+      return true;
+    }
+    long begin = System.nanoTime();
+    arguments.decode(
+        batch.sideBytes(), batch.commandOffset(operation) + EntryFormat.COMMAND_HEADER_BYTES);
+    Asked asked;
+    try {
+      asked = command.question().ask(arguments);
+    } catch (CommandException e) {
+      replies.reject(batch, operation, e.reply());
+      return true;
+    }
+    DeferredReply reply = replies.defer(batch, operation);
+    replies.ran(batch, operation, arguments, begin); // Waiting time is not counted as work.
+    exchange.ask(
+        asked.question(),
+        state.revision(),
+        tally -> {
+          if (!batch.isSilent(operation)) {
+            asked.reply().accept(tally, reply.sink());
+          }
+          replies.end(reply);
+        });
+    return true;
+  }
+}

@@ -1,0 +1,310 @@
+package heartwood.server.status;
+
+import heartwood.raft.log.LogStore;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.raft.node.NodeStatus;
+import heartwood.raft.node.RaftNode;
+import heartwood.server.dispatch.Leadership;
+import heartwood.server.dispatch.LeadershipView;
+import heartwood.server.replication.LogClock;
+import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.report.ClusterMember;
+import heartwood.server.report.ClusterMember.Health;
+import heartwood.server.report.ClusterMember.Vote;
+import heartwood.server.report.ClusterView;
+import heartwood.server.report.FailedMembers;
+import heartwood.server.report.RaftStatus;
+import heartwood.server.report.Topology;
+import heartwood.storage.Applied;
+import heartwood.storage.Store;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster as this node sees it. It uses the same {@link Leadership} as redirects, so both
+ * always name the same leader. Thread-safe.
+ */
+public final class ClusterState implements ClusterView {
+  /**
+   * A member counts as failed after this many election timeouts without a message to its leader, or
+   * without a connection to another node.
+   */
+  private static final int FAILED_TIMEOUTS = 10;
+
+  private final long clusterId;
+  private final Member self;
+  private final OwnAddress ownAddress;
+  private final RaftNode node;
+  private final LogStore log;
+  private final ReplicatedKeyspace keyspace;
+  private final LeadershipView leadership;
+  private final PeerContacts contacts;
+  private final Clock clock;
+  private final LogClock logClock;
+  private final long electionTimeoutNanos;
+  private final int tickMillis;
+  private final LongSupplier leaderWaitMillis;
+  private final Supplier<RaftStatus.Reads> reads;
+  private final AtomicLong elections = new AtomicLong();
+  private final AtomicLong leaderChanges = new AtomicLong();
+
+  /** The failed members that a leader last reported; null before the first report. */
+  private volatile @Nullable FailedMembers told;
+
+  public ClusterState(
+      long clusterId,
+      Member self,
+      OwnAddress ownAddress,
+      RaftNode node,
+      LogStore log,
+      ReplicatedKeyspace keyspace,
+      LeadershipView leadership,
+      PeerContacts contacts,
+      Clock clock,
+      LogClock logClock,
+      long electionTimeoutMillis,
+      int tickMillis,
+      LongSupplier leaderWaitMillis,
+      Supplier<RaftStatus.Reads> reads) {
+    this.clusterId = clusterId;
+    this.self = self;
+    this.ownAddress = ownAddress;
+    this.node = node;
+    this.log = log;
+    this.keyspace = keyspace;
+    this.leadership = leadership;
+    this.contacts = contacts;
+    this.clock = clock;
+    this.logClock = logClock;
+    this.electionTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
+    this.tickMillis = tickMillis;
+    this.leaderWaitMillis = leaderWaitMillis;
+    this.reads = reads;
+  }
+
+  /** The id of a member for clients: 40 hex digits, which never change. */
+  public static String redisId(long clusterId, String what) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-1")
+              .digest((clusterId + " " + what).getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  public void onElection() {
+    elections.incrementAndGet();
+  }
+
+  public void onLeaderChange() {
+    leaderChanges.incrementAndGet();
+  }
+
+  /** Records which members the leader considers failed. */
+  public void heard(FailedMembers failed) {
+    told = failed;
+  }
+
+  /** The failed members, for the followers; null if this node does not lead. */
+  public @Nullable FailedMembers failedMembers() {
+    Leadership present = leadership.present();
+    return present.isSelf()
+        ? new FailedMembers(
+            present.term(),
+            topology().members().stream()
+                .filter(member -> member.health() == Health.FAILED)
+                .map(member -> new NodeId(member.number()))
+                .collect(Collectors.toSet()))
+        : null;
+  }
+
+  @Override
+  public Topology topology() {
+    Leadership present = leadership.present();
+    NodeStatus status = node.status();
+    Configuration configuration = status.configuration();
+    List<ClusterMember> members = new ArrayList<>();
+    List<Member> shown = new ArrayList<>(configuration.members());
+    if (!configuration.isMember(self.id())) {
+      shown.add(self); // This node is not a member yet, or no longer one.
+    }
+    for (Member each : shown) {
+      Member member = each.id().equals(self.id()) ? ownAddress.told(each) : each;
+      long silentNanos = silentNanos(member, present);
+      members.add(
+          new ClusterMember(
+              redisId(clusterId, member.id().toString()),
+              member.id().number(),
+              vote(member.id(), configuration),
+              member.host(),
+              "",
+              member.redirectPort(),
+              member.proxyPort(),
+              member.peerPort(),
+              health(member.id(), silentNanos, present, configuration),
+              contacts.isConnected(member.id()),
+              appliedIndex(member.id(), status),
+              TimeUnit.NANOSECONDS.toSeconds(silentNanos),
+              0,
+              lastHeardMillis(member.id())));
+    }
+    Member last = present.lastLeader();
+    Member leader = last != null && configuration.isMember(last.id()) ? last : null;
+    long leaderWaitNanos = TimeUnit.MILLISECONDS.toNanos(leaderWaitMillis.getAsLong());
+    boolean isServing =
+        present.isKnown() || System.nanoTime() - present.sinceNanos() < leaderWaitNanos;
+    return new Topology(
+        redisId(clusterId, self.id().toString()),
+        leader == null ? null : redisId(clusterId, leader.id().toString()),
+        leader != null && present.isKnown(),
+        isServing,
+        present.term(),
+        members);
+  }
+
+  static Vote vote(NodeId node, Configuration configuration) {
+    if (configuration.voters().contains(node)) {
+      // Until the change is complete, the old voters alone can still decide whether there is a
+      // leader.
+      boolean isNew = configuration.isJoint() && !configuration.outgoing().contains(node);
+      return isNew ? Vote.JOINING : Vote.VOTER;
+    }
+    if (configuration.outgoing().contains(node)) {
+      return Vote.LEAVING;
+    }
+    if (configuration.joining().contains(node)) {
+      return Vote.JOINING;
+    }
+    return configuration.isMember(node) ? Vote.LEARNER : Vote.NONE;
+  }
+
+  /**
+   * How long an expected message has been missing. A leader and its followers exchange messages all
+   * the time, but followers send each other none.
+   */
+  private long silentNanos(Member member, Leadership present) {
+    boolean isDue = present.isSelf() || member.equals(present.leader());
+    long sinceNanos = System.nanoTime() - present.sinceNanos();
+    return isDue ? Math.min(contacts.silentNanos(member.id()), sinceNanos) : 0;
+  }
+
+  private Health health(
+      NodeId member, long silentNanos, Leadership present, Configuration configuration) {
+    if (isFailed(member, silentNanos, present, configuration)) {
+      return Health.FAILED;
+    }
+    boolean isReached = contacts.isConnected(member) && silentNanos <= electionTimeoutNanos;
+    return isReached ? Health.ONLINE : Health.SUSPECT;
+  }
+
+  /**
+   * Whether a member counts as failed. A follower adopts its leader's view, so that all nodes send
+   * clients to the same members.
+   */
+  private boolean isFailed(
+      NodeId member, long silentNanos, Leadership present, Configuration configuration) {
+    FailedMembers last = told;
+    if (!present.isSelf() && present.isKnown() && last != null && last.term() == present.term()) {
+      return last.nodes().contains(member);
+    }
+    long patienceNanos = FAILED_TIMEOUTS * electionTimeoutNanos;
+    boolean isSilent = present.isSelf() && silentNanos > patienceNanos;
+    return isSilent || (isGone(member, patienceNanos) && reachesMajority(configuration));
+  }
+
+  /**
+   * Whether the connection to another follower has been broken for too long. Followers send each
+   * other no messages, so nothing else shows a failure.
+   */
+  private boolean isGone(NodeId member, long patienceNanos) {
+    return contacts.disconnectedNanos(member) > patienceNanos
+        && contacts.silentNanos(member) > patienceNanos;
+  }
+
+  /**
+   * Whether this node reaches a majority. Otherwise it may be cut off itself, and must not report
+   * the others as failed.
+   */
+  private boolean reachesMajority(Configuration configuration) {
+    return reachesMajority(configuration.voters())
+        && (!configuration.isJoint() || reachesMajority(configuration.outgoing()));
+  }
+
+  private boolean reachesMajority(Set<NodeId> voters) {
+    return voters.stream().filter(contacts::isConnected).count() > voters.size() / 2;
+  }
+
+  private long lastHeardMillis(NodeId member) {
+    return contacts.wasHeard(member)
+        ? clock.millis() - TimeUnit.NANOSECONDS.toMillis(contacts.silentNanos(member))
+        : 0;
+  }
+
+  private long appliedIndex(NodeId member, NodeStatus status) {
+    return member.equals(self.id())
+        ? Math.max(0, keyspace.store().applied().index())
+        : status.matchIndexes().getOrDefault(member, 0L);
+  }
+
+  @Override
+  public String explain() {
+    NodeStatus status = node.status();
+    return new Explanation(
+            status,
+            self.id(),
+            contacts,
+            leadership.present(),
+            stalledMillis(status),
+            logClock.offsets())
+        .sentence(electionTimeoutNanos);
+  }
+
+  private long stalledMillis(NodeStatus status) {
+    return (long) status.diskStalledTicks() * tickMillis;
+  }
+
+  @Override
+  public RaftStatus raft() {
+    NodeStatus status = node.status();
+    Store state = keyspace.store();
+    Applied applied = state.applied(); // Read once, so index and digest belong to the same moment.
+    return new RaftStatus(
+        status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        status.term(),
+        status.baseIndex() + 1,
+        status.lastIndex(),
+        status.commitIndex(),
+        Math.max(0, applied.index()),
+        applied.digest(),
+        log.lastIndex(),
+        state.durable().index(),
+        log.sizeBytes(),
+        status.lastIndex() - status.commitIndex(),
+        elections.get(),
+        leaderChanges.get(),
+        stalledMillis(status),
+        status.damagedEntries(),
+        status.isStateLost(),
+        state.rules(),
+        keyspace.applied().budgetBytes(),
+        logClock.offsetMillis(),
+        reads.get());
+  }
+}

@@ -1,0 +1,209 @@
+package heartwood.server.status;
+
+import heartwood.raft.core.Role;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.raft.node.NodeStatus;
+import heartwood.server.dispatch.Leadership;
+import heartwood.server.report.NodeReport.Health;
+import heartwood.server.report.NodeReport.Health.State;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the health of the cluster at one moment, for people who may not know Raft: what works
+ * and which node leads, the reason, and what to do.
+ */
+final class HealthSummary {
+  /** Members that lack more entries than this are mentioned. */
+  private static final long MANY_ENTRIES = 1000;
+
+  private static final List<String> SMALL =
+      List.of("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine");
+
+  private final NodeStatus status;
+  private final NodeId self;
+  private final Leadership leadership;
+  private final Predicate<NodeId> answers;
+  private final long stalledMillis;
+  private final Configuration configuration;
+
+  /**
+   * @param answers whether this node is in contact with a member
+   * @param stalledMillis how long this node's disk has been stalled, or 0 if it works
+   */
+  HealthSummary(
+      NodeStatus status,
+      NodeId self,
+      Leadership leadership,
+      Predicate<NodeId> answers,
+      long stalledMillis) {
+    this.status = status;
+    this.self = self;
+    this.leadership = leadership;
+    this.answers = answers;
+    this.stalledMillis = stalledMillis;
+    this.configuration = status.configuration();
+  }
+
+  Health health() {
+    if (!configuration.isMember(self)) {
+      return notMember();
+    }
+    Set<NodeId> voters = new TreeSet<>(configuration.voters());
+    voters.addAll(configuration.outgoing());
+    Set<NodeId> silent = new TreeSet<>(voters);
+    silent.removeIf(voter -> voter.equals(self) || answers.test(voter));
+    int mayFail = Math.max(0, mayFail(silent));
+    Member leader = leadership.leader();
+    if (mayFail(silent) < 0) {
+      return cutOff(silent, leader == null ? "No leader" : "No majority");
+    }
+    if (leader == null || silent.contains(leader.id())) {
+      return leaderless(leader);
+    }
+    String leads = leader.id() + " leads";
+    if (stalledMillis > 0) {
+      return new Health(
+          State.ATTENTION,
+          "Working, but the disk of " + self + " has stalled. " + leads + ".",
+          "A write to the log of " + self + " has waited for " + stalledMillis + " ms.",
+          "Check the disk of " + self + ".",
+          mayFail);
+    }
+    if (status.isStateLost()) {
+      return new Health(
+          State.ATTENTION,
+          "Working. " + leads + ", and " + self + " is recovering its data.",
+          self + " has its log but no data. It is waiting for a snapshot from another node.",
+          "",
+          mayFail);
+    }
+    if (!silent.isEmpty()) {
+      return missing(silent, leads, mayFail);
+    }
+    String agree = voters.size() == 1 ? "" : ", and all " + count(voters.size()) + " nodes agree";
+    String spare =
+        mayFail == 0
+            ? "There is no node to spare: if one fails, writes stop."
+            : (mayFail == 1 ? "One node" : "Up to " + count(mayFail) + " nodes")
+                + " may fail without an interruption.";
+    return new Health(
+        State.HEALTHY, "Healthy. " + leads + agree + ".", behind() + spare, "", mayFail);
+  }
+
+  private Health notMember() {
+    return status.lastIndex() == 0
+        ? new Health(
+            State.WAITING,
+            self + " is not a member of a cluster yet.",
+            "It is waiting until the leader of a cluster adds it.",
+            "Run RAFT ADD with its address on the leader.",
+            0)
+        : new Health(
+            State.WAITING,
+            self + " is no longer a member.",
+            "It was removed from the cluster.",
+            "Stop it. Its data can be deleted.",
+            0);
+  }
+
+  /**
+   * The health if this node reaches no majority. Then nothing can be decided, even if the other
+   * nodes work.
+   */
+  private Health cutOff(Set<NodeId> silent, String lacks) {
+    String all = count(configuration.voters().size()) + " nodes";
+    return new Health(
+        State.WAITING,
+        lacks + ". Writes wait.",
+        self + " cannot reach " + names(silent) + ", and most of " + all + " must agree.",
+        "Start " + names(silent) + ", or repair the network between the nodes.",
+        0);
+  }
+
+  /**
+   * @param former the leader, if it has stopped answering; null if no leader is known
+   */
+  private Health leaderless(@Nullable Member former) {
+    boolean asks = status.role() == Role.CANDIDATE || status.role() == Role.PRE_CANDIDATE;
+    return new Health(
+        State.WAITING,
+        asks ? "No leader. " + self + " is asking for votes." : "No leader. Writes wait.",
+        former == null
+            ? "The nodes are electing a leader."
+            : "The leader " + former.id() + " does not answer. The nodes are electing another one.",
+        "",
+        0);
+  }
+
+  private Health missing(Set<NodeId> silent, String leads, int mayFail) {
+    String answer = names(silent) + (silent.size() == 1 ? " does" : " do") + " not answer";
+    String works =
+        mayFail == 0
+            ? "Working, but with no node to spare. " + leads + " now."
+            : "Working, but " + answer + ". " + leads + ".";
+    String until =
+        mayFail == 0
+            ? ": until then, one more failure stops all writes."
+            : ": until then, fewer nodes may fail.";
+    return new Health(
+        State.ATTENTION,
+        works,
+        self + " sees that " + answer + ".",
+        "Start " + names(silent) + " again" + until,
+        mayFail);
+  }
+
+  /**
+   * The number of voters that may still fail without loss of the majority. Negative if the majority
+   * is lost.
+   */
+  private int mayFail(Set<NodeId> silent) {
+    int ofVoters = mayFail(configuration.voters(), silent);
+    return configuration.isJoint()
+        ? Math.min(ofVoters, mayFail(configuration.outgoing(), silent))
+        : ofVoters;
+  }
+
+  private static int mayFail(Set<NodeId> voters, Set<NodeId> silent) {
+    long answering = voters.stream().filter(voter -> !silent.contains(voter)).count();
+    return (int) answering - (voters.size() / 2 + 1);
+  }
+
+  /**
+   * Names the members that lack many entries. Empty on a follower, because only the leader knows.
+   */
+  private String behind() {
+    List<String> behind = new ArrayList<>();
+    status
+        .matchIndexes()
+        .forEach(
+            (node, index) -> {
+              if (status.lastIndex() - index > MANY_ENTRIES) {
+                behind.add(
+                    String.format("%s lacks %,d entries.", node, status.lastIndex() - index));
+              }
+            });
+    return behind.isEmpty() ? "" : String.join(" ", behind) + " ";
+  }
+
+  /** Writes small numbers as words. */
+  private static String count(int number) {
+    return number < SMALL.size() ? SMALL.get(number) : String.valueOf(number);
+  }
+
+  private static String names(Collection<NodeId> nodes) {
+    List<String> names = nodes.stream().map(NodeId::toString).toList();
+    int last = names.size() - 1;
+    return last <= 0
+        ? String.join("", names)
+        : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+  }
+}

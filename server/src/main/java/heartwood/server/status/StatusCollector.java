@@ -1,0 +1,354 @@
+package heartwood.server.status;
+
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogStore;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.raft.node.NodeStatus;
+import heartwood.raft.node.RaftNode;
+import heartwood.server.dispatch.Leadership;
+import heartwood.server.dispatch.LeadershipView;
+import heartwood.server.fault.Faults;
+import heartwood.server.replication.LogClock;
+import heartwood.server.report.ClusterMember;
+import heartwood.server.report.ClusterView;
+import heartwood.server.report.DurationMeter;
+import heartwood.server.report.HealthCheck;
+import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.Load;
+import heartwood.server.report.NodeReport.Percentiles;
+import heartwood.server.report.NodeReporter;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.RaftStatus;
+import heartwood.server.report.SlowLog;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the data for the admin port from the running parts of the node. Thread-safe. */
+public final class StatusCollector implements NodeReporter {
+  private static final int MAX_TERMS = 16;
+  private static final long MAX_STANDSTILL_MILLIS = 10_000;
+  private static final long MAX_UNAPPLIED = 10_000;
+  private static final Load NO_LOAD =
+      new Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0);
+
+  private final String cluster;
+  private final String version;
+  private final NodeId self;
+  private final RaftNode node;
+  private final LogStore log;
+  private final ClusterView view;
+  private final NodeStatistics statistics;
+  private final LeadershipView leadership;
+  private final PeerContacts contacts;
+  private final NodeProbe probe;
+  private final Faults faults;
+  private final RecentEvents events;
+  private final IntSupplier clientCount;
+  private final IntSupplier ownAdminPort;
+  private final long electionTimeoutMillis;
+  private final Clock clock;
+  private final RecentLoad recent = new RecentLoad();
+  private final long startMillis;
+  private final long startNanos = System.nanoTime();
+  private volatile Load load = NO_LOAD;
+
+  /** The revision at the last sample. Confined to the sampling thread. */
+  private long sampledRevision;
+
+  /** The raft status at the last sample. The raft loop creates a new object each tick. */
+  private volatile @Nullable NodeStatus sampledStatus;
+
+  private volatile long sampledNanos = System.nanoTime();
+
+  public StatusCollector(
+      String cluster,
+      String version,
+      NodeId self,
+      RaftNode node,
+      LogStore log,
+      ClusterView view,
+      NodeStatistics statistics,
+      LeadershipView leadership,
+      PeerContacts contacts,
+      NodeProbe probe,
+      Faults faults,
+      SlowLog slowLog,
+      IntSupplier clientCount,
+      IntSupplier ownAdminPort,
+      long electionTimeoutMillis,
+      Clock clock) {
+    this.cluster = cluster;
+    this.version = version;
+    this.self = self;
+    this.node = node;
+    this.log = log;
+    this.view = view;
+    this.statistics = statistics;
+    this.leadership = leadership;
+    this.contacts = contacts;
+    this.probe = probe;
+    this.faults = faults;
+    this.events = new RecentEvents(self, slowLog, clock);
+    this.clientCount = clientCount;
+    this.ownAdminPort = ownAdminPort;
+    this.electionTimeoutMillis = electionTimeoutMillis;
+    this.clock = clock;
+    this.startMillis = clock.millis();
+    leadership.onChange(this::onLeadership);
+    faults.onFault(events::onFault);
+  }
+
+  private void onLeadership() {
+    Leadership present = leadership.present();
+    if (!present.isSelf()) {
+      probe.roundTrips().clear();
+    }
+    Member leader = present.leader();
+    String name = leader == null ? null : leader.id().toString();
+    recent.onLeader(name, present.term(), clock.millis());
+    Member last = present.lastLeader();
+    events.onLeader(name, present.term(), last == null ? 0 : heardMillis(last.id()));
+  }
+
+  @Override
+  public void sample() {
+    NodeStatus status = node.status();
+    probe.sample();
+    load = load(status, view.raft());
+    recent.add(load, clock.millis());
+    Set<NodeId> members = new TreeSet<>();
+    status.configuration().members().forEach(member -> members.add(member.id()));
+    Set<NodeId> silent = new TreeSet<>(members);
+    silent.removeIf(this::answers);
+    events.look(members, silent, status.configuration().voters(), status.diskStalledTicks());
+    if (!isSampled(status)) {
+      sampledStatus = status;
+      sampledNanos = System.nanoTime();
+    }
+  }
+
+  /**
+   * Whether this is still the status of the last sample, so the raft loop has not run since.
+   * Compares by identity, because a later status may be equal.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isSampled(NodeStatus status) {
+    return status == sampledStatus;
+  }
+
+  /**
+   * Whether this node is in contact with a member: it has a connection, and recent messages if the
+   * member must send some.
+   */
+  private boolean answers(NodeId member) {
+    Leadership present = leadership.present();
+    boolean owesSigns = present.isSelf() || isLeader(member, present);
+    return member.equals(self)
+        || (contacts.isConnected(member)
+            && (!owesSigns || heardMillis(member) <= electionTimeoutMillis));
+  }
+
+  @Override
+  public NodeReport.Past past() {
+    return recent.past();
+  }
+
+  @Override
+  public void watch(boolean isWatched) {
+    probe.watch(isWatched);
+  }
+
+  @Override
+  public List<NodeReport.Message> takeMessages() {
+    return probe.takeMessages();
+  }
+
+  @Override
+  public NodeReport report() {
+    NodeStatus status = node.status();
+    RaftStatus raft = view.raft();
+    Leadership present = leadership.present();
+    return new NodeReport(
+        clock.millis(),
+        self.toString(),
+        cluster,
+        version,
+        new HealthSummary(status, self, present, this::answers, raft.diskStalledMillis()).health(),
+        raft(raft, present),
+        log(raft),
+        members(),
+        load,
+        history(),
+        probe.entries(),
+        events.events(),
+        faults.present());
+  }
+
+  private NodeReport.Raft raft(RaftStatus raft, Leadership present) {
+    HardState voted = log.hardState();
+    NodeId votedFor = voted.currentTerm() == raft.term() ? voted.votedFor() : null;
+    Member leader = present.leader();
+    return new NodeReport.Raft(
+        raft.role(),
+        raft.term(),
+        leader == null ? null : leader.id().toString(),
+        votedFor == null ? null : votedFor.toString(),
+        startMillis + TimeUnit.NANOSECONDS.toMillis(present.sinceNanos() - startNanos),
+        leader == null ? 0 : TimeUnit.NANOSECONDS.toMillis(contacts.silentNanos(leader.id())),
+        electionTimeoutMillis);
+  }
+
+  private NodeReport.Log log(RaftStatus raft) {
+    List<NodeReport.TermStart> terms = new ArrayList<>();
+    log.termStarts()
+        .forEach(start -> terms.add(new NodeReport.TermStart(start.term(), start.firstIndex())));
+    // Raft publishes its indexes a moment after an entry was applied.
+    long applied = raft.appliedIndex();
+    return new NodeReport.Log(
+        raft.firstLogIndex(),
+        Math.max(raft.lastLogIndex(), applied),
+        raft.durableIndex(),
+        Math.max(raft.commitIndex(), applied),
+        applied,
+        raft.logBytes(),
+        List.copyOf(terms.subList(Math.max(0, terms.size() - MAX_TERMS), terms.size())));
+  }
+
+  @Override
+  public List<NodeReport.Member> members() {
+    NodeStatus status = node.status();
+    Leadership present = leadership.present();
+    List<NodeReport.Member> members = new ArrayList<>();
+    for (ClusterMember member : view.topology().members()) {
+      NodeId id = new NodeId(member.number());
+      Long matchIndex = status.matchIndexes().get(id);
+      boolean owesSigns = present.isSelf() || isLeader(id, present);
+      members.add(
+          new NodeReport.Member(
+              id.toString(),
+              member.vote().word(),
+              member.host(),
+              member.redirectPort(),
+              member.proxyPort(),
+              member.peerPort(),
+              id.equals(self) ? ownAdminPort.getAsInt() : adminPort(id, status),
+              member.isConnected(),
+              member.health().name().toLowerCase(Locale.ROOT),
+              id.equals(self) ? 0 : owesSigns && contacts.wasHeard(id) ? heardMillis(id) : -1,
+              matchIndex == null ? -1 : matchIndex,
+              matchIndex == null ? -1 : Math.max(0, status.lastIndex() - matchIndex),
+              id.equals(self) ? 0 : present.isSelf() ? probe.roundTrips().lastMillis(id) : -1));
+    }
+    return members;
+  }
+
+  private static boolean isLeader(NodeId id, Leadership present) {
+    Member leader = present.leader();
+    return leader != null && leader.id().equals(id);
+  }
+
+  private long heardMillis(NodeId id) {
+    return TimeUnit.NANOSECONDS.toMillis(contacts.silentNanos(id));
+  }
+
+  private static int adminPort(NodeId id, NodeStatus status) {
+    @Nullable Member member = status.configuration().member(id);
+    return member == null ? 0 : member.adminPort();
+  }
+
+  /** Called on the sampling thread. */
+  private Load load(NodeStatus status, RaftStatus raft) {
+    // Skip a matchIndex of 0: a new leader does not know what a silent member has.
+    long slowest =
+        status.matchIndexes().values().stream()
+            .mapToLong(Long::longValue)
+            .filter(matchIndex -> matchIndex > 0)
+            .min()
+            .orElse(-1);
+    long applyQueue = Math.max(0, raft.commitIndex() - raft.appliedIndex());
+    long revision = statistics.storage().revision();
+    long writes = sampledRevision == 0 ? 0 : Math.max(0, revision - sampledRevision);
+    sampledRevision = revision;
+    return new Load(
+        statistics.traffic().commandsPerSecond(),
+        writes,
+        probe.writes().lastSecond(),
+        probe.syncs().lastSecond(),
+        slowest < 0 ? applyQueue : Math.max(0, status.lastIndex() - slowest),
+        applyQueue,
+        clientCount.getAsInt(),
+        statistics.memory().used(),
+        statistics.storage().stateBytes() + raft.logBytes(),
+        statistics.history().bytes());
+  }
+
+  @Override
+  public Map<String, DurationMeter.Totals> durations() {
+    Map<String, DurationMeter.Totals> durations = new HashMap<>(probe.stages().totals());
+    durations.put("raft_fsync", probe.syncs().totals());
+    durations.put("raft_apply", probe.applies().totals());
+    durations.put("write", probe.writes().totals());
+    return durations;
+  }
+
+  @Override
+  public List<HealthCheck> checks() {
+    NodeStatus status = node.status();
+    RaftStatus raft = view.raft();
+    long stoodMillis =
+        isSampled(status) ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sampledNanos) : 0;
+    boolean isMember = status.configuration().isMember(self);
+    return List.of(
+        new HealthCheck(
+            "raft-loop",
+            true,
+            stoodMillis > MAX_STANDSTILL_MILLIS
+                ? "has done nothing for " + stoodMillis + " ms"
+                : ""),
+        new HealthCheck("member", false, isMember ? "" : self + " is not a member of a cluster"),
+        new HealthCheck(
+            "leader", false, leadership.present().isKnown() ? "" : "no leader is known"),
+        new HealthCheck("state", false, stateFailure(raft)),
+        new HealthCheck(
+            "disk",
+            false,
+            raft.diskStalledMillis() > 0
+                ? "a write to the log has waited for " + raft.diskStalledMillis() + " ms"
+                : ""),
+        // Never fails: commands use log time, so a node with a wrong clock serves like any other.
+        // And after all clocks were set back, all nodes would be unready at once.
+        new HealthCheck(
+            "clock",
+            false,
+            "",
+            LogClock.isOff(raft.clockOffsetMillis())
+                ? "differs from log time by " + raft.clockOffsetMillis() + " ms"
+                : ""));
+  }
+
+  private static String stateFailure(RaftStatus raft) {
+    long behind = raft.commitIndex() - raft.appliedIndex();
+    return raft.isStateLost()
+        ? "is lost, and the node is waiting for a snapshot"
+        : behind > MAX_UNAPPLIED ? behind + " committed entries are not applied" : "";
+  }
+
+  private NodeReport.History history() {
+    NodeStatistics.History past = statistics.history();
+    return new NodeReport.History(
+        statistics.storage().revision(),
+        past.horizonRevision(),
+        past.horizonMillis(),
+        past.settings().retentionMillis());
+  }
+}

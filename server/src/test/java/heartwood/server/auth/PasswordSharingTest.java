@@ -1,0 +1,150 @@
+package heartwood.server.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.raft.message.NodeId;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Directives;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.config.PasswordHash;
+import heartwood.server.config.ServerConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PasswordSharingTest {
+  private static final NodeId PEER = new NodeId(2);
+  private static final long NOW = 1_700_000_000_000L;
+
+  private final Path directory;
+  private LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
+
+  PasswordSharingTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @Test
+  void aPasswordOfTheConfigurationAloneIsNotTold() throws Exception {
+    try (PasswordSharing sharing = start("here")) {
+      assertThat(sharing.told()).isNull();
+    }
+  }
+
+  @Test
+  void whatWasSetIsToldWithoutItsTextAndKept() throws Exception {
+    set("here", "secret");
+
+    try (PasswordSharing restarted = start("here")) {
+      assertThat(restarted.told()).isEqualTo(new PasswordChange(1, NOW, 1, hashed("secret")));
+    }
+    assertThat(required()).isEqualTo(hashed("secret"));
+    assertThat(Files.readString(directory.resolve("PASSWORD"))).doesNotContain("secret");
+    assertThat(Files.getPosixFilePermissions(directory.resolve("PASSWORD")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
+  void theLatestChangeWins() throws Exception {
+    set("", "secret");
+    hear("", new PasswordChange(1, NOW - 1, 9, hashed("earlier")));
+    assertThat(required()).isEqualTo(hashed("secret"));
+
+    hear("", new PasswordChange(1, NOW, 2, hashed("of a greater node")));
+    assertThat(required()).isEqualTo(hashed("of a greater node"));
+
+    hear("", new PasswordChange(2, 5, 1, ""));
+    assertThat(required()).isEmpty();
+  }
+
+  @Test
+  void aConfigurationThatWasEditedSinceIsTheLatestChange() throws Exception {
+    set("old", "secret");
+
+    try (PasswordSharing edited = start("new")) {
+      assertThat(edited.told()).isEqualTo(new PasswordChange(2, NOW, 1, hashed("new")));
+    }
+    assertThat(required()).isEqualTo("new");
+    hear("new", new PasswordChange(3, 1, 2, hashed("newest")));
+    start("new").close();
+
+    assertThat(required()).isEqualTo(hashed("newest"));
+  }
+
+  @Test
+  void aConfigurationThatWasRewrittenIsNoLaterChange() throws Exception {
+    Path file = Files.writeString(directory.resolve("node.conf"), "port 0\n");
+    config = new LiveConfig(ConfigReader.read(List.of("--port", "0")), file);
+    try (PasswordSharing sharing = sharing()) {
+      config.set(Map.of("requirepass", "secret"));
+      config.rewrite();
+      sharing.heard(PEER, new PasswordChange(2, 1, 2, hashed("later")));
+    }
+
+    start("secret").close();
+
+    assertThat(required()).isEqualTo(hashed("later"));
+  }
+
+  /** As in Redis. */
+  @Test
+  void thePasswordOfTheCommandLineWinsOverARewrittenFile() throws Exception {
+    Path file = Files.writeString(directory.resolve("node.conf"), "port 0\n");
+    PasswordSharing sharing = start(file, "--requirepass", "of the command line");
+    config.set(Map.of("requirepass", "set"));
+    config.rewrite();
+    sharing.close();
+    assertThat(ConfigReader.read(file).get(Directives.REQUIREPASS)).isEqualTo("set");
+
+    start(file, "--requirepass", "of the command line").close();
+    assertThat(required()).isEqualTo("of the command line");
+
+    start(file).close();
+    assertThat(required()).isEqualTo("set");
+  }
+
+  /** A process that starts with a password in its configuration, is given another, and ends. */
+  private void set(String configured, String password) throws Exception {
+    PasswordSharing sharing = start(configured);
+    config.set(Map.of("requirepass", password));
+    sharing.close();
+  }
+
+  private void hear(String configured, PasswordChange change) throws Exception {
+    try (PasswordSharing sharing = start(configured)) {
+      sharing.heard(PEER, change);
+    }
+  }
+
+  private PasswordSharing start(String configured) throws ConfigException {
+    config = new LiveConfig(ConfigReader.read(List.of("--requirepass", configured)), null);
+    return sharing();
+  }
+
+  private PasswordSharing start(Path file, String... flags) throws ConfigException {
+    List<String> arguments = new ArrayList<>(List.of(file.toString()));
+    arguments.addAll(List.of(flags));
+    config = new LiveConfig(ConfigReader.read(arguments), file);
+    return sharing();
+  }
+
+  private PasswordSharing sharing() {
+    return new PasswordSharing(
+        new NodeId(1), config, directory, () -> NOW, () -> Set.of(PEER), () -> {});
+  }
+
+  private String required() {
+    return config.get(Directives.REQUIREPASS);
+  }
+
+  private static String hashed(String password) {
+    return PasswordHash.hashed(password);
+  }
+}

@@ -1,0 +1,145 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.DataServer;
+import heartwood.server.command.RealRedis;
+import heartwood.server.command.Replies;
+import heartwood.server.keyspace.KeyspaceEvent;
+import heartwood.server.keyspace.NotificationClass;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** What subscribers are told about keys. */
+class KeyspaceNotificationsTest {
+  private final DataServer server = new DataServer();
+  private final List<String> events = new ArrayList<>();
+
+  KeyspaceNotificationsTest() {
+    server.keyspace.events().listener(committed -> committed.forEach(this::add));
+    server.keyspace.events().want(EnumSet.allOf(NotificationClass.class));
+  }
+
+  private void add(KeyspaceEvent event) {
+    if (event instanceof KeyspaceEvent.OfKey ofKey) {
+      String key = new String(ofKey.key(), StandardCharsets.ISO_8859_1);
+      events.add("__keyevent@" + ofKey.database() + "__:" + ofKey.name() + " " + key);
+    }
+  }
+
+  private List<String> eventsOf(byte[]... command) {
+    events.clear();
+    server.call(command);
+    return List.copyOf(events);
+  }
+
+  private List<String> eventsOf(String line) {
+    byte[][] words =
+        Arrays.stream(line.split(" "))
+            .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+            .toArray(byte[][]::new);
+    return eventsOf(words).stream().map(event -> event.substring(11)).toList();
+  }
+
+  /** {@code -Dseed=…} replays a run. */
+  @Test
+  void everyCommandTellsWhatItTellsInRedis() {
+    long seed = Long.getLong("seed", 1);
+    RandomCommands commands = new RandomCommands(seed);
+    List<Supplier<byte[][]>> families =
+        List.of(
+            commands::timeless,
+            new RandomLists(seed)::next,
+            new RandomSetCommands(commands)::next,
+            new RandomSortedSetCommands(commands)::next,
+            new RandomSorts(seed)::next,
+            new RandomGeoCommands(seed)::next,
+            new RandomHyperLogLogs(seed)::next,
+            new RandomStreamCommands(commands)::next);
+    try (RealRedis redis = RealRedis.start("--notify-keyspace-events", "AEn")) {
+      redis.send("HELLO", "3");
+      redis.messagesOf("PSUBSCRIBE".getBytes(StandardCharsets.US_ASCII), new byte[] {'*'});
+      for (int i = 0; i < 30_000; i++) {
+        byte[][] command = families.get(i % families.size()).get();
+
+        List<String> ours = withoutConsumers(eventsOf(command));
+        List<String> theirs = withoutConsumers(redis.messagesOf(command));
+
+        // Redis 7.0 writes the events of these commands into the middle of their replies.
+        if (!Arrays.asList("zpopmin", "zpopmax", "zmpop").contains(nameOf(command))) {
+          assertThat(ours)
+              .as("-Dseed=%d, command %d: %s", seed, i, Replies.shown(command))
+              .isEqualTo(theirs);
+        }
+      }
+    }
+  }
+
+  /** Before 7.2, Redis does not make a consumer that reads nothing. */
+  private static List<String> withoutConsumers(List<String> events) {
+    return events.stream().filter(each -> !each.contains("consumer")).toList();
+  }
+
+  private static String nameOf(byte[][] command) {
+    return new String(command[0], StandardCharsets.US_ASCII).toLowerCase(Locale.ROOT);
+  }
+
+  @Test
+  void popsFromASortedSetTellWhichEnd() {
+    eventsOf("ZADD z 1 a 2 b 3 c");
+
+    assertThat(eventsOf("ZMPOP 1 z MAX")).containsExactly("0__:zpopmax z");
+    assertThat(eventsOf("ZPOPMIN z 2")).containsExactly("0__:zpopmin z", "0__:del z");
+    assertThat(eventsOf("ZPOPMIN z")).isEmpty();
+  }
+
+  @Test
+  void consumersComeAndGo() {
+    eventsOf("XGROUP CREATE s g 0 MKSTREAM");
+
+    assertThat(eventsOf("XREADGROUP GROUP g ann STREAMS s >"))
+        .containsExactly("0__:xgroup-createconsumer s");
+    assertThat(eventsOf("XREADGROUP GROUP g ann STREAMS s >")).isEmpty();
+    assertThat(eventsOf("XGROUP CREATECONSUMER s g bob"))
+        .containsExactly("0__:xgroup-createconsumer s");
+    assertThat(eventsOf("XGROUP DELCONSUMER s g ann")).containsExactly("0__:xgroup-delconsumer s");
+    assertThat(eventsOf("XGROUP DELCONSUMER s g ann")).isEmpty();
+  }
+
+  @Test
+  void keysAndFieldsExpire() {
+    eventsOf("SET k v PX 10");
+    eventsOf("HSET h f 1 g 2");
+    assertThat(eventsOf("HPEXPIRE h 10 FIELDS 1 f")).containsExactly("0__:hexpire h");
+    eventsOf("HSET last f 1");
+    eventsOf("HPEXPIRE last 10 FIELDS 1 f");
+    eventsOf("SET over v PX 10");
+    server.stampMillis += 10;
+
+    assertThat(eventsOf("HSET over f v"))
+        .containsExactly("0__:expired over", "0__:new over", "0__:hset over");
+    events.clear();
+    server.sweepExpired(100);
+    assertThat(events)
+        .containsExactlyInAnyOrder(
+            "__keyevent@0__:expired k",
+            "__keyevent@0__:hexpired h",
+            "__keyevent@0__:hexpired last",
+            "__keyevent@0__:del last");
+  }
+
+  @Test
+  void aFailedCommandTellsNothing() {
+    events.clear();
+    server.callAndFail("SET".getBytes(StandardCharsets.US_ASCII), new byte[] {'k'}, new byte[0]);
+
+    assertThat(events).isEmpty();
+    assertThat(eventsOf("SET k v")).containsExactly("0__:new k", "0__:set k");
+  }
+}

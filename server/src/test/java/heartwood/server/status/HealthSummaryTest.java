@@ -1,0 +1,111 @@
+package heartwood.server.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.raft.core.Role;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.raft.node.NodeStatus;
+import heartwood.server.dispatch.Leadership;
+import heartwood.server.report.NodeReport.Health;
+import heartwood.server.report.NodeReport.Health.State;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What node 1 says about its cluster. */
+class HealthSummaryTest {
+  private static final NodeId SELF = new NodeId(1);
+
+  @Test
+  void allIsWell() {
+    Health health = health(3, 2, Role.FOLLOWER, Set.of(), 0);
+
+    assertThat(health.state()).isEqualTo(State.HEALTHY);
+    assertThat(health.title()).isEqualTo("Healthy. n2 leads, and all three nodes agree.");
+    assertThat(health.cause()).isEqualTo("One node may fail without an interruption.");
+    assertThat(health.advice()).isEmpty();
+    assertThat(health.mayFail()).isEqualTo(1);
+  }
+
+  @Test
+  void aFollowerThatDoesNotAnswerIsToBeStarted() {
+    Health health = health(3, 1, Role.LEADER, Set.of(3), 0);
+
+    assertThat(health.state()).isEqualTo(State.ATTENTION);
+    assertThat(health.title()).isEqualTo("Working, but with no node to spare. n1 leads now.");
+    assertThat(health.advice())
+        .isEqualTo("Start n3 again: until then, one more failure stops all writes.");
+    assertThat(health(5, 1, Role.LEADER, Set.of(3), 0).title())
+        .isEqualTo("Working, but n3 does not answer. n1 leads.");
+  }
+
+  @Test
+  void aLeaderThatDoesNotAnswerLeadsNobody() {
+    Health health = health(3, 2, Role.FOLLOWER, Set.of(2), 0);
+
+    assertThat(health.state()).isEqualTo(State.WAITING);
+    assertThat(health.title()).isEqualTo("No leader. Writes wait.");
+    assertThat(health.cause()).startsWith("The leader n2 does not answer.");
+  }
+
+  @Test
+  void aCandidateSaysThatItAsks() {
+    assertThat(health(3, 0, Role.CANDIDATE, Set.of(2), 0).title())
+        .isEqualTo("No leader. n1 is asking for votes.");
+  }
+
+  @Test
+  void aLeaderThatIsCutOffKnowsThatNothingCanCommit() {
+    Health health = health(3, 1, Role.LEADER, Set.of(2, 3), 0);
+
+    assertThat(health.state()).isEqualTo(State.WAITING);
+    assertThat(health.title()).isEqualTo("No majority. Writes wait.");
+    assertThat(health.cause())
+        .isEqualTo("n1 cannot reach n2 and n3, and most of three nodes must agree.");
+  }
+
+  @Test
+  void aDiskThatHasStalledIsTheFirstThingToLookAt() {
+    Health health = health(3, 2, Role.FOLLOWER, Set.of(), 1200);
+
+    assertThat(health.state()).isEqualTo(State.ATTENTION);
+    assertThat(health.title()).startsWith("Working, but the disk of n1 has stalled.");
+  }
+
+  /**
+   * @param leader 0: none is known
+   * @param silent nodes that do not answer
+   */
+  private static Health health(
+      int nodeCount, int leader, Role role, Set<Integer> silent, long stalledMillis) {
+    List<Member> members =
+        IntStream.rangeClosed(1, nodeCount)
+            .mapToObj(number -> new Member(new NodeId(number), "127.0.0.1", 1, 2, 3, 4))
+            .toList();
+    Member leading = leader == 0 ? null : members.get(leader - 1);
+    NodeStatus status =
+        new NodeStatus(
+            role,
+            7,
+            leading == null ? null : leading.id(),
+            0,
+            10,
+            10,
+            Configuration.of(members),
+            Map.of(),
+            0,
+            0,
+            false);
+    return new HealthSummary(
+            status,
+            SELF,
+            new Leadership(leader == 1, 7, leading, leading, 0),
+            node -> !silent.contains(node.number()),
+            stalledMillis)
+        .health();
+  }
+}

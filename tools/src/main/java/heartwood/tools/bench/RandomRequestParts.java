@@ -1,0 +1,77 @@
+package heartwood.tools.bench;
+
+import heartwood.resp.netty.RequestEncoder;
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.SplittableRandom;
+
+/** The random parts of one client's requests. Confined to one thread. */
+final class RandomRequestParts {
+  private static final int KEY_DIGITS = 12;
+
+  private final SplittableRandom random;
+  private final KeyChoice keys;
+  private final byte[] value;
+
+  /**
+   * @param valueBytes the size of each value
+   */
+  RandomRequestParts(long seed, KeyChoice keys, int valueBytes) {
+    this.random = new SplittableRandom(seed);
+    this.keys = keys;
+    this.value = new byte[valueBytes];
+    for (int i = 0; i < valueBytes; i++) {
+      value[i] = (byte) ('a' + random.nextInt(26));
+    }
+  }
+
+  /** The number of the next key. */
+  long key() {
+    return keys.next(random);
+  }
+
+  long addedKey() {
+    return keys.added(random);
+  }
+
+  long recentKey() {
+    return keys.recent(random);
+  }
+
+  int below(int bound) {
+    return random.nextInt(bound);
+  }
+
+  /** A value that differs from the last one. */
+  byte[] value() {
+    if (value.length > 0) {
+      value[random.nextInt(value.length)] = (byte) ('a' + random.nextInt(26));
+    }
+    return value;
+  }
+
+  /** Writes one request of words, keys and values. */
+  static int request(ByteBuf target, byte[]... words) {
+    RequestEncoder.start(target, words.length);
+    for (byte[] word : words) {
+      RequestEncoder.argument(target, word);
+    }
+    return 1;
+  }
+
+  /** A prefix and a number of fixed width, so that all requests have the same size. */
+  static byte[] numbered(byte[] prefix, long number) {
+    byte[] name = new byte[prefix.length + KEY_DIGITS];
+    System.arraycopy(prefix, 0, name, 0, prefix.length);
+    long rest = number;
+    for (int i = name.length - 1; i >= prefix.length; i--) {
+      name[i] = (byte) ('0' + rest % 10);
+      rest /= 10;
+    }
+    return name;
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,124 @@
+package heartwood.tools.status;
+
+import static java.util.Comparator.comparingLong;
+
+import heartwood.server.admin.JsonText;
+import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.Event;
+import heartwood.server.report.NodeReport.Health.State;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the members of a cluster reported about themselves at about the same time. Immutable.
+ *
+ * @param atMillis when they were asked
+ * @param nodes in the order of their numbers
+ */
+public record ClusterReports(long atMillis, List<NodeSight> nodes) {
+
+  /**
+   * Reports this close in time may describe the same event, because members notice it at different
+   * times.
+   */
+  private static final long SAME_MILLIS = 5000;
+
+  /** An empty result, for callers that have not queried the cluster. */
+  public static final ClusterReports NOTHING = new ClusterReports(0, List.of());
+
+  /**
+   * One member.
+   *
+   * @param node its name; its address if no member has reported the name
+   * @param report null if the member did not answer
+   * @param problem why there is no report; empty if there is one
+   */
+  public record NodeSight(
+      String node, String address, @Nullable NodeReport report, String problem) {}
+
+  /** The reports of the members that answered. */
+  public List<NodeReport> reports() {
+    return nodes.stream().map(NodeSight::report).filter(Objects::nonNull).toList();
+  }
+
+  /**
+   * The report that represents the cluster. This is the leader's, because only the leader knows the
+   * progress of the others. Without a leader it is the report with the highest term. Null if no
+   * member answered.
+   */
+  public @Nullable NodeReport main() {
+    return reports().stream()
+        .max(
+            comparingLong((NodeReport report) -> report.raft().term())
+                .thenComparing(report -> report.raft().role().equals("leader")))
+        .orElse(null);
+  }
+
+  /**
+   * The events of all members, the newest first. An event that several members report appears once.
+   */
+  public List<Event> events() {
+    List<Event> all =
+        reports().stream()
+            .flatMap(report -> report.events().stream())
+            .sorted(comparingLong(Event::atMillis))
+            .toList();
+    List<Event> kept = new ArrayList<>();
+    for (Event event : all) {
+      if (kept.stream().noneMatch(other -> isSame(other, event))) {
+        kept.add(event);
+      }
+    }
+    Collections.reverse(kept);
+    return kept;
+  }
+
+  /** The dashboard compares events in the same way. */
+  private static boolean isSame(Event one, Event later) {
+    if (!one.kind().equals(later.kind())) {
+      return false;
+    }
+    // A term has one leader, but a node that was away learns of it late.
+    return one.kind().equals("elected")
+        ? before(one, ',').equals(before(later, ','))
+        : later.atMillis() - one.atMillis() < SAME_MILLIS
+            && (one.kind().equals("leaderless") || before(one, ' ').equals(before(later, ' ')));
+  }
+
+  private static String before(Event event, char end) {
+    int length = event.text().indexOf(end);
+    return length < 0 ? event.text() : event.text().substring(0, length);
+  }
+
+  /** A line of JSON with the reports as the nodes sent them. */
+  public String json() {
+    List<Object> members = new ArrayList<>();
+    for (NodeSight node : nodes) {
+      Map<String, @Nullable Object> member = new LinkedHashMap<>();
+      member.put("node", node.node());
+      member.put("address", node.address());
+      member.put(
+          node.report() == null ? "problem" : "report",
+          node.report() == null ? node.problem() : node.report());
+      members.add(member);
+    }
+    Map<String, Object> all = new LinkedHashMap<>();
+    all.put("atMillis", atMillis);
+    all.put("healthy", isHealthy());
+    all.put("nodes", members);
+    return JsonText.of(all);
+  }
+
+  /** Whether all members answer, and the cluster needs no attention. */
+  public boolean isHealthy() {
+    NodeReport main = main();
+    return main != null
+        && main.health().state() == State.HEALTHY
+        && nodes.stream().allMatch(node -> node.report() != null);
+  }
+}
