@@ -1,7 +1,5 @@
 package heartwood.server.command;
 
-import heartwood.server.command.spec.AsciiWords;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandAction.ChangeMembers;
@@ -12,8 +10,10 @@ import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.report.AuditLog;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.DispatchedClient.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.CommandBatch;

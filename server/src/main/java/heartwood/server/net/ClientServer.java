@@ -2,10 +2,10 @@ package heartwood.server.net;
 
 import heartwood.resp.netty.FrameLimits;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.node.ClientRegistry;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
