@@ -27,6 +27,12 @@
       <artifactId>server</artifactId>
     </dependency>
     <dependency>
+      <!-- The admin port serves this jar's files at /sim/. -->
+      <groupId>heartwood</groupId>
+      <artifactId>simulator</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

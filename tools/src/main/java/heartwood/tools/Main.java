@@ -10,6 +10,7 @@ import heartwood.tools.cluster.RecoverCommand;
 import heartwood.tools.cluster.StatusCommand;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Subcommand;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.ServerCommand;
 import heartwood.tools.node.VerifyCommand;
@@ -21,6 +22,7 @@ import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,11 +52,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "To get started: heartwood demo"
     })
 public final class Main implements Runnable {
-  /** These commands are in a module above this one, so they are loaded by name, not imported. */
-  private static final String SIMULATE = "heartwood.tests.simulation.SimulateCommand";
-
-  private static final String CHAOS = "heartwood.tests.chaos.ChaosCommand";
-
   @Spec private @Nullable CommandSpec spec;
 
   public static void main(String[] arguments) {
@@ -78,26 +75,21 @@ public final class Main implements Runnable {
   }
 
   static CommandLine commandLine() {
+    return commandLine(ServiceLoader.load(Subcommand.class));
+  }
+
+  /** The command with the subcommands of this module, and the given ones. */
+  public static CommandLine commandLine(Iterable<Subcommand> others) {
     CommandLine main = new CommandLine(new Main());
     main.addSubcommand("server", server(new ServerCommand()));
     main.addSubcommand("verify", server(new VerifyCommand()));
     main.addSubcommand("cli", cli());
-    addIfPresent(main, SIMULATE);
-    addIfPresent(main, CHAOS);
+    others.forEach(main::addSubcommand);
     main.addSubcommand("completion", new CompletionCommand());
     main.setExpandAtFiles(false);
     main.setParameterExceptionHandler(Main::onUsage);
     main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, command.getErr()));
     return main;
-  }
-
-  private static void addIfPresent(CommandLine main, String className) {
-    try {
-      main.addSubcommand(new CommandLine(Class.forName(className)));
-    } catch (ClassNotFoundException e) {
-      // A distribution without the tests does not have this command.
-      return;
-    }
   }
 
   /**

@@ -7,6 +7,7 @@ import heartwood.tests.history.MalformedHistoryException;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
       "Leaves history.txt, report.txt, timeline.svg and the nodes' logs in DIR.",
       "Exit codes: 0 all held, 1 something was broken, 2 usage."
     })
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand implements Subcommand {
   private static final int MAX_NODES = 9;
   private static final int MAX_CLIENTS = 60;
   private static final int MAX_IO_THREADS = 16;

@@ -4,9 +4,9 @@ import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import heartwood.tests.simulation.mutation.MutantsCommand;
 import heartwood.tools.console.DurationText;
+import heartwood.tools.console.Subcommand;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -23,7 +23,7 @@ import picocli.CommandLine.TypeConversionException;
     mixinStandardHelpOptions = true,
     subcommands = MutantsCommand.class,
     footer = {"", "Exit codes: 0 all held, 1 something was broken, 2 usage."})
-public final class SimulateCommand implements Callable<Integer> {
+public final class SimulateCommand implements Subcommand {
   private static final long DEFAULT_SEEDS = 1000;
 
   @Spec private @Nullable CommandSpec spec;
