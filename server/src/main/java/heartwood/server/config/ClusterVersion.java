@@ -24,6 +24,9 @@ public final class ClusterVersion {
   /** The latest version that this release supports. */
   public static final int LATEST = VersionedStore.LAST_RULES;
 
+  /** The first version in which the configuration counts the node numbers that it has given out. */
+  public static final int COUNTED_NODES = 3;
+
   /**
    * The peer protocol that came with cluster version 1. Each later version raises the protocol by
    * one.

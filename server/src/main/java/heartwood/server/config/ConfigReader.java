@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a configuration from files in the syntax of redis.conf and from {@code --flags}. It
- * continues after a mistake, and reports all mistakes together. A relative {@code include} is
- * relative to the file that contains it. Not thread-safe.
+ * Reads a configuration from files in the syntax of redis.conf, from environment variables, and
+ * from {@code --flags}. It continues after a mistake, and reports all mistakes together. A relative
+ * {@code include} is relative to the file that contains it. Not thread-safe.
  */
 public final class ConfigReader {
   private static final int MAX_SHOWN_MISTAKES = 100;
@@ -59,7 +59,7 @@ public final class ConfigReader {
 
   private ServerConfig config = ServerConfig.defaults();
 
-  /** A line of a file, or a flag. */
+  /** A line of a file, a variable, or a flag. */
   private record Place(@Nullable Path file, int line, String text) {
     @Override
     public String toString() {
@@ -88,12 +88,24 @@ public final class ConfigReader {
    */
   public static ServerConfig read(List<String> arguments, Consumer<String> onRemark)
       throws ConfigException {
+    return read(arguments, Map.of(), onRemark);
+  }
+
+  /**
+   * Like {@link #read(List, Consumer)}, but also reads variables such as {@code HEARTWOOD_PORT}.
+   * They override the file, and flags override them.
+   */
+  public static ServerConfig read(
+      List<String> arguments, Map<String, String> environment, Consumer<String> onRemark)
+      throws ConfigException {
     ConfigReader reader = new ConfigReader();
     Path file = fileOf(arguments);
     if (file != null) {
       reader.file(file, null);
     }
+    Environment.settings(environment).forEach(reader::variable);
     reader.flags(arguments.subList(file == null ? 0 : 1, arguments.size()));
+    reader.maybeNameSelf(environment.getOrDefault("HOSTNAME", ""));
     reader.judgeForeign();
     if (!reader.mistakes.isEmpty()) {
       throw new ConfigException(reader.allMistakes());
@@ -213,6 +225,33 @@ public final class ConfigReader {
       remarks.add(place + ": no file matches");
     }
     files.forEach(each -> file(each, place));
+  }
+
+  // ---- Variables
+
+  /** An unknown variable is no mistake, because other programs may use the prefix too. */
+  private void variable(String variable, String value) {
+    String name = Environment.directiveOf(variable);
+    Directive<?> directive = Directives.named(name);
+    if (directive == null && !RedisDirectives.knows(name) && !name.startsWith("history-")) {
+      remarks.add(variable + " is ignored: unknown directive" + nearest(name));
+      return;
+    }
+    boolean isOneWord = directive != null && !directive.type().takesSeveralWords();
+    try {
+      apply(
+          new Place(null, 0, variable),
+          name,
+          isOneWord ? List.of(value) : ConfigWords.split(value));
+    } catch (ConfigException e) {
+      mistakes.add(variable + ": " + e.reason());
+    }
+  }
+
+  private void maybeNameSelf(String hostName) {
+    if (ListenAddress.hasPeers(config) && config.get(Directives.CLUSTER_SELF).isEmpty()) {
+      config = config.with(Directives.CLUSTER_SELF, hostName);
+    }
   }
 
   // ---- Flags

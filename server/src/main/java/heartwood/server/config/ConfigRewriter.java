@@ -22,12 +22,16 @@ final class ConfigRewriter {
   static void rewrite(Path file, ServerConfig config) throws IOException {
     List<String> lines = TextFile.lines(file);
     ConfigReader.Found found = ConfigReader.find(file);
+    // The file may be the same for all nodes, so it does not get this node's name or what follows
+    // from it.
+    ServerConfig written =
+        found.config().with(Directives.CLUSTER_SELF, config.get(Directives.CLUSTER_SELF));
     Set<Directive<?>> changed = new LinkedHashSet<>();
     for (Directive<?> directive : Directives.all()) {
       // This directive is meant for one start. If it stayed in the file, a node that lost its disk
       // could vote twice.
       boolean isOfOneStart = directive == Directives.CLUSTER_BOOTSTRAP;
-      if (!isOfOneStart && !config.text(directive).equals(found.config().text(directive))) {
+      if (!isOfOneStart && !config.text(directive).equals(written.text(directive))) {
         changed.add(directive);
       }
     }

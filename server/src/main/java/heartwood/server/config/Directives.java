@@ -26,6 +26,9 @@ public final class Directives {
   public static final String LEASE = "lease";
   public static final String READ_INDEX = "read-index";
 
+  /** The value of {@code node-id auto}. */
+  public static final int AUTO = 0;
+
   private Directives() {}
 
   // Addresses and clients.
@@ -172,15 +175,39 @@ public final class Directives {
           "",
           AT_START,
           CLUSTER,
-          "Name of the cluster, needed with cluster-members. Nodes of other clusters are refused.");
+          "Name of the cluster, needed with cluster-peers or cluster-members. Nodes of other clusters are refused.");
+  public static final Directive<List<PeerAddress>> CLUSTER_PEERS =
+      add(
+          "cluster-peers",
+          ValueType.peers(),
+          "",
+          AT_START,
+          CLUSTER,
+          "All nodes, each with its peer port. They found a cluster when all are empty, and an empty node joins an existing cluster by itself.");
+  public static final Directive<String> CLUSTER_SELF =
+      add(
+          "cluster-self",
+          text("NAME"),
+          "",
+          AT_START,
+          NODE,
+          "Which of the cluster-peers this node is: the entry, its host, or the first labels of the host's name; empty: the environment variable HOSTNAME.");
+  public static final Directive<String> CLUSTER_EXPECT_ID =
+      add(
+          "cluster-expect-id",
+          ValueType.clusterIdentity(),
+          "",
+          AT_START,
+          CLUSTER,
+          "Identity of an existing cluster, from its log. With it, the cluster-peers never found a new cluster, even if all are empty.");
   public static final Directive<Integer> NODE_ID =
       add(
           "node-id",
-          integer(1, Integer.MAX_VALUE),
+          ValueType.nodeNumber(),
           "1",
           AT_START,
           NODE,
-          "This node's number among the members.");
+          "This node's number among the members. With cluster-peers it is auto: the cluster chooses it.");
   public static final Directive<List<MemberAddress>> CLUSTER_MEMBERS =
       add(
           "cluster-members",
@@ -239,7 +266,7 @@ public final class Directives {
           LIVE,
           NODE,
           "Whether the redirect port accepts commands whose keys are in several slots. Without"
-              + " cluster-members the default is yes.");
+              + " cluster-peers or cluster-members the default is yes.");
   public static final Directive<Integer> ELECTION_TIMEOUT_MS =
       add(
           "election-timeout-ms",

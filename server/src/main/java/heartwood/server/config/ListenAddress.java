@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The addresses on which a node listens. If {@code bind}, {@code port}, {@code proxy-port} or
  * {@code admin-port} is not set, its value comes from the node's own address in {@code
  * cluster-members}. So these directives are needed only if the network maps the announced address
- * to another one. Stateless.
+ * to another one. With {@code cluster-peers}, only the host comes from the list, and the node
+ * announces its own ports. Stateless.
  */
 public final class ListenAddress {
   private ListenAddress() {}
@@ -18,11 +19,14 @@ public final class ListenAddress {
     if (directive == Directives.CLUSTER_ALLOW_CROSS_SLOT) {
       return isAlone(config); // A single node serves plain clients on its only port.
     }
-    boolean isAnnounced =
-        directive == Directives.BIND
-            || directive == Directives.PORT
+    if (directive == Directives.NODE_ID && hasPeers(config)) {
+      return Directives.AUTO;
+    }
+    boolean isPort =
+        directive == Directives.PORT
             || directive == Directives.PROXY_PORT
             || directive == Directives.ADMIN_PORT;
+    boolean isAnnounced = directive == Directives.BIND || (isPort && !hasPeers(config));
     MemberAddress own = isAnnounced ? own(config) : null;
     return own == null
         ? directive.defaultValue()
@@ -52,13 +56,41 @@ public final class ListenAddress {
     return complete;
   }
 
-  /** Whether the node is configured as a single server, without {@code cluster-members}. */
+  /** Whether the node is configured as a single server, without peers or members. */
   public static boolean isAlone(ServerConfig config) {
-    return config.get(Directives.CLUSTER_MEMBERS).isEmpty();
+    return config.get(Directives.CLUSTER_MEMBERS).isEmpty() && !hasPeers(config);
   }
 
-  /** The node's own address in {@code cluster-members}, or null. */
+  /** Whether {@code cluster-peers} is set. */
+  public static boolean hasPeers(ServerConfig config) {
+    return !config.get(Directives.CLUSTER_PEERS).isEmpty();
+  }
+
+  /**
+   * The entry of {@code cluster-peers} that {@code cluster-self} names; null unless exactly one.
+   */
+  public static @Nullable PeerAddress ownPeer(ServerConfig config) {
+    String self = config.get(Directives.CLUSTER_SELF);
+    List<PeerAddress> named =
+        config.get(Directives.CLUSTER_PEERS).stream().filter(peer -> peer.isNamed(self)).toList();
+    return named.size() == 1 ? named.get(0) : null;
+  }
+
+  /**
+   * The node's own address, or null. If it comes from {@code cluster-peers}, its id is {@link
+   * Directives#AUTO}: only the node's data has the number.
+   */
   public static @Nullable MemberAddress own(ServerConfig config) {
+    PeerAddress peer = ownPeer(config);
+    if (peer != null) {
+      return new MemberAddress(
+          Directives.AUTO,
+          peer.host(),
+          config.get(Directives.PORT),
+          config.get(Directives.PROXY_PORT),
+          peer.port(),
+          config.get(Directives.ADMIN_PORT));
+    }
     for (MemberAddress member : config.get(Directives.CLUSTER_MEMBERS)) {
       if (member.id() == config.get(Directives.NODE_ID)) {
         return member;

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  * A member of the cluster with its address: {@code id@host:redirect:proxy:peer:admin}, an IPv6
  * address in brackets. Immutable.
  *
- * @param id the member's number, 1 or more
+ * @param id the member's number, 1 or more; {@link Directives#AUTO} while it is unknown
  */
 public record MemberAddress(
     int id, String host, int redirectPort, int proxyPort, int peerPort, int adminPort) {

@@ -42,7 +42,7 @@ public final class NetworkRules {
    * between peers have no TLS, so connections to other machines need explicit permission.
    */
   public static List<String> reasonsNotToStart(ServerConfig config) {
-    List<String> reasons = new ArrayList<>();
+    List<String> reasons = new ArrayList<>(PeerRules.reasonsNotToStart(config));
     List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
     if (!config.get(Directives.PEER_INSECURE)) {
       for (MemberAddress member : members) {
@@ -56,26 +56,39 @@ public final class NetworkRules {
                   + " network between them is trusted.");
         }
       }
+      if (config.get(Directives.CLUSTER_PEERS).stream()
+          .anyMatch(peer -> !isLoopback(peer.host()))) {
+        reasons.add(
+            "cluster-peers: not all peers are on loopback, and peers have no TLS; set peer-insecure yes if the network between them is trusted.");
+      }
     }
-    if (!members.isEmpty() && config.get(Directives.CLUSTER_ID).isEmpty()) {
+    boolean isAlone = ListenAddress.isAlone(config);
+    String list = ListenAddress.hasPeers(config) ? "cluster-peers" : "cluster-members";
+    if (!isAlone && config.get(Directives.CLUSTER_ID).isEmpty()) {
       reasons.add(
-          "cluster-id: must be given with cluster-members and be the same on all nodes; they use"
+          "cluster-id: must be given with "
+              + list
+              + " and be the same on all nodes; they use"
               + " it to refuse nodes of other clusters.");
     }
     if (members.stream().map(MemberAddress::id).distinct().count() != members.size()) {
       reasons.add("cluster-members: two members have the same id.");
     }
     int self = config.get(Directives.NODE_ID);
-    if (!members.isEmpty() && members.stream().noneMatch(member -> member.id() == self)) {
+    if (!members.isEmpty()
+        && self != Directives.AUTO
+        && members.stream().noneMatch(member -> member.id() == self)) {
       reasons.add("node-id: " + self + " is not among the cluster-members.");
     }
     boolean announces =
         !config.get(Directives.CLUSTER_ANNOUNCE_IP).isEmpty()
             || config.get(Directives.CLUSTER_ANNOUNCE_PORT) != 0;
-    if (!members.isEmpty() && announces) {
+    if (!isAlone && announces) {
       reasons.add(
           "cluster-announce-ip and cluster-announce-port: are for a cluster of one; otherwise"
-              + " clients are told the addresses in cluster-members.");
+              + " clients are told the addresses in "
+              + list
+              + ".");
     }
     for (BindAddress address : BindAddress.parse(config.get(Directives.ADMIN_BIND))) {
       String host = address.host();

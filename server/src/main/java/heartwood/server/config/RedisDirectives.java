@@ -162,7 +162,8 @@ final class RedisDirectives {
       case "databases" -> isBetween(value, 1, config.get(Directives.DATABASES));
       case "min-replicas-to-write", "min-slaves-to-write" ->
           config.get(Directives.CLUSTER_JOIN)
-              || isBetween(value, 0, config.get(Directives.CLUSTER_MEMBERS).size() / 2);
+              || isBetween(value, 0, config.get(Directives.CLUSTER_MEMBERS).size() / 2)
+              || isBetween(value, 0, config.get(Directives.CLUSTER_PEERS).size() / 2);
       case "maxmemory" -> isMemory(value);
       case "maxmemory-policy" -> value.equals("noeviction") || isZero(maxmemory);
       case "user" -> isDefaultUser(words, config);

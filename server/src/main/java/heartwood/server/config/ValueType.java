@@ -82,6 +82,37 @@ abstract class ValueType<T> {
     };
   }
 
+  /** A positive number, or {@code auto}. */
+  static ValueType<Integer> nodeNumber() {
+    return new OneWord<>("N|auto") {
+      @Override
+      Integer parse(String word) throws ConfigException {
+        return word.equalsIgnoreCase("auto")
+            ? Directives.AUTO
+            : (int) requireLong(word, 1, Integer.MAX_VALUE);
+      }
+
+      @Override
+      String format(Integer value) {
+        return value == Directives.AUTO ? "auto" : value.toString();
+      }
+    };
+  }
+
+  /** Sixteen hexadecimal digits, or nothing. */
+  static ValueType<String> clusterIdentity() {
+    return new OneWord<>("HEX") {
+      @Override
+      String parse(String word) throws ConfigException {
+        if (!word.matches("([0-9a-fA-F]{16})?")) {
+          throw new ConfigException(
+              "'" + word + "' is not a cluster's identity (expected: 16 hexadecimal digits)");
+        }
+        return word;
+      }
+    };
+  }
+
   /** Bytes, with the units of redis.conf: k = 1000, kb = 1024 and so on. */
   static ValueType<Long> memory(long min, long max) {
     return new OneWord<>("BYTES") {
@@ -182,6 +213,27 @@ abstract class ValueType<T> {
       @Override
       String format(List<MemberAddress> value) {
         return String.join(" ", value.stream().map(MemberAddress::toString).toList());
+      }
+    };
+  }
+
+  /** Peers, separated by spaces or commas. */
+  static ValueType<List<PeerAddress>> peers() {
+    return new ValueType<>("HOST:PORT …") {
+      @Override
+      List<PeerAddress> parse(List<String> words) throws ConfigException {
+        List<PeerAddress> peers = new ArrayList<>();
+        for (String word : String.join(" ", words).split("[\\s,]+", -1)) {
+          if (!word.isEmpty()) {
+            peers.add(PeerAddress.parse(word));
+          }
+        }
+        return Collections.unmodifiableList(peers);
+      }
+
+      @Override
+      String format(List<PeerAddress> value) {
+        return String.join(" ", value.stream().map(PeerAddress::toString).toList());
       }
     };
   }

@@ -126,6 +126,9 @@ public final class NodeData {
 
   private static void requireMayCreate(ServerConfig config, Path directory) {
     RecoveryMark.requireNoneCutShort(directory);
+    if (ListenAddress.hasPeers(config)) {
+      throw new UnusableDirectoryException("cluster-peers cannot found a cluster in this build.");
+    }
     if (config.get(Directives.CLUSTER_JOIN)) {
       requireJoinable(config);
     } else if (!config.get(Directives.CLUSTER_MEMBERS).isEmpty()

@@ -2,6 +2,7 @@ package heartwood.tools.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.config.Environment;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
@@ -110,8 +111,10 @@ final class NodeProcess {
     }
     try {
       PrivateFiles.createIfMissing(node.log());
+      ProcessBuilder builder = new ProcessBuilder(command);
+      Environment.removeSettings(builder.environment()); // They would give all nodes one port.
       Process process =
-          new ProcessBuilder(command)
+          builder
               .directory(node.directory().toFile())
               .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
               .redirectErrorStream(true)

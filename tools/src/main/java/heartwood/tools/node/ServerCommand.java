@@ -77,7 +77,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   private ServerConfig config(List<String> remarks) {
     try {
-      return ConfigReader.read(arguments, remarks::add);
+      return ConfigReader.read(arguments, System.getenv(), remarks::add);
     } catch (ConfigException e) {
       throw Failure.usage("*** FATAL CONFIG ERROR ***\n" + e.reason());
     }
@@ -99,7 +99,9 @@ public final class ServerCommand implements Callable<Integer> {
     System.out.println(
         "Runs one node. Takes a configuration file in the syntax of redis.conf, and flags, which");
     System.out.println(
-        "override the file. Without cluster-members the node is a cluster of its own.");
+        "override the file. A variable such as HEARTWOOD_PROXY_PORT stands between the two.");
+    System.out.println(
+        "Without cluster-peers or cluster-members the node is a cluster of its own.");
     System.out.println();
     System.out.print(ConfigHelp.flags());
   }

@@ -3,6 +3,7 @@ package heartwood.tools.node;
 import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.DataCheck;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -34,7 +35,8 @@ public final class VerifyCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
     try {
-      boolean isSound = DataCheck.run(ConfigReader.read(arguments), System.out::println);
+      ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});
+      boolean isSound = DataCheck.run(config, System.out::println);
       System.out.println(isSound ? "ok." : "damaged.");
       return isSound ? ExitCode.OK : ExitCode.FAILED;
     } catch (ConfigException e) {
