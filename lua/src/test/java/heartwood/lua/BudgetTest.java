@@ -39,7 +39,7 @@ class BudgetTest {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("hogs")
-  void everyHogStopsAtTheSamePlace(String hog) {
+  void everyRunawayScriptStopsAtTheSamePoint(String hog) {
     Meter first = runOut(hog, Meter.ofHeldBytes(STEPS, BYTES));
     Meter second = runOut(hog, Meter.ofHeldBytes(STEPS, BYTES));
 
@@ -50,7 +50,7 @@ class BudgetTest {
   /** The expected sum comes from release 0.1.0, whose logs must replay to the same results. */
   @Tag("slow")
   @Test
-  void aMeterThatCountsGarbageChargesWhatItAlwaysDid() {
+  void legacyMeterThatCountsGarbageChargesUnchangedAmounts() {
     long sum = 0;
     for (String hog : hogs()) {
       Meter meter = runOut(hog, new Meter(STEPS, BYTES));
@@ -78,14 +78,14 @@ class BudgetTest {
   }
 
   @Test
-  void hostsPayForTheRowsTheyVisit() {
+  void hostCallsAreChargedForVisitedRows() {
     assertThat(run("visit(999990) return 'done'")).hasToString("done");
     assertThatThrownBy(() -> run("visit(999990) visit(10)"))
         .isInstanceOf(BudgetExceededException.class);
   }
 
   @Test
-  void recursionWithoutEndIsAnErrorThatScriptsCanCatch() {
+  void infiniteRecursionRaisesACatchableError() {
     assertThat(run("local function f() return 1 + f() end return (select(2, pcall(f)))"))
         .hasToString("user_script:1: stack overflow");
     assertThat(run("local function f() return (('x'):gsub('x', f)) end return select(2, pcall(f))"))

@@ -42,14 +42,14 @@ class DifferentialTest {
         "strings",
         "tables"
       })
-  void writtenProgramsDoTheSame(String name) {
+  void handWrittenProgramsMatchReferenceLua(String name) {
     String program = Lua.resource("programs/" + name + ".lua");
 
     assertThat(ours.run(program)).isEqualTo(real.run(program));
   }
 
   @Test
-  void randomProgramsDoTheSame() {
+  void randomProgramsMatchReferenceLua() {
     long first = Long.getLong("lua.seed", 0);
     for (long seed = first; seed < first + Long.getLong("lua.programs", 150); seed++) {
       String program = RandomProgram.of(seed);

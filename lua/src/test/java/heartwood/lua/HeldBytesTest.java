@@ -47,7 +47,7 @@ class HeldBytesTest {
         "return #('x'):rep(1e5):gsub('.', function(c) return c .. c end)",
         "local t = {} for i = 1, 2e4 do t[i] = i end return #table.concat(t)"
       })
-  void garbageIsNotHeld(String script) {
+  void garbageDoesNotCountAsHeldMemory(String script) {
     Prototype body = compile(script);
 
     assertThat(run(body, Meter.ofHeldBytes(STEPS, BYTES)))
@@ -70,7 +70,7 @@ class HeldBytesTest {
   }
 
   @Test
-  void runsThatShareCompiledCodeMeasureAlike() {
+  void sharedCompiledCodeDoesNotChangeMemoryMeasurements() {
     String script =
         """
         local t = {}
@@ -93,7 +93,7 @@ class HeldBytesTest {
   }
 
   @Test
-  void theAddressOfTheIteratorOfIpairsDoesNotDependOnEarlierRuns() {
+  void ipairsIteratorAddressDoesNotDependOnEarlierRuns() {
     Object first = run(compile("return tostring({}):match('0x.*')"), new Meter(STEPS, BYTES));
     run(compile("tostring({}) tostring(ipairs({}))"), new Meter(STEPS, BYTES));
 

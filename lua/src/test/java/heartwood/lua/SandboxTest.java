@@ -72,7 +72,7 @@ class SandboxTest {
   }
 
   @Test
-  void errorsOfTheHostKeepTheirValueAndTheirPlace() {
+  void hostErrorsKeepTheirValueAndPosition() {
     assertThat(run("local ok, e = pcall(redis.fail) return e.err")).hasToString("ERR no");
     assertThatThrownBy(() -> run("\nredis.fail()"))
         .isInstanceOfSatisfying(
@@ -85,7 +85,7 @@ class SandboxTest {
   }
 
   @Test
-  void aCompiledBodyRunsManyTimesAndEachTimeFromTheStart() {
+  void compiledScriptStartsFreshOnEveryRun() {
     Prototype body =
         compile(
             """
@@ -114,7 +114,7 @@ class SandboxTest {
   }
 
   @Test
-  void tablesAreTraversedInTheOrderOfTheirKeysArrival() {
+  void tablesAreTraversedInInsertionOrder() {
     assertThat(
             run(
                 """
@@ -130,7 +130,7 @@ class SandboxTest {
   }
 
   @Test
-  void syntaxErrorsHaveLuasWords() {
+  void syntaxErrorMessagesMatchLua() {
     assertThatThrownBy(() -> compile("return ="))
         .isInstanceOf(LuaError.class)
         .hasMessage("user_script:1: unexpected symbol near '='");

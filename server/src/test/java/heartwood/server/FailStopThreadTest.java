@@ -24,7 +24,7 @@ class FailStopThreadTest {
   }
 
   @Test
-  void nothingIsRunBehindATaskThatFailed() throws Exception {
+  void noTaskRunsAfterAFailedTask() throws Exception {
     List<String> done = new ArrayList<>();
     RuntimeException failure = new IllegalStateException("a row is damaged");
 
@@ -44,7 +44,7 @@ class FailStopThreadTest {
   }
 
   @Test
-  void aFailureThatSomebodyWaitsForIsHis() throws Exception {
+  void failureOfAnAwaitedTaskGoesToItsCaller() throws Exception {
     Future<?> failing =
         thread.submit(
             () -> {
@@ -57,7 +57,7 @@ class FailStopThreadTest {
   }
 
   @Test
-  void anotherThreadStandsInWhileThisOneIsIdleAndTasksStillTakeTurns() throws Exception {
+  void tasksRunInlineWhileTheThreadIsIdleAndNeverOverlap() throws Exception {
     List<String> done = new ArrayList<>();
 
     boolean stoodIn =
@@ -75,7 +75,7 @@ class FailStopThreadTest {
   }
 
   @Test
-  void nobodyStandsInWhileATaskRuns() throws Exception {
+  void noTaskRunsInlineWhileAnotherRuns() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
     Future<?> running =
@@ -94,7 +94,7 @@ class FailStopThreadTest {
   }
 
   @Test
-  void aFailureOfATaskThatSomebodyStoodInForEndsTheThreadToo() throws Exception {
+  void failureOfAnInlineTaskStopsTheThread() throws Exception {
     RuntimeException failure = new IllegalStateException("a row is damaged");
 
     thread.tryStandIn(

@@ -16,13 +16,13 @@ class SuccessorSearchTest {
   private final SuccessorSearch search = new SuccessorSearch();
 
   @Test
-  void whoHoldsTheMostOfTheLogIsAskedFirst() {
+  void mostUpToDateFollowerIsAskedFirst() {
     assertThat(tick()).isEqualTo(THIRD);
     assertThat(askedIn(SuccessorSearch.NEXT_TICKS + 1)).containsExactly(SECOND);
   }
 
   @Test
-  void whereNobodyHasRoomNobodyIsAskedForALongTime() {
+  void searchBacksOffWhenNoFollowerHasDiskSpace() {
     assertThat(askedIn(3 * SuccessorSearch.NEXT_TICKS)).containsExactly(THIRD, SECOND);
 
     assertThat(askedIn(SuccessorSearch.AGAIN_TICKS - 3 * SuccessorSearch.NEXT_TICKS)).isEmpty();

@@ -36,7 +36,7 @@ class EventQueueTest {
   }
 
   @Test
-  void whatIsLateHappensNow() {
+  void eventScheduledInThePastRunsNow() {
     events.schedule(10, () -> {});
     take();
 

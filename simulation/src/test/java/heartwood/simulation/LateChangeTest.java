@@ -27,7 +27,7 @@ class LateChangeTest {
   }
 
   @Test
-  void theMembersStayAsTheyWereWhenTheFaultsEnded() {
+  void membershipDoesNotChangeAfterFaultsEnd() {
     simulation.nodes().forEach(SimNode::start);
     runFor(1_000_000);
     SimNode leader = simulation.someLeader();

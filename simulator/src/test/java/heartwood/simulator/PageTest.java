@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PageTest {
   @Test
-  void eachSceneTellsWhatItIsAbout() throws Exception {
+  void eachSceneShowsItsExplanation() throws Exception {
     List<String> told =
         Chromium.run(
             """
@@ -39,7 +39,7 @@ class PageTest {
   }
 
   @Test
-  void personStopsNodesWritesCutsTheNetworkAndGoesBack() throws Exception {
+  void userCanStopNodesWritePartitionAndStepBack() throws Exception {
     List<String> shown =
         Chromium.runInPage(
             """

@@ -13,7 +13,7 @@ class SameTraceTest {
   private static final int STEPS = 1_000;
 
   @Test
-  void seedsTakeTheSameCourseInTheBrowserAsOnTheJvm() throws Exception {
+  void seedsProduceTheSameTraceInTheBrowserAndOnTheJvm() throws Exception {
     List<String> here = new ArrayList<>();
     for (int seed = 1; seed <= SEEDS; seed++) {
       here.add(Browser.run(String.valueOf(seed), STEPS));
@@ -33,7 +33,7 @@ class SameTraceTest {
   }
 
   @Test
-  void theWorldOfThePageTakesTheSameCourseInTheBrowserAsOnTheJvm() throws Exception {
+  void pageSimulationProducesTheSameTraceInTheBrowserAndOnTheJvm() throws Exception {
     Browser.begin(5);
     pass(400);
     Browser.stop(2);

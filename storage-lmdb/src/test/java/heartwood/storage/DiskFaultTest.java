@@ -48,7 +48,7 @@ class DiskFaultTest {
   }
 
   @Test
-  void aFailureWithoutADiskErrorIsNotReportedAsOne() {
+  void nonDiskFailureIsNotReportedAsADiskError() {
     assertThat(DiskFault.told(directory, new IllegalStateException("digest differs"))).isNull();
   }
 }

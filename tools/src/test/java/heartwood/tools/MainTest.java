@@ -62,7 +62,7 @@ class MainTest {
   }
 
   @Test
-  void aFileInTheWayIsNamedInOneLineWithoutJava() throws IOException {
+  void fileInPlaceOfADirectoryIsReportedWithoutAStackTrace() throws IOException {
     String file = Files.writeString(directory.resolve("file"), "").toString();
 
     assertThat(run("server", "--port", "0", "--dir", file)).isEqualTo(ExitCode.FAILED);

@@ -21,7 +21,7 @@ class CommitmentTest {
   }
 
   @Test
-  void anEntryOfTheOwnTermCommitsAllBeforeIt() { // Raft §5.4.2
+  void currentTermEntryCommitsAllEarlierEntries() { // Raft §5.4.2
     TestNode leader = leaderOf(3, term(4)).withLogTerms(1, 2).withCommitIndex(1).build();
 
     List<Effect> effects = leader.receive(2, accepted(4, 3));
@@ -40,7 +40,7 @@ class CommitmentTest {
   }
 
   @Test
-  void aQuorumOfOthersCommitsWithoutTheLeadersDisk() { // Thesis §10.2.1
+  void followerQuorumCommitsBeforeTheLeadersFsync() { // Thesis §10.2.1
     TestNode leader = leaderOf(3, term(1)).build();
     leader.propose(10);
 
@@ -53,7 +53,7 @@ class CommitmentTest {
   }
 
   @Test
-  void aLearnerDoesNotCount() { // Thesis §4.2.1
+  void learnerDoesNotCountTowardTheQuorum() { // Thesis §4.2.1
     TestNode leader = leaderOf(3, term(1)).withLearner(4).build();
 
     leader.receive(4, accepted(1, 1));
@@ -72,7 +72,7 @@ class CommitmentTest {
   }
 
   @Test
-  void aHeartbeatCommitsNothingThatItsReceiverIsNotKnownToHold() { // Raft §5.3
+  void heartbeatCommitIndexIsCappedAtTheFollowersMatchIndex() { // Raft §5.3
     TestNode leader = leaderOf(3, term(1)).build();
     leader.receive(2, accepted(1, 1));
 
@@ -82,7 +82,7 @@ class CommitmentTest {
   }
 
   @Test
-  void aRestartedNodeAppliesWhatItKnewCommitted() {
+  void restartedNodeKeepsItsCommitIndexAndReappliesNothing() {
     TestNode node =
         TestNode.followerOf(3, term(1)).withLogTerms(1, 1, 1).withCommitIndex(2).build();
 

@@ -19,18 +19,18 @@ class ConnectivityTest {
   private static final int NOBODY = 0;
 
   @Test
-  void threeNodesFindALeaderWhateverCablesAreBroken() {
+  void threeNodesElectALeaderUnderAnyLinkFailures() {
     tryAll(3, 1 << pairs(3));
   }
 
   @Test
-  void fiveNodesFindALeaderWhateverCablesAreBroken() {
+  void fiveNodesElectALeaderUnderAnyLinkFailures() {
     tryAll(5, 1 << pairs(5));
   }
 
   /** Links broken in one direction: all 64 graphs of three nodes. */
   @Test
-  void threeNodesFindALeaderWhateverCablesAreBrokenInOneDirection() {
+  void threeNodesElectALeaderUnderAnyOneWayLinkFailures() {
     for (int bits = 0; bits < 1 << 6; bits++) {
       BitSet graph = new BitSet();
       int bit = 0;
@@ -47,7 +47,7 @@ class ConnectivityTest {
 
   /** Five nodes have a million such graphs, so this tries some of them. */
   @Test
-  void fiveNodesFindALeaderWhateverCablesAreBrokenInOneDirection() {
+  void fiveNodesElectALeaderUnderAnyOneWayLinkFailures() {
     SplittableRandom random = new SplittableRandom(5);
     for (int i = 0; i < 500; i++) {
       BitSet graph = new BitSet();

@@ -23,7 +23,7 @@ class DamageTest {
   private static final long MENDED = Long.MAX_VALUE;
 
   @Test
-  void aFollowerAcknowledgesEntriesBeforeTheDamageAndAllAfterTheRepair() {
+  void followerAcknowledgesOnlyUpToADamagedEntryUntilItIsRepaired() {
     TestNode node = followerOf(3, term(2)).withLogTerms(1, 2, 2).build();
     node.step(new Input.LogDamaged(2));
 
@@ -72,7 +72,7 @@ class DamageTest {
    * not read it.
    */
   @Test
-  void aRepairedConfigurationIsInForceEvenIfItIsCommitted() {
+  void repairedCommittedConfigurationTakesEffect() {
     TestNode node = followerOf(3, term(2)).withLogTerms(1, 2, 2).build();
     node.receive(2, new Message.Heartbeat(2, 3, 0));
     assertThat(node.core().commitIndex()).isEqualTo(3);
@@ -85,7 +85,7 @@ class DamageTest {
   }
 
   @Test
-  void aRepairedConfigurationIsInForce() {
+  void repairedConfigurationTakesEffect() {
     TestNode node = followerOf(3, term(2)).withLogTerms(1, 2, 2).build();
     Configuration found = TestNode.configurationOf(2);
     LogEntry entry = new LogEntry(2, 2, EntryKind.CONFIGURATION, ConfigurationCodec.encode(found));

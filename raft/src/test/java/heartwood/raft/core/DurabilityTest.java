@@ -29,7 +29,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aRequestForVotesIsSentOnceTheOwnVoteIsDurable() {
+  void voteRequestsAreSentOnceTheSelfVoteIsDurable() {
     TestNode node = followerOf(3, term(1)).build();
     node.tickUntilRoleChanges();
 
@@ -41,7 +41,7 @@ class DurabilityTest {
   }
 
   @Test
-  void anAnswerInANewTermWaitsForTheTerm() {
+  void replyInANewTermWaitsUntilTheTermIsDurable() {
     TestNode node = followerOf(3, term(1)).build();
 
     assertThat(sent(node.receive(2, heartbeat(3, 0)))).isEmpty();
@@ -80,7 +80,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aProbeBelowTheOpenWritesIsAcknowledgedAtOnce() {
+  void probeForDurableEntriesIsAcknowledgedDespitePendingWrites() {
     TestNode node = followerOf(3, term(1)).withLogTerms(1, 1).build();
     node.receive(2, append(1, 2, 1, 0, 1));
 
@@ -88,7 +88,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aSnapshotThatIsAlreadyCommittedHereIsAcknowledgedOnceItsEntriesAreDurable() {
+  void redundantSnapshotIsAcknowledgedOnceItsEntriesAreDurable() {
     TestNode node = followerOf(3, term(1)).build();
     node.receive(2, append(1, 0, 0, 1, 1));
     SnapshotId snapshot = new SnapshotId(new NodeId(2), 1, 1, 10, 0);
@@ -104,7 +104,7 @@ class DurabilityTest {
    * the write that cuts the first one comes after it in the disk's queue.
    */
   @Test
-  void theWriteOfACutEntryDoesNotProveThatTheSameEntryIsDurableAgain() {
+  void writeOfATruncatedEntryDoesNotMakeItsReappendedCopyDurable() {
     TestNode node = followerOf(5, term(2)).withLogTerms(1).build();
     node.receive(2, append(2, 1, 1, 0, 2, 2)); // The first 2/2 and 3/2: write 1.
     node.receive(3, append(3, 1, 1, 0, 3)); // Cut by 2/3: write 2.
@@ -122,7 +122,7 @@ class DurabilityTest {
   }
 
   @Test
-  void aDuplicateOfAnEntryThatReturnedWaitsForItsSecondWrite() { // ABA, asked again
+  void duplicateOfAReappendedEntryWaitsForTheSecondWrite() { // ABA, asked again
     TestNode node = followerOf(5, term(2)).withLogTerms(1).build();
     node.receive(2, append(2, 1, 1, 0, 2));
     node.receive(3, append(3, 1, 1, 0, 3));
@@ -136,7 +136,7 @@ class DurabilityTest {
   }
 
   @Test
-  void openWritesProveNothingAboutALogThatASnapshotReplaced() {
+  void pendingWritesAreIgnoredAfterASnapshotReplacesTheLog() {
     TestNode node = followerOf(3, term(2)).withLogTerms(1).build();
     node.receive(2, append(2, 1, 1, 0, 2, 2, 2));
     SnapshotId snapshot = new SnapshotId(new NodeId(3), 3, 3, 10, 0);

@@ -42,7 +42,7 @@ class ElectionTest {
   }
 
   @Test
-  void electionTimeoutsAreDrawnFromOneToTwoTimeouts() { // Raft §5.2, §9.3
+  void electionTimeoutIsRandomizedBetweenOneAndTwoTimesTheBase() { // Raft §5.2, §9.3
     List<Integer> timeouts = new ArrayList<>();
     TestNode node = followerOf(3, term(1)).build();
     for (int round = 0; round < 100; round++) {
@@ -84,7 +84,7 @@ class ElectionTest {
   }
 
   @Test
-  void aVoteCountsOnceHoweverOftenItComes() { // Raft §5.2
+  void duplicateVotesCountOnce() { // Raft §5.2
     TestNode node = candidateOf(5, term(2)).build();
 
     node.receive(2, granted(2));
@@ -125,7 +125,7 @@ class ElectionTest {
   }
 
   @Test
-  void aNewLeaderShowsItselfAtOnceAndThenRegularly() { // Raft §5.2
+  void newLeaderSendsHeartbeatsAtOnceAndThenPeriodically() { // Raft §5.2
     TestNode node = candidateOf(3, term(2)).build();
 
     assertThat(sent(node.receive(2, granted(2)), 3)).containsExactly(heartbeat(2, 0));
@@ -168,7 +168,7 @@ class ElectionTest {
   // ---- Votes ----
 
   @Test
-  void voterGivesOneVoteATermFirstComeFirstServed() { // Raft §5.2
+  void voterGrantsOneVotePerTermToTheFirstCandidate() { // Raft §5.2
     TestNode node = followerOf(3, term(1)).build();
 
     node.receive(2, requestVote(2, 0, 0));
@@ -232,7 +232,7 @@ class ElectionTest {
   }
 
   @Test
-  void cutOffNodeNeverRaisesItsTerm() { // Thesis §9.6
+  void partitionedNodeNeverRaisesItsTerm() { // Thesis §9.6
     TestNode node = followerOf(3, term(4)).build();
 
     node.tick(1000);
@@ -241,7 +241,7 @@ class ElectionTest {
   }
 
   @Test
-  void voterPromisesAPreVoteToManyAndKeepsItsVote() { // Thesis §9.6
+  void voterGrantsSeveralPreVotesWithoutUsingItsVote() { // Thesis §9.6
     TestNode node = followerOf(3, term(4)).build();
 
     List<Effect> effects = node.receive(2, requestPreVote(5, 0, 0));
@@ -254,7 +254,7 @@ class ElectionTest {
   }
 
   @Test
-  void aVoterThatHearsFromALeaderDoesNotVoteAgainstIt() { // Thesis §4.2.3
+  void voterWithALiveLeaderRefusesOtherCandidates() { // Thesis §4.2.3
     TestNode node = followerOf(3, term(4)).build();
     node.receive(2, heartbeat(4, 0));
 
@@ -265,7 +265,7 @@ class ElectionTest {
   }
 
   @Test
-  void aVoterThatHasNotHeardFromALeaderForATimeoutVotes() { // Thesis §4.2.3
+  void voterGrantsVotesAfterTheLeaderTimesOut() { // Thesis §4.2.3
     TestNode node = followerOf(3, term(4)).build();
     node.receive(2, heartbeat(4, 0));
     node.tick(10);
@@ -276,7 +276,7 @@ class ElectionTest {
   }
 
   @Test
-  void leaderThatHearsNoMajorityStepsDown() { // Thesis §6.2
+  void leaderStepsDownWithoutContactToAMajority() { // Thesis §6.2
     TestNode leader = leaderOf(5, term(2)).build();
     leader.tick(10);
 
@@ -288,7 +288,7 @@ class ElectionTest {
   }
 
   @Test
-  void leaderThatHearsAMajorityServesOn() { // Thesis §6.2
+  void leaderStaysWhileInContactWithAMajority() { // Thesis §6.2
     TestNode leader = leaderOf(5, term(2)).build();
 
     for (int i = 0; i < 10; i++) {

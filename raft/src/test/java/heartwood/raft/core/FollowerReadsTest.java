@@ -131,7 +131,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void readsFailWhenTheNodeAskedIsNoLongerLeader() {
+  void readsFailWhenTheirTargetIsNoLongerLeader() {
     TestNode follower = follower();
     long requestId = ask(follower, 1);
 
@@ -183,7 +183,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void theReplyHasTheReadIndexOfTheRoundAndACommitIndexThatTheFollowerHas() {
+  void readIndexReplyCapsTheCommitIndexAtTheFollowersMatchIndex() {
     TestNode leader = readyLeader();
     leader.receive(3, new ReadIndexRequest(1, 77));
     leader.propose(10);
@@ -196,7 +196,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void noAnswerBeforeAnEntryOfTheOwnTermIsCommitted() {
+  void noReadIndexBeforeACurrentTermEntryIsCommitted() {
     TestNode leader = leaderOf(3, term(4)).withLogTerms(1, 2).withCommitIndex(1).build();
 
     List<Effect> effects = leader.receive(3, new ReadIndexRequest(4, 77));
@@ -208,7 +208,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void aRoundServesOwnReadsAndThoseOfFollowers() {
+  void oneHeartbeatRoundServesLeaderAndFollowerReads() {
     TestNode leader = readyLeader();
     read(leader, 1);
     leader.receive(2, new ReadIndexRequest(1, 66));
@@ -241,7 +241,7 @@ class FollowerReadsTest {
   }
 
   @Test
-  void aNodeThatIsNoMemberGetsNoReadIndex() {
+  void nonMemberGetsNoReadIndex() {
     assertThat(sent(readyLeader().receive(9, new ReadIndexRequest(1, 77)), 9))
         .containsExactly(new ReadIndexReply(1, 77, ReadIndexReply.NONE, 0));
   }

@@ -16,7 +16,7 @@ class HeldEntriesTest {
   private static final int MAX_HELD_BYTES = 100;
 
   @Test
-  void theFirstEntryOfATickGoesToAllAndTheNextToTheQuickest() {
+  void firstEntryOfATickGoesToAllFollowersAndLaterOnesToTheFastest() {
     TestNode leader = leader(3);
 
     assertThat(receivers(leader.propose(10))).containsExactly(2, 3);
@@ -46,12 +46,12 @@ class HeldEntriesTest {
   }
 
   @Test
-  void manyBytesAreNotHeld() {
+  void largeBatchesAreNotDelayed() {
     assertThat(receivers(holdingEntry3ForNode3().propose(MAX_HELD_BYTES))).containsExactly(2, 3);
   }
 
   @Test
-  void entriesLeaveAsSoonAsTheyAreNeeded() {
+  void delayedEntriesAreSentAsSoonAsACommitNeedsThem() {
     for (Input need :
         List.of(
             new Input.Unreachable(node(2)),

@@ -26,7 +26,7 @@ class InteractionScriptTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void theConversationIsAsWritten(Path script) throws IOException {
+  void messagesMatchTheScript(Path script) throws IOException {
     String written = Files.readString(script);
 
     String happened = replay(written);

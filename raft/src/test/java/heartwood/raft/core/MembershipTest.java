@@ -85,7 +85,7 @@ class MembershipTest {
    * voter can win, although two of three are alive.
    */
   @Test
-  void aLearnerWhoseLogBlocksAllVotersLeadsUntilOneHasCaughtUp() {
+  void learnerWithTheNewestLogLeadsUntilAVoterHasCaughtUp() {
     TestCluster cluster = clusterOf(3, 1);
     add(cluster, 4, false);
     cluster.change(1, new MembershipChange.Promote(node(4)));
@@ -189,7 +189,7 @@ class MembershipTest {
   }
 
   @Test
-  void theConfigurationIsInForceFromTheMomentItIsAppended() { // Raft §6
+  void configurationTakesEffectWhenAppended() { // Raft §6
     TestCluster cluster = clusterOf(3, 1);
     cluster.isolate(1);
 
@@ -201,7 +201,7 @@ class MembershipTest {
 
   /** The configurations after it are gone, too. */
   @Test
-  void aConfigurationThatIsCutIsNoLongerInForce() {
+  void truncatedConfigurationIsReverted() {
     TestCluster cluster = clusterOf(3, 1);
     cluster.isolate(1);
     cluster.change(1, new MembershipChange.Remove(node(3)));
@@ -233,7 +233,7 @@ class MembershipTest {
   }
 
   @Test
-  void aRemovedMemberLearnsOfItsRemovalAndDisturbsNobody() { // Raft §6
+  void removedMemberLearnsOfItsRemovalAndDoesNotDisruptTheCluster() { // Raft §6
     TestCluster cluster = clusterOf(3, 0);
 
     assertThat(cluster.change(1, new MembershipChange.Remove(node(3)))).isNull();
@@ -248,7 +248,7 @@ class MembershipTest {
   }
 
   @Test
-  void aRemovedMemberThatDoesNotLearnOfItDisturbsNobody() { // Raft §6, thesis §4.2.3
+  void removedMemberThatMissesItsRemovalDoesNotDisruptTheCluster() { // Raft §6, thesis §4.2.3
     TestCluster cluster = clusterOf(4, 0);
     cluster.isolate(4);
     cluster.tick(3 * TIMEOUT);
@@ -354,7 +354,7 @@ class MembershipTest {
    * Otherwise two majorities might not overlap: the flaw of single-server changes found in 2015.
    */
   @Test
-  void noChangeBeforeAnEntryOfTheOwnTermIsCommitted() {
+  void noChangeBeforeACurrentTermEntryIsCommitted() {
     TestNode leader = TestNode.leaderOf(3, 2).build();
 
     List<Effect> effects =
@@ -417,7 +417,7 @@ class MembershipTest {
 
   /** One of three nodes is dead, so both others are needed. */
   @Test
-  void noMemberIsRemovedThatTheMajorityNeeds() {
+  void removalThatWouldLoseTheQuorumIsRefused() {
     TestCluster cluster = clusterOf(3, 0);
     cluster.kill(3);
     cluster.tick(TIMEOUT + 2);
@@ -500,7 +500,7 @@ class MembershipTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void changesAmongFaults(int block) {
+  void membershipChangesAreSafeUnderFaults(int block) {
     for (int seed = block * 50; seed < block * 50 + 50; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       TestCluster cluster = new TestCluster(3, 4);

@@ -128,7 +128,7 @@ class MessageRulesTest {
   }
 
   @Test
-  void aSnapshotMustFitItsLeader() {
+  void snapshotOfferWithAnImpossibleIdIsRefused() {
     SnapshotId ofAnother = new SnapshotId(node(3), 9, 3, 250, 7);
 
     takes(follower, offer(3, SNAPSHOT));
@@ -162,7 +162,7 @@ class MessageRulesTest {
   }
 
   @Test
-  void aPieceMustLieWithinItsSnapshot() {
+  void chunkMustLieWithinItsSnapshot() {
     takes(follower, new PullSnapshot(0, SNAPSHOT, 0, 100));
     takes(follower, new PullSnapshot(0, SNAPSHOT, 250, 0));
     refuses(follower, new PullSnapshot(0, SNAPSHOT, -1, 100));

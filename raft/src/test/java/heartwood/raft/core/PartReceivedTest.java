@@ -16,7 +16,7 @@ class PartReceivedTest {
   private static final int TIMEOUT = TestNode.OPTIONS.electionTimeoutTicks();
 
   @Test
-  void aFollowerThatReceivesPartsOfItsLeadersMessageStartsNoElection() {
+  void partialMessageFromTheLeaderResetsTheElectionTimer() {
     TestNode follower = followerOf(3, term(2)).build();
     follower.receive(2, heartbeat(2, 0));
 
@@ -32,7 +32,7 @@ class PartReceivedTest {
   }
 
   @Test
-  void partsFromOtherNodesProveNothing() {
+  void partialMessageFromAnotherNodeIsIgnored() {
     TestNode follower = followerOf(3, term(2)).build();
     follower.receive(2, heartbeat(2, 0));
 
@@ -45,7 +45,7 @@ class PartReceivedTest {
   }
 
   @Test
-  void partsDoNotBringBackALeaderThatAnotherTermHasDeposed() {
+  void partialMessageDoesNotRestoreADeposedLeader() {
     TestNode voter = followerOf(3, term(2)).build();
     voter.receive(2, heartbeat(2, 0));
     voter.tick(TIMEOUT);

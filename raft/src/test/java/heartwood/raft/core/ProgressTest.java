@@ -20,7 +20,7 @@ class ProgressTest {
   }
 
   @Test
-  void sendsWithinItsWindowAndContinuesWhenThereIsRoom() {
+  void sendingPausesWhileTheInFlightWindowIsFull() {
     progress.becomeReplicate();
     progress.onEntriesSent(10, Progress.INITIAL_WINDOW_BYTES);
     assertThat(progress.hasRoom()).isFalse();
@@ -31,7 +31,7 @@ class ProgressTest {
   }
 
   @Test
-  void theWindowGrowsWhileItLimitsAndNoFurtherThanAllowed() {
+  void fullWindowGrowsUpToItsMaximum() {
     progress.becomeReplicate();
     long index = 10;
     long sentAtOnce = 0;
@@ -65,7 +65,7 @@ class ProgressTest {
   }
 
   @Test
-  void aMatchIsNeverForgotten() {
+  void matchIndexNeverDecreases() {
     assertThat(progress.maybeUpdate(7)).isTrue();
     assertThat(progress.maybeUpdate(5)).isFalse();
     progress.becomeProbe();
@@ -75,7 +75,7 @@ class ProgressTest {
   }
 
   @Test
-  void aRejectionStepsBackButNotBelowTheMatch() {
+  void rejectionLowersNextIndexButNotBelowMatchIndex() {
     progress.maybeUpdate(4);
 
     assertThat(progress.maybeStepBack(9, 2)).isTrue();
@@ -84,14 +84,14 @@ class ProgressTest {
   }
 
   @Test
-  void aRejectionOfSomethingElseIsStale() {
+  void rejectionOfAnotherIndexIsIgnored() {
     assertThat(progress.maybeStepBack(5, 2)).isFalse();
     assertThat(progress.maybeStepBack(9, 2)).isTrue();
     assertThat(progress.maybeStepBack(9, 2)).isFalse();
   }
 
   @Test
-  void silenceLeadsBackToProbing() {
+  void unresponsiveFollowerIsProbedAgain() {
     progress.becomeReplicate();
     progress.onEntriesSent(10, 1);
 
@@ -104,7 +104,7 @@ class ProgressTest {
   }
 
   @Test
-  void aFollowerWithNothingToAnswerIsNotSilent() {
+  void idleFollowerDoesNotCountAsUnresponsive() {
     progress.becomeReplicate();
 
     for (int tick = 0; tick < 100; tick++) {

@@ -36,7 +36,7 @@ class QuorumTest {
   }
 
   @Test
-  void agreementIsAMajorityOfEachSide() {
+  void jointAgreementNeedsAMajorityOfEachVoterSet() {
     for (int i = 0; i < CASES; i++) {
       Configuration configuration = anyConfiguration();
       Set<NodeId> yes = someOf(9);
@@ -84,7 +84,7 @@ class QuorumTest {
   }
 
   @Test
-  void anyTwoQuorumsMeet() { // All of Raft's safety depends on this.
+  void anyTwoQuorumsIntersect() { // All of Raft's safety depends on this.
     for (int i = 0; i < CASES; i++) {
       Configuration configuration = anyConfiguration();
       Set<NodeId> one = someOf(9);

@@ -23,7 +23,7 @@ class RaftLogTest {
   }
 
   @Test
-  void leavesNoGap() {
+  void appendThatWouldLeaveAGapIsRefused() {
     assertThatThrownBy(() -> logOf(1).append(3, 1, 0)).isInstanceOf(InvariantViolation.class);
   }
 
@@ -38,7 +38,7 @@ class RaftLogTest {
   }
 
   @Test
-  void tellsWhereATermBeginsAndWhereTermsUpToItEnd() {
+  void findsTheFirstAndLastIndexOfATerm() {
     RaftLog log = logOf(1, 2, 2, 4, 4);
 
     assertThat(log.firstIndexOfTermAt(3)).isEqualTo(2);

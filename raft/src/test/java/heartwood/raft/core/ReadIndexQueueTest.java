@@ -22,7 +22,7 @@ class ReadIndexQueueTest {
   }
 
   @Test
-  void onlyRepliesToThePresentRoundConfirmIt() {
+  void onlyRepliesToTheCurrentRoundConfirmIt() {
     reads.add(1);
     reads.begin(10);
     long first = reads.round();
@@ -39,7 +39,7 @@ class ReadIndexQueueTest {
   }
 
   @Test
-  void failingEmptiesIt() {
+  void failureEmptiesTheQueue() {
     reads.add(1);
     reads.begin(10);
     reads.add(2);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Linearizable reads: thesis §6.4. */
 class ReadIndexTest {
   @Test
-  void noReadBeforeAnEntryOfTheOwnTermIsCommitted() { // Thesis §6.4, step 1
+  void noReadBeforeACurrentTermEntryIsCommitted() { // Thesis §6.4, step 1
     TestNode leader = leaderOf(3, term(4)).withLogTerms(1, 2).withCommitIndex(1).build();
 
     List<Effect> effects = read(leader, 1);
@@ -52,7 +52,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void theSameAnswerTwiceIsOneConfirmation() {
+  void duplicateReplyCountsAsOneConfirmation() {
     TestNode leader = readyLeader(5);
     read(leader, 1);
 
@@ -62,7 +62,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void aLearnerConfirmsNothing() {
+  void learnerReplyDoesNotConfirmARead() {
     TestNode leader = leaderOf(3, term(1)).withLearner(4).build();
     leader.receive(2, accepted(1, 1));
     read(leader, 1);
@@ -106,7 +106,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void aRoundAsksThoseWhoConfirmedTheLastAndAllAfterATickOfSilence() {
+  void roundAsksTheLastQuorumFirstAndAllFollowersAfterATick() {
     TestNode leader = readyLeader(5);
     read(leader, 1);
     confirm(leader, 4, 1);
@@ -141,7 +141,7 @@ class ReadIndexTest {
   }
 
   @Test
-  void aSingleVotersReadRunsAfterWhatItHasJustCommitted() {
+  void singleVoterReadSeesItsLatestCommit() {
     TestNode leader = leaderOf(1, term(1)).build();
     leader.propose(10);
 

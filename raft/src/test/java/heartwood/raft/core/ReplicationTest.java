@@ -28,7 +28,7 @@ class ReplicationTest {
   private static final long[] FIGURE_7_LEADER = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
 
   @Test
-  void newLeaderAppendsAnEntryOfItsTermAndProbesWithTheEntryBeforeIt() { // Raft §5.2, §8
+  void newLeaderAppendsANoOpEntryAndProbesFollowers() { // Raft §5.2, §8
     TestNode node = TestNode.candidateOf(3, term(3)).withLogTerms(1, 2).build();
 
     List<Effect> effects = node.receive(2, TestNode.granted(3));
@@ -61,7 +61,7 @@ class ReplicationTest {
   }
 
   @Test
-  void followerRejectsAnotherPrevTermAndReportsWhereItsOwnBegins() { // Raft §5.3
+  void followerRejectsAWrongPrevLogTermAndReportsTheConflictIndex() { // Raft §5.3
     TestNode node = followerOf(3, term(4)).withLogTerms(1, 2, 2, 2).build();
 
     List<Effect> effects = node.receive(2, append(4, 4, 3, 0, 4));
@@ -70,7 +70,7 @@ class ReplicationTest {
   }
 
   @Test
-  void followerCutsOnlyConflictingEntries() { // Raft figure 2, AppendEntries 3
+  void followerTruncatesOnlyConflictingEntries() { // Raft figure 2, AppendEntries 3
     TestNode node = followerOf(3, term(4)).withLogTerms(1, 2, 2, 2).build();
 
     node.receive(2, append(4, 1, 1, 0, 2, 4));
@@ -114,7 +114,7 @@ class ReplicationTest {
   }
 
   @Test
-  void followerCommitsNoFurtherThanTheMessageProves() { // Raft figure 2, AppendEntries 5
+  void followerCommitsOnlyUpToTheLastVerifiedEntry() { // Raft figure 2, AppendEntries 5
     TestNode node = followerOf(3, term(2)).withLogTerms(1, 1, 1).build();
 
     node.receive(2, append(2, 1, 1, 9));
@@ -149,7 +149,7 @@ class ReplicationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource
-  void figure7(String name, long[] followerTerms) { // Raft figure 7
+  void leaderRepairsTheDivergentLogsOfFigure7(String name, long[] followerTerms) { // Raft figure 7
     TestNode leader = leaderOf(2, term(8)).withLogTerms(FIGURE_7_LEADER).build();
     TestNode follower = followerOf(2, term(8)).withLogTerms(followerTerms).build();
 
@@ -180,7 +180,7 @@ class ReplicationTest {
   }
 
   @Test
-  void leaderSkipsAWholeTermOfTheFollowersInOneStep() { // Raft §5.3, the optimization at its end
+  void leaderSkipsAConflictingTermInOneStep() { // Raft §5.3, the optimization at its end
     TestNode leader = leaderOf(3, term(9)).withLogTerms(1, 5, 5, 5, 5, 5, 5).build();
 
     List<Effect> effects = leader.receive(2, new AppendEntriesRejected(9, 7, 2, 2));
@@ -231,7 +231,7 @@ class ReplicationTest {
   }
 
   @Test
-  void leaderNeverForgetsAMatch() { // Acknowledgements may arrive out of order.
+  void leaderNeverLowersAMatchIndex() { // Acknowledgements may arrive out of order.
     TestNode leader = leaderOf(3, term(3)).withLogTerms(1, 2).build();
 
     leader.receive(2, accepted(3, 3));
@@ -241,7 +241,7 @@ class ReplicationTest {
   }
 
   @Test
-  void leaderSendsWithoutWaitingForAnswers() { // Thesis §10.2.1
+  void leaderPipelinesEntriesWithoutWaitingForReplies() { // Thesis §10.2.1
     TestNode leader = leaderOf(3, term(1)).build();
     leader.receive(2, accepted(1, 1));
 

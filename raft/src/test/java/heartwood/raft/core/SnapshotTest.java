@@ -91,7 +91,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aFollowerThatAsksIsOfferedASnapshotThoughTheLogReachesIt() {
+  void followerGetsASnapshotOnRequestEvenIfTheLogWouldSuffice() {
     TestNode leader = compactedLeader();
     leader.receive(2, accepted(2, 5));
     leader.receive(3, accepted(2, 5));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Leadership transfer: thesis §3.10. */
 class TransferTest {
   @Test
-  void leaderHandsOverAtOnceToAFollowerWithItsWholeLog() { // Thesis §3.10
+  void leaderTransfersAtOnceToAnUpToDateFollower() { // Thesis §3.10
     TestNode leader = leaderOf(3, term(2)).build();
     leader.receive(3, accepted(2, 1));
 
@@ -39,7 +39,7 @@ class TransferTest {
   }
 
   @Test
-  void leaderTakesNoProposalsWhileItHandsOver() { // Thesis §3.10
+  void leaderRefusesProposalsDuringATransfer() { // Thesis §3.10
     TestNode leader = leaderOf(3, term(2)).build();
     leader.step(new Input.TransferLeadership(node(3)));
 
@@ -71,7 +71,7 @@ class TransferTest {
   }
 
   @Test
-  void leaderDoesNotHandOverToALearner() {
+  void leaderDoesNotTransferToALearner() {
     TestNode leader = leaderOf(3, term(2)).withLearner(4).build();
     leader.receive(4, accepted(2, 1));
 

@@ -18,7 +18,7 @@ class VotePromiseTest {
   private static final int TIMEOUT = TestNode.OPTIONS.electionTimeoutTicks();
 
   @Test
-  void aVoterThatHeardFromALeaderVotesForNoOtherForAnElectionTimeout() {
+  void voterRefusesCandidatesForAnElectionTimeoutAfterAHeartbeat() {
     TestNode voter = followerOf(3, term(2)).build();
     voter.receive(2, heartbeat(2, 0));
 
@@ -74,7 +74,7 @@ class VotePromiseTest {
   }
 
   @Test
-  void aCandidateChosenByTheLeaderGetsTheVote() {
+  void leadershipTransferOverridesTheVotePromise() {
     TestNode voter = followerOf(3, term(2)).build();
     voter.receive(2, heartbeat(2, 0));
 

@@ -31,7 +31,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void aMessageInPartsHasTheSameBytes() {
+  void splitEncodingHasTheSameBytes() {
     RandomMessages messages = new RandomMessages(12);
     for (int i = 0; i < 5_000; i++) {
       Message message = messages.next();
@@ -46,7 +46,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void partsOfAMessageHoldItsPayloadsWithoutACopy() {
+  void splitEncodingDoesNotCopyPayloads() {
     LogEntry entry = new LogEntry(1, 1, EntryKind.COMMANDS, new byte[100]);
 
     List<ByteBuffer> parts =
@@ -56,7 +56,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void aFullMessageIsOneFrame() {
+  void maximumSizeMessageFitsInOneFrame() {
     List<LogEntry> entries = new ArrayList<>();
     byte[] smallest = new byte[28]; // An entry without any command.
     for (long bytes = 0; bytes < CoreOptions.DEFAULT.maxAppendBytes(); bytes += smallest.length) {
@@ -100,7 +100,7 @@ class PeerFrameTest {
   }
 
   @Test
-  void bytesThatAreNoFrameAreRefusedFromTheFirstBytes() {
+  void nonFrameInputIsRefusedAtItsFirstBytes() {
     ByteBuffer http =
         ByteBuffer.wrap(
             "\0\0\1\0POST / HTTP/1.1".getBytes(java.nio.charset.StandardCharsets.US_ASCII));

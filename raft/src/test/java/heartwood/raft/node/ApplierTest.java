@@ -142,7 +142,7 @@ class ApplierTest {
   }
 
   @Test
-  void blockedProposalsAndAllLaterOnesAreUnknown() {
+  void proposalsAfterADamagedEntryHaveAnUnknownOutcome() {
     damaged.add(2L);
     TestProposal second = new TestProposal();
     TestProposal third = new TestProposal();
@@ -179,7 +179,7 @@ class ApplierTest {
   }
 
   @Test
-  void theLoopStandsInOnlyWhileNoOtherWorkWaitsForTheState() {
+  void loopAppliesInlineOnlyWhileTheApplyQueueIsEmpty() {
     applier.serve(List.of(read("quick 1")), 0);
     state.isUnburdened = false;
     applier.serve(List.of(read("quick 2")), 0);

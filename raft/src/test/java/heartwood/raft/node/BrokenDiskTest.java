@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** A disk that can no longer be written stops its node, and only that node. */
 class BrokenDiskTest {
   @Test
-  void aLeaderWhoseDiskIsFullHandsOverBeforeItStops() {
+  void leaderWithAFullDiskTransfersLeadershipBeforeItStops() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each full = cluster.leader();
     long term = full.node().core().currentTerm();
@@ -69,7 +69,7 @@ class BrokenDiskTest {
   }
 
   @Test
-  void aLeaderThatStopsForAnotherReasonHandsOverToo() {
+  void leaderTransfersLeadershipBeforeStoppingForOtherFailures() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     long term = leader.node().core().currentTerm();
@@ -83,7 +83,7 @@ class BrokenDiskTest {
   }
 
   @Test
-  void aNodeWithANearlyFullDiskIsNoSuccessor() {
+  void nodeWithANearlyFullDiskIsNotChosenAsSuccessor() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each low = cluster.otherThan(leader);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class DamageScanTest {
   @Test
-  void aScanGoesOnBehindEntriesThatARunningCompactionHasDeleted() {
+  void scanSkipsEntriesDeletedByAConcurrentCompaction() {
     MemoryLog log = new MemoryLog(new NodeIdentity(1, new NodeId(1), 1));
     List<LogEntry> entries = new ArrayList<>();
     for (long index = 1; index <= 5; index++) {

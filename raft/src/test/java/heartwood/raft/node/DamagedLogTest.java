@@ -108,7 +108,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aNodeWithADamagedLogStartsNoElectionAndVotesForNoCandidateWithAShorterLog() {
+  void nodeWithADamagedLogNeitherCampaignsNorVotesForAShorterLog() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each lagging = cluster.otherThan(leader);
@@ -137,7 +137,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void aLeaderWhoseLogIsNotRepairedSoonHandsOver() {
+  void leaderTransfersLeadershipIfItsLogIsNotRepairedSoon() {
     RigCluster cluster = written();
     RigCluster.Each leader = cluster.leader();
 
@@ -187,7 +187,7 @@ class DamagedLogTest {
   }
 
   @Test
-  void entriesBeforeOneThatIsDamagedOnBothNodesAreSent() {
+  void entriesBeforeASharedDamagedEntryAreStillSent() {
     NodeRig rig = new NodeRig(3).withLogTerms(1, 1, 1);
     rig.log.rot(3);
     rig.start();

@@ -41,7 +41,7 @@ class DivergenceCheckTest {
   }
 
   @Test
-  void aNodeWithAnotherDigestAsksAllAndFailsWhenAMajorityDiffers() {
+  void nodeStopsWhenItsDigestDiffersFromTheMajority() {
     NodeRig rig = following(3);
 
     rig.receive(2, new StateDigest(1, 2, OTHER, false));

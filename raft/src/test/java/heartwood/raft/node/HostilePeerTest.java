@@ -52,7 +52,7 @@ class HostilePeerTest {
 
   @ParameterizedTest
   @EnumSource(Role.class)
-  void onlyAMessageThatProvesThatSafetyIsLostStopsANode(Role role) {
+  void onlyProofOfASafetyViolationStopsANode(Role role) {
     int survivors = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
       NodeRig rig = new NodeRig(3).withLogTerms(1, 1, 2).withApplied(1, 1).start();
@@ -153,7 +153,7 @@ class HostilePeerTest {
   }
 
   @Test
-  void aRejectionOfEntriesThatWereNeverSentStopsNoLeader() {
+  void leaderSurvivesARejectionOfEntriesThatItNeverSent() {
     NodeRig rig = new NodeRig(3).withLogTerms(1).start();
     rig.lead();
     rig.receive(2, new Message.AppendEntriesAccepted(2, 2));
@@ -164,7 +164,7 @@ class HostilePeerTest {
   }
 
   @Test
-  void aSnapshotOfALaterTermThanItsLeadersIsNotPulled() {
+  void snapshotWithATermAboveItsLeadersIsNotPulled() {
     NodeRig rig = new NodeRig(3).withLogTerms(1).start();
 
     rig.receive(2, new Message.InstallSnapshot(1, new SnapshotId(new NodeId(2), 20, 7, 0, 0)));
@@ -187,7 +187,7 @@ class HostilePeerTest {
   }
 
   @Test
-  void aLeaderThatIsAskedToTakeOverItsOwnTermStopsToo() {
+  void leaderStopsOnATimeoutNowOfItsOwnTerm() {
     NodeRig rig = new NodeRig(3).withLogTerms(1).start();
     rig.lead();
 

@@ -49,7 +49,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void aLeaseLastsThreeQuartersOfAnElectionTimeoutLessATick() {
+  void leaseLastsThreeQuartersOfAnElectionTimeoutMinusOneTick() {
     CoreOptions core = CoreOptions.DEFAULT.withTimes(30, 5);
 
     assertThat(LeaderLease.lengthNanos(core, 10_000_000)).isEqualTo(217_500_000);
@@ -109,7 +109,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void aMachineThatWasSuspendedNeedsANewRoundThoughItsMonotonicClockStoodStill() {
+  void machineSuspendEndsTheLeaseEvenIfTheMonotonicClockStopped() {
     read();
     confirm();
     wallMillis += LENGTH_NANOS / 1_000_000;
@@ -165,7 +165,7 @@ class LeaderLeaseTest {
   }
 
   @Test
-  void aLeaderThatHandedOverHasNoLeaseInThatTermEvenIfItsSuccessorFails() {
+  void leadershipTransferEndsTheLeaseForTheTermEvenIfItFails() {
     read();
     confirm();
     rig.receive(3, new Message.AppendEntriesAccepted(term(), 1));

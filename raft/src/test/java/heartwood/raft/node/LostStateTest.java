@@ -23,7 +23,7 @@ class LostStateTest {
   }
 
   @Test
-  void aNodeWithoutAStateGetsThatOfItsLeader() {
+  void nodeWithoutStateInstallsTheLeadersSnapshot() {
     RigCluster cluster = written();
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each follower = cluster.otherThan(leader);
@@ -87,7 +87,7 @@ class LostStateTest {
 
   /** Otherwise no node could be elected, because the one without a state cannot lead. */
   @Test
-  void aNodeWithAStateIsElectedWithoutTheEntriesThatCameInTheMeantime() {
+  void nodeWithStateIsElectedDespiteMissingNewerEntries() {
     RigCluster cluster = written();
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each lost = cluster.otherThan(leader);

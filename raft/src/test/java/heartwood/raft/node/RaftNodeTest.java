@@ -26,7 +26,7 @@ class RaftNodeTest {
   // ---- Applying ----
 
   @Test
-  void entriesOfACutLogThatAreStillOnDiskAreNotApplied() { // Simulation seed 1398
+  void truncatedEntriesStillOnDiskAreNotApplied() { // Simulation seed 1398
     NodeRig rig = new NodeRig(3).withLogTerms(1, 1, 2, 2).start();
 
     rig.receive(2, append(3, 2, 1, 4, 3, 3)); // Entries 3 and 4 are new, and are being written.
@@ -68,7 +68,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aProposalThatALaterOneReplacesIsUnknown() {
+  void overwrittenProposalHasAnUnknownOutcome() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
     TestProposal first = new TestProposal();
@@ -84,7 +84,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aProposalThatASnapshotReplacesIsUnknown() {
+  void proposalReplacedByASnapshotHasAnUnknownOutcome() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
     TestProposal proposal = new TestProposal();
@@ -101,7 +101,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aCommittedProposalThatArrivesAsPartOfASnapshotIsUnknown() {
+  void proposalCommittedInsideASnapshotHasAnUnknownOutcome() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
     TestProposal proposal = new TestProposal();
@@ -183,7 +183,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void theNextProposalGrowsWhileAnEntryIsUncommitted() {
+  void commandsAreBatchedWhileAnEntryIsInFlight() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
     rig.receive(2, new Message.AppendEntriesAccepted(1, 1));
@@ -213,7 +213,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void withALongRoundTripAnotherEntryFollowsEachTick() {
+  void slowRoundTripsStillAllowOneEntryPerTick() {
     NodeRig rig = new NodeRig(3).start();
     rig.lead();
     rig.receive(2, new Message.AppendEntriesAccepted(1, 1));
@@ -312,7 +312,7 @@ class RaftNodeTest {
   }
 
   @Test
-  void aSnapshotThatNobodyPullsDoesNotKeepTheLog() {
+  void unusedSnapshotDoesNotBlockLogCompaction() {
     NodeRig rig = new NodeRig(3).start(2_000);
     rig.lead();
     commit(rig, 20);

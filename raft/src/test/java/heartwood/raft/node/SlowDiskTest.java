@@ -10,7 +10,7 @@ class SlowDiskTest {
   private static final int TEN_SECONDS_IN_TICKS = 1000;
 
   @Test
-  void aLeaderWhoseDiskStallsHandsOverWithoutAnElectionByTimeout() {
+  void leaderWithAStalledDiskTransfersLeadershipWithoutATimeout() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each slow = cluster.leader();
     long term = slow.node().core().currentTerm();
@@ -32,7 +32,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void aLeaderWhoseDiskIsOnlySlowLeadsOn() {
+  void leaderWithASlowDiskStaysLeader() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each slow = cluster.leader();
     cluster.stall(slow.id.number());
@@ -62,7 +62,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void aFollowerWhoseDiskStallsDisturbsNobody() {
+  void followerWithAStalledDiskDoesNotDisruptTheCluster() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     cluster.stall(cluster.otherThan(leader).id.number());
@@ -77,7 +77,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void aNodeWhoseDiskStallsDoesNotStandForElectionWhileItDoes() {
+  void nodeDoesNotCampaignWhileItsDiskIsStalled() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each slow = cluster.otherThan(leader);
@@ -97,7 +97,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void aLeaderDoesNotHandOverWhereAllDisksStandStill() {
+  void leaderStaysWhenAllDisksAreStalled() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     for (int number = 1; number <= 3; number++) {
@@ -112,7 +112,7 @@ class SlowDiskTest {
   }
 
   @Test
-  void aNodeWithAStalledDiskPromisesNoVote() {
+  void nodeWithAStalledDiskGrantsNoPreVote() {
     RigCluster cluster = new RigCluster(3);
     RigCluster.Each leader = cluster.leader();
     RigCluster.Each slow = cluster.otherThan(leader);

@@ -25,7 +25,7 @@ class SnapshotPullTest {
   private final NodeRig rig = new NodeRig(3).withLogTerms(1, 1);
 
   @Test
-  void aWindowOfPiecesIsRequestedAndOneMoreForEachStoredPiece() {
+  void chunksAreRequestedInASlidingWindow() {
     rig.start();
 
     offer(SNAPSHOT);
@@ -43,7 +43,7 @@ class SnapshotPullTest {
   }
 
   @Test
-  void aDuplicatePieceCausesNoExtraRequest() {
+  void duplicateChunkCausesNoExtraRequest() {
     rig.start();
     offer(SNAPSHOT);
     asked();
@@ -57,7 +57,7 @@ class SnapshotPullTest {
   }
 
   @Test
-  void piecesThatArriveOutOfOrderAreStoredInOrder() { // Simulation of whole nodes, seed 76
+  void outOfOrderChunksAreStoredInOrder() { // Simulation of whole nodes, seed 76
     rig.start();
     offer(SNAPSHOT);
     asked();
@@ -74,7 +74,7 @@ class SnapshotPullTest {
   }
 
   @Test
-  void aLostPieceIsRequestedAgainAndTheOthersAreKept() {
+  void onlyALostChunkIsRequestedAgain() {
     rig.start();
     offer(SNAPSHOT);
     rig.receive(2, piece(SNAPSHOT, 0));
@@ -111,7 +111,7 @@ class SnapshotPullTest {
   }
 
   @Test
-  void anotherOfferIsAcceptedWhenNoPiecesArrive() {
+  void anotherOfferIsAcceptedWhenNoChunksArrive() {
     rig.start();
     offer(SNAPSHOT);
     rig.receive(2, piece(SNAPSHOT, 0));
@@ -211,7 +211,7 @@ class SnapshotPullTest {
   }
 
   @Test
-  void aSnapshotIsPulledInPiecesAndInstalled() {
+  void snapshotIsPulledInChunksAndInstalled() {
     rig.start();
 
     install(SNAPSHOT);
@@ -267,7 +267,7 @@ class SnapshotPullTest {
   }
 
   @Test
-  void aFailureIsLoggedOnceUntilPiecesAreStoredAgain() {
+  void failureIsLoggedOnceUntilChunksAreStoredAgain() {
     Logger logger = (Logger) LoggerFactory.getLogger(SnapshotWork.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();

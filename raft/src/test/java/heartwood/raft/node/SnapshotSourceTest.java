@@ -20,7 +20,7 @@ class SnapshotSourceTest {
   private final NodeRig rig = new NodeRig(3).withLogTerms(1, 1);
 
   @Test
-  void piecesAreSentAtALimitedRate() {
+  void chunksAreSentAtALimitedRate() {
     rig.offered = OWN;
     rig.start(1 << 30, 150);
     runAll(rig.snapshotWork);
@@ -90,7 +90,7 @@ class SnapshotSourceTest {
 
   /** The node becomes leader and needs a snapshot while the old file is still being checked. */
   @Test
-  void aSnapshotRequestedDuringTheCheckOfADamagedOneIsStagedAfterwards() {
+  void snapshotRequestedDuringADamageCheckIsStagedAfterIt() {
     SnapshotId damaged = new SnapshotId(SELF, 1, 1, 1000, 0);
     rig.log.compact(1);
     rig.offered = damaged;
@@ -109,7 +109,7 @@ class SnapshotSourceTest {
   }
 
   @Test
-  void aSnapshotThatNobodyPullsIsDeleted() {
+  void unusedSnapshotIsDeleted() {
     rig.offered = OWN;
     rig.start();
     runAll(rig.snapshotWork);
@@ -124,7 +124,7 @@ class SnapshotSourceTest {
   }
 
   @Test
-  void stagingWaitsForARecentCheckpointButNotForEver() {
+  void stagingWaitsALimitedTimeForARecentCheckpoint() {
     rig.log.compact(1);
     rig.withApplied(1, 1).start();
     rig.lead();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Compares with netty-codec-redis: both must read random streams in the same way. */
 class NettyOracleTest {
   @Test
-  void requestsAreReadAlike() {
+  void requestsAreDecodedAsNettyDoes() {
     SplittableRandom random = new SplittableRandom(11);
     for (int i = 0; i < 300; i++) {
       ByteBuf stream = Unpooled.buffer();
@@ -46,7 +46,7 @@ class NettyOracleTest {
   }
 
   @Test
-  void repliesOfTheFirstVersionAreReadAlike() {
+  void resp2RepliesAreDecodedAsNettyDoes() {
     SplittableRandom random = new SplittableRandom(12);
     for (int i = 0; i < 300; i++) {
       ByteBuf stream = Unpooled.buffer();

@@ -56,7 +56,7 @@ class ProtocolFaultTest {
 
   @ParameterizedTest
   @MethodSource("faults")
-  void anotherCallFindsTheSameError(String stream, String text) {
+  void repeatedDecodeReportsTheSameError(String stream, String text) {
     RespDecoder decoder = new RespDecoder(FrameLimits.DEFAULT, true);
     ByteBuf in = Unpooled.copiedBuffer(latin1(stream));
 

@@ -50,7 +50,7 @@ class ReplyDecoderTest {
 
   @ParameterizedTest
   @MethodSource("values")
-  void readsEachTypeOfBothVersions(String stream, Reply reply) {
+  void readsEveryResp2AndResp3Type(String stream, Reply reply) {
     assertThat(decode(stream + "\r\n")).containsExactly(reply);
   }
 
@@ -104,7 +104,7 @@ class ReplyDecoderTest {
   }
 
   @Test
-  void everySplitGivesTheSame() {
+  void everySplitOfTheInputDecodesTheSame() {
     SplittableRandom random = new SplittableRandom(5);
     for (int i = 0; i < 200; i++) {
       Reply reply = RandomReplies.resp3(random, 4);

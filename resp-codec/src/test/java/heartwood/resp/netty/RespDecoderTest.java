@@ -45,7 +45,7 @@ class RespDecoderTest {
   }
 
   @Test
-  void doesNotCheckTheBytesAfterCarriageReturnAndArgument() { // as Redis
+  void lineTerminatorBytesAreSkippedUnchecked() { // as Redis
     Decoded decoded = Decoded.whole("*1\rX$4\rYPINGab*1\r\n$4\r\nPING\r\n");
 
     assertThat(decoded.requests()).containsExactly(request("PING"), request("PING"));
@@ -53,7 +53,7 @@ class RespDecoderTest {
 
   @ParameterizedTest
   @MethodSource("heartwood.resp.netty.Corpus#streams")
-  void everySplitIntoTwoGivesTheSame(Bytes stream) {
+  void everyTwoWaySplitDecodesTheSame(Bytes stream) {
     byte[] bytes = stream.toArray();
     Decoded whole = Decoded.whole(bytes);
 
@@ -64,7 +64,7 @@ class RespDecoderTest {
 
   @ParameterizedTest
   @MethodSource("heartwood.resp.netty.Corpus#streams")
-  void byteByByteGivesTheSame(Bytes stream) {
+  void byteByByteInputDecodesTheSame(Bytes stream) {
     byte[] bytes = stream.toArray();
 
     Decoded decoded = Decoded.inPieces(bytes, IntStream.range(0, bytes.length).toArray());
@@ -74,7 +74,7 @@ class RespDecoderTest {
 
   @ParameterizedTest
   @MethodSource("heartwood.resp.netty.Corpus#streams")
-  void randomSplitsGiveTheSame(Bytes stream) {
+  void randomSplitsDecodeTheSame(Bytes stream) {
     byte[] bytes = stream.toArray();
     SplittableRandom random = new SplittableRandom(bytes.length);
 

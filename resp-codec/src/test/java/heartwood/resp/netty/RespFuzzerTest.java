@@ -19,7 +19,7 @@ class RespFuzzerTest {
   /** Each run uses other seeds. A failure prints its seed. */
   @Test
   @EnabledIfSystemProperty(named = "fuzz.seconds", matches = "[0-9]+")
-  void damagedStreamsDoNoHarmForAsLongAsAsked() {
+  void damagedStreamsDoNoHarmInALongRun() {
     long cases = RespFuzzer.runFor(Long.getLong("fuzz.seconds", 1), System.nanoTime());
 
     assertThat(cases).isPositive();

@@ -17,7 +17,7 @@ class AccessRulesTest {
       List.of(member("n1", "127.0.0.1", 7301), member("n2", "db2.example.org", 7302));
 
   @Test
-  void aNameFromElsewhereCannotBePointedAtThisNode() throws Exception {
+  void foreignHostHeaderIsRefused() throws Exception {
     AccessRules rules = rules();
 
     assertThat(rules.isForThisNode(headers("host", "evil.example:7301"))).isFalse();
@@ -31,7 +31,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void namesOfAdminBindAreThisNodes() throws Exception {
+  void adminBindHostNamesAreAccepted() throws Exception {
     AccessRules rules = rules("--admin-bind", "127.0.0.1", "-inside.example", "--admin-token", "t");
 
     assertThat(rules.isForThisNode(headers("host", "inside.example:7301"))).isTrue();
@@ -39,7 +39,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void onlyPagesOfThisClusterMayAsk() throws Exception {
+  void onlyOriginsOfThisClusterAreAllowed() throws Exception {
     AccessRules rules = rules();
 
     for (String origin :
@@ -62,7 +62,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void theTokenComesAsBearerOrAsPassword() throws Exception {
+  void tokenIsAcceptedAsBearerOrBasicAuth() throws Exception {
     AccessRules rules = rules("--admin-token", "open:sesame");
 
     assertThat(rules.hasToken(headers("authorization", "Bearer open:sesame"))).isTrue();
@@ -81,7 +81,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void pagesMayAskTheOtherMembers() throws Exception {
+  void contentSecurityPolicyAllowsOtherMembers() throws Exception {
     assertThat(rules().contentPolicy())
         .startsWith("default-src 'self'; connect-src 'self' http://127.0.0.1:7301")
         .contains("http://db2.example.org:7302;");

@@ -18,7 +18,7 @@ class EventStreamTest {
   private final EventStream stream = new EventStream(first.eventLoop(), reporter);
 
   @Test
-  void aSubscriberGetsTheWholeStateAndThenWhatChanges() {
+  void subscriberGetsTheFullStateAndThenDeltas() {
     stream.subscribe(first, null);
     reporter.lastIndex = 2;
     pass(1);
@@ -42,7 +42,7 @@ class EventStreamTest {
   }
 
   @Test
-  void whoDoesNotReadMissesFramesAndGetsTheWholeStateAgain() {
+  void slowSubscriberSkipsFramesAndGetsTheFullStateAgain() {
     EmbeddedChannel stuck = new EmbeddedChannel();
     stream.subscribe(first, null);
     stream.subscribe(stuck, null);
@@ -69,7 +69,7 @@ class EventStreamTest {
   }
 
   @Test
-  void whoNeverReadsIsCutOff() {
+  void stalledSubscriberIsDisconnected() {
     EmbeddedChannel stuck = new EmbeddedChannel();
     stream.subscribe(first, null);
     stream.subscribe(stuck, null);
@@ -82,7 +82,7 @@ class EventStreamTest {
   }
 
   @Test
-  void whoComesBackGetsWhatItMissed() {
+  void reconnectingSubscriberGetsMissedEvents() {
     stream.subscribe(first, null);
     String id = idOf(frames(first).get(0));
     reporter.lastIndex = 2;
@@ -102,7 +102,7 @@ class EventStreamTest {
   }
 
   @Test
-  void anIdThatIsNotKeptGetsTheWholeState() {
+  void unknownLastEventIdGetsTheFullState() {
     stream.subscribe(first, null);
     String id = idOf(frames(first).get(0));
 
@@ -114,7 +114,7 @@ class EventStreamTest {
   }
 
   @Test
-  void nothingIsGatheredOnceNobodyReads() {
+  void collectionStopsWithoutSubscribers() {
     EmbeddedChannel reader = new EmbeddedChannel();
     stream.subscribe(reader, null);
     assertThat(reporter.isWatched).isTrue();

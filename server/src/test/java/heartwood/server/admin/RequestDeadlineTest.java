@@ -17,7 +17,7 @@ class RequestDeadlineTest {
           new HttpServerCodec(), new HttpObjectAggregator(100), new RequestDeadline());
 
   @Test
-  void whoSendsALetterASecondIsCutOff() {
+  void tricklingRequestIsDisconnected() {
     for (int i = 0; i < 9; i++) {
       pass(1);
       channel.writeInbound(bytes("G"));
@@ -30,7 +30,7 @@ class RequestDeadlineTest {
   }
 
   @Test
-  void anAnswerMayTakeLonger() {
+  void deadlineDoesNotApplyToTheResponse() {
     channel.writeInbound(bytes("GET / HTTP/1.1\r\nHost: x\r\n\r\n"));
 
     pass(1000);

@@ -32,14 +32,14 @@ class PasswordSharingTest {
   }
 
   @Test
-  void aPasswordOfTheConfigurationAloneIsNotTold() throws Exception {
+  void passwordFromTheConfigFileIsNotShared() throws Exception {
     try (PasswordSharing sharing = start("here")) {
       assertThat(sharing.told()).isNull();
     }
   }
 
   @Test
-  void whatWasSetIsToldWithoutItsTextAndKept() throws Exception {
+  void changedPasswordIsSharedAsAHashAndPersisted() throws Exception {
     set("here", "secret");
 
     try (PasswordSharing restarted = start("here")) {
@@ -65,7 +65,7 @@ class PasswordSharingTest {
   }
 
   @Test
-  void aConfigurationThatWasEditedSinceIsTheLatestChange() throws Exception {
+  void laterEditOfTheConfigFileWins() throws Exception {
     set("old", "secret");
 
     try (PasswordSharing edited = start("new")) {
@@ -79,7 +79,7 @@ class PasswordSharingTest {
   }
 
   @Test
-  void aConfigurationThatWasRewrittenIsNoLaterChange() throws Exception {
+  void configRewriteDoesNotCountAsAChange() throws Exception {
     Path file = Files.writeString(directory.resolve("node.conf"), "port 0\n");
     config = new LiveConfig(ConfigReader.read(List.of("--port", "0")), file);
     try (PasswordSharing sharing = sharing()) {

@@ -23,7 +23,7 @@ class CommandFilesTest {
 
   /** A log is read by later versions: in ids.txt lines are added, and never changed or removed. */
   @Test
-  void idsStayWhatTheyAre() throws Exception {
+  void commandIdsNeverChange() throws Exception {
     FakeNode node = new FakeNode();
     List<String> ids = new ArrayList<>();
     node.table.all().stream()
@@ -46,7 +46,7 @@ class CommandFilesTest {
   }
 
   @Test
-  void whatIsDescribedIsRegistered() throws Exception {
+  void everyDescribedCommandIsRegistered() throws Exception {
     CommandTable table = new FakeNode().table;
 
     assertThat(table.describedNames())
@@ -54,7 +54,7 @@ class CommandFilesTest {
   }
 
   @Test
-  void everyCommandIsSummedUpInASentence() throws Exception {
+  void everyCommandHasAOneSentenceSummary() throws Exception {
     for (CommandSpec command : new FakeNode().table.all()) {
       assertThat(command.facts().summary()).as(command.name()).matches("[A-Z].*\\.");
       assertThat(command.facts().complexity()).as(command.name()).isNotEmpty();
@@ -62,7 +62,7 @@ class CommandFilesTest {
   }
 
   @Test
-  void aBlockIsReadIntoFacts() {
+  void commandBlockIsParsedIntoMetadata() {
     CommandDescription facts =
         CommandFile.parse(
                 "hash",
@@ -107,7 +107,7 @@ class CommandFilesTest {
   }
 
   @Test
-  void keySpecsFindKeysThatMove() {
+  void keySpecsFindMovableKeys() {
     assertThat(keys("RO access at 1 count-at 0 first 1 step 1", "zunion 2 a b WEIGHTS 1 2"))
         .containsExactly("a", "b");
     assertThat(keys("RO access at 2 count-at 0 first 1 step 1", "eval script 0 x")).isEmpty();
@@ -132,7 +132,7 @@ class CommandFilesTest {
   }
 
   @Test
-  void aNumberOfKeysThatCannotBeIsRefused() {
+  void invalidNumkeysIsRefused() {
     KeySpec spec = KeySpec.parse("RO access at 1 count-at 0 first 1 step 1");
     KeyPositions keys = new KeyPositions();
 
@@ -144,7 +144,7 @@ class CommandFilesTest {
   }
 
   @Test
-  void oldRangesJoinWhatTouchesAndCallTheRestMovable() {
+  void legacyKeyRangeMergesAdjacentSpecsAndMarksOthersMovable() {
     assertThat(range("RO access at 1", "OW update at 2"))
         .isEqualTo(new LegacyRange(1, 2, 1, false));
     assertThat(range("RO access at 1", "OW update at 3")).isEqualTo(new LegacyRange(1, 1, 1, true));

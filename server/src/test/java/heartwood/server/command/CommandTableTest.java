@@ -49,7 +49,7 @@ class CommandTableTest {
   }
 
   @Test
-  void whatIsDescribedButNotRegisteredDoesNotExist() {
+  void describedButUnregisteredCommandIsUnknown() {
     assertThat(table.lookup(Arguments.of("hset", "k", "f", "v"))).isNull();
     assertThat(table.named("hset")).isNull();
   }
@@ -65,7 +65,7 @@ class CommandTableTest {
   }
 
   @Test
-  void aContainerAloneIsFoundAndItsArityRefusesIt() {
+  void containerWithoutASubcommandFailsTheArityCheck() {
     CommandSpec container = requireNonNull(table.lookup(Arguments.of("client")));
 
     assertThat(container.accepts(1)).isFalse();
@@ -74,7 +74,7 @@ class CommandTableTest {
   }
 
   @Test
-  void anUnknownCommandIsRepeatedWithTheBeginningOfItsArguments() {
+  void unknownCommandErrorQuotesTheFirstArguments() {
     assertThat(table.unknown(Arguments.of("nope", "a", "b")))
         .isEqualTo("ERR unknown command 'nope', with args beginning with: 'a' 'b' ");
     assertThat(table.unknown(Arguments.of("nope", "x".repeat(200), "b")))
@@ -92,7 +92,7 @@ class CommandTableTest {
   }
 
   @Test
-  void arityCountsTheNameAndMayBeALeast() {
+  void arityIncludesTheNameAndMayBeAMinimum() {
     assertThat(spec("get").accepts(2)).isTrue();
     assertThat(spec("get").accepts(3)).isFalse();
     assertThat(spec("set").accepts(2)).isFalse();

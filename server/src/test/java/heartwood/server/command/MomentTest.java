@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class MomentTest {
   @Test
-  void thePresentIsAWordInAnyCase() {
+  void presentKeywordIsCaseInsensitive() {
     for (String word : List.of("now", "NOW", "Now")) {
       assertThat(Moment.parse(word)).isEqualTo(new Moment.Now());
     }
   }
 
   @Test
-  void aTimeAgoHasUnitsTheLargerOnesFirst() {
+  void relativeTimeListsUnitsInDescendingOrder() {
     assertAgo("-250ms", 250);
     assertAgo("-0s", 0);
     assertAgo("-5s", 5000);
@@ -28,7 +28,7 @@ class MomentTest {
   }
 
   @Test
-  void aTimeIsInSecondsInMillisecondsOrADate() {
+  void absoluteTimeIsSecondsMillisecondsOrADate() {
     assertTime("1700000000s", 1_700_000_000_000L);
     assertTime("0s", 0);
     assertTime("100000000000", 100_000_000_000L);
@@ -39,7 +39,7 @@ class MomentTest {
   }
 
   @Test
-  void aDateSaysWhichHourItMeansWhateverSummerTimeIs() {
+  void dateOffsetIsUnambiguousAcrossDaylightSavingTime() {
     assertTime("2023-10-29T02:30:00+02:00", 1_698_539_400_000L);
     assertTime("2023-10-29T02:30:00+01:00", 1_698_543_000_000L);
     assertInvalid(
@@ -49,7 +49,7 @@ class MomentTest {
   }
 
   @Test
-  void aRevisionAndAPin() {
+  void revisionsAndPinsAreParsed() {
     assertThat(Moment.parse("@0")).isEqualTo(new Moment.Revision(0));
     assertThat(Moment.parse("@48213")).isEqualTo(new Moment.Revision(48_213));
     assertThat(Moment.parse("@48213.iffffffff"))
@@ -58,13 +58,13 @@ class MomentTest {
   }
 
   @Test
-  void aBareNumberThatLooksLikeSecondsOrARevisionIsAskedBack() {
+  void ambiguousBareNumberIsRefusedWithAHint() {
     assertInvalid("1700000000", ": for seconds write 1700000000s, for a revision @1700000000");
     assertInvalid("99999999999", ": for seconds write 99999999999s, for a revision @99999999999");
   }
 
   @Test
-  void whatIsNoMomentIsNamed() {
+  void invalidMomentIsQuotedInTheError() {
     for (String text :
         List.of(
             "",

@@ -86,7 +86,7 @@ class RealRedisTest {
   }
 
   @Test
-  void commandInfoSaysWhatRedisSays() throws Exception {
+  void commandInfoMatchesRedis() throws Exception {
     FakeNode node = new FakeNode();
     FakeConnection connection = node.connect(PortKind.REDIRECT);
     SoftAssertions softly = new SoftAssertions();
@@ -172,7 +172,7 @@ class RealRedisTest {
   }
 
   @Test
-  void aclCategoriesAreThoseOfRedisAndTheOneOfThePast() throws Exception {
+  void aclCategoriesMatchRedisPlusOneForTimeTravel() throws Exception {
     FakeNode node = new FakeNode();
 
     String ours = node.send(node.connect(PortKind.PROXY), "ACL CAT");
@@ -182,7 +182,7 @@ class RealRedisTest {
   }
 
   @Test
-  void aPasswordIsAskedForAlike() throws Exception {
+  void authenticationBehavesAsInRedis() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
     FakeConnection connection = node.connect(PortKind.PROXY);
     try (RealRedis guarded = RealRedis.start("--requirepass", "secret")) {

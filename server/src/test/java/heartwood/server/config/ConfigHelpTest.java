@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ConfigHelpTest {
 
   @Test
-  void flagsAreAllDirectivesThatCanBeGiven() {
+  void everySettableDirectiveHasAFlag() {
     assertThat(ConfigHelp.flags())
         .contains("  --port N\n        " + Directives.PORT.help() + " Default: 6379.\n")
         .contains("--requirepass PASSWORD")

@@ -20,7 +20,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void withNothingGivenThereIsAClusterOfOneOnPort6379() throws ConfigException {
+  void defaultIsASingleNodeOnPort6379() throws ConfigException {
     ServerConfig config = ConfigReader.read(List.of());
 
     assertThat(config.get(Directives.PORT)).isEqualTo(6379);
@@ -51,7 +51,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void theLastOfARepeatedDirectiveHoldsButListsGrow() throws Exception {
+  void repeatedDirectiveOverridesButListsAccumulate() throws Exception {
     ServerConfig config =
         read(
             "port 1",
@@ -73,7 +73,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void anIncludedFileIsSoughtBesideTheOneThatNamesIt() throws Exception {
+  void includeIsResolvedRelativeToTheIncludingFile() throws Exception {
     Files.writeString(dir.resolve("other.conf"), "port 7005\ntimeout 7\n");
 
     ServerConfig config = read("port 1", "include other.conf", "timeout 8");
@@ -83,7 +83,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void flagsStandAboveTheFile() throws Exception {
+  void flagsOverrideTheFile() throws Exception {
     Path file = file("port 7001", "timeout 3");
 
     ServerConfig config =
@@ -126,7 +126,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void filesThatIncludeEachOtherAreRefusedAndTwoThatShareAThirdAreNot() throws Exception {
+  void includeCyclesAreRefusedButSharedIncludesAreAllowed() throws Exception {
     Files.writeString(dir.resolve("a.inc"), "include b.inc\n");
     Files.writeString(dir.resolve("b.inc"), "include a.inc\n");
     Path circle = file("include a.inc");
@@ -140,7 +140,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void aPatternIncludesAllThatMatchInTheOrderOfTheirNames() throws Exception {
+  void includePatternReadsMatchingFilesInNameOrder() throws Exception {
     Path more = Files.createDirectories(dir.resolve("conf.d"));
     Files.writeString(more.resolve("20.inc"), "timeout 20\nmaxclients 20\n");
     Files.writeString(more.resolve("10.inc"), "timeout 10\nport 10\n");
@@ -160,7 +160,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void allMistakesAreToldAtOnce() throws Exception {
+  void allErrorsAreReportedAtOnce() throws Exception {
     Files.writeString(dir.resolve("other.conf"), "\nprot 5\n");
     Path file = file("port x", "include other.conf", "timeout 3", "maxclients 0");
 
@@ -190,14 +190,14 @@ class ConfigReaderTest {
   }
 
   @Test
-  void escapedBytesMakeLettersAsInAFileThatRedisWrote() throws Exception {
+  void escapedBytesAreDecodedAsUtf8() throws Exception {
     assertThat(read("requirepass \"gr\\xc3\\xbc\\xc3\\x9fe\"").get(Directives.REQUIREPASS))
         .isEqualTo("grüße");
     assertMistake("are not UTF-8 text", "requirepass \"\\xff\"");
   }
 
   @Test
-  void aFileIsReadAsPeopleSaveIt() throws Exception {
+  void commonEditorEncodingsAreAccepted() throws Exception {
     String text = "# grüße\r\nport 7001\r\n\r\nrequirepass grüße";
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
 
@@ -227,7 +227,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void whatIsEasilyMisreadIsRemarkedOn() throws Exception {
+  void misleadingValuesProduceAWarning() throws Exception {
     assertThat(remarks("port 1", "timeout 3", "port 2"))
         .singleElement()
         .asString()
@@ -266,7 +266,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void redisOwnDirectivesAreTakenWhenTheySayWhatIsSo() throws Exception {
+  void redisDirectivesAreAcceptedWhenTheyMatchActualBehaviour() throws Exception {
     ServerConfig config = read("save \"\"", "appendonly yes", "maxmemory-policy noeviction");
 
     assertThat(config.text(Directives.SAVE)).isEmpty();
@@ -304,7 +304,7 @@ class ConfigReaderTest {
   }
 
   @Test
-  void whatAllNodesShareIsNoDirective() {
+  void clusterWideSettingsAreRefusedAsDirectives() {
     assertThatThrownBy(() -> ConfigReader.read(List.of("--history-retention", "1h")))
         .isInstanceOf(ConfigException.class)
         .hasMessage(

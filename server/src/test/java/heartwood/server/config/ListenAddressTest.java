@@ -19,7 +19,7 @@ class ListenAddressTest {
   }
 
   @Test
-  void aNodeListensWhereItsMembersAnnounceIt() throws Exception {
+  void nodeListensOnItsAnnouncedAddress() throws Exception {
     ServerConfig config = ConfigReader.read(file(MEMBERS, "node-id 2"));
 
     assertThat(config.get(Directives.PORT)).isEqualTo(7002);
@@ -28,7 +28,7 @@ class ListenAddressTest {
   }
 
   @Test
-  void whatIsGivenStandsAboveThat() throws Exception {
+  void explicitBindOverridesTheAnnouncedAddress() throws Exception {
     Path file = file("bind 10.0.0.9", "port 6379", "proxy-port 0", MEMBERS);
 
     ServerConfig config = ConfigReader.read(file);

@@ -20,7 +20,7 @@ class LiveConfigTest {
   }
 
   @Test
-  void aChangeIsSeenAndToldOnce() throws Exception {
+  void changeTakesEffectAndNotifiesListenersOnce() throws Exception {
     LiveConfig live = new LiveConfig(ServerConfig.defaults(), null);
     List<Integer> told = new ArrayList<>();
     live.onChange(config -> told.add(config.get(Directives.TIMEOUT)));
@@ -33,7 +33,7 @@ class LiveConfigTest {
   }
 
   @Test
-  void ofSeveralChangesAllAreMadeOrNone() {
+  void multipleChangesAreAtomic() {
     LiveConfig live = new LiveConfig(ServerConfig.defaults(), null);
     Map<String, String> changes = new LinkedHashMap<>();
     changes.put("timeout", "9");
@@ -50,7 +50,7 @@ class LiveConfigTest {
   }
 
   @Test
-  void whatIsReadAtStartCannotChange() {
+  void startupOnlyDirectivesCannotChange() {
     LiveConfig live = new LiveConfig(ServerConfig.defaults(), null);
 
     assertThatThrownBy(() -> live.set(Map.of("port", "1")))
@@ -70,7 +70,7 @@ class LiveConfigTest {
   }
 
   @Test
-  void rewriteKeepsCommentsAndOrderAndAddsWhatIsNew() throws Exception {
+  void rewriteKeepsCommentsAndOrderAndAppendsNewDirectives() throws Exception {
     Path file = dir.resolve("heartwood.conf");
     Files.writeString(file, "# mine\ntimeout 1\n\nport 7001\ntimeout 2\n");
     LiveConfig live = new LiveConfig(ConfigReader.read(file), file);
@@ -96,7 +96,7 @@ class LiveConfigTest {
   }
 
   @Test
-  void rewriteLeavesWhatItDoesNotChange() throws Exception {
+  void rewriteLeavesUnchangedLinesAlone() throws Exception {
     Path file = dir.resolve("heartwood.conf");
     Path more = dir.resolve("more.inc");
     Files.writeString(more, "maxclients 50\n");

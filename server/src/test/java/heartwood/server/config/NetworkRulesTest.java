@@ -31,7 +31,7 @@ class NetworkRulesTest {
   }
 
   @Test
-  void peersBeyondLoopbackMustBeCalledInsecure() throws Exception {
+  void nonLoopbackPeersRequirePeerInsecure() throws Exception {
     String members = "1@127.0.0.1:1:2:3:4";
     String far = "2@10.0.0.2:1:2:3:4";
 
@@ -48,7 +48,7 @@ class NetworkRulesTest {
   }
 
   @Test
-  void failuresCannotBeCausedFromOtherMachines() throws Exception {
+  void faultInjectionIsLimitedToLoopback() throws Exception {
     assertThat(reasons("--dev", "yes")).isEmpty();
     assertThat(
             reasons("--dev", "yes", "--admin-bind", "127.0.0.1", "10.0.0.1", "--admin-token", "t"))
@@ -58,7 +58,7 @@ class NetworkRulesTest {
   }
 
   @Test
-  void aClusterOfSeveralHasAName() throws Exception {
+  void multiNodeClusterRequiresAClusterId() throws Exception {
     ServerConfig nameless = ConfigReader.read(List.of("--cluster-members", "1@127.0.0.1:1:2:3:4"));
 
     assertThat(NetworkRules.reasonsNotToStart(nameless))
@@ -68,7 +68,7 @@ class NetworkRulesTest {
   }
 
   @Test
-  void membersAndTimesMustFitTogether() throws Exception {
+  void inconsistentMembersAndTimeoutsAreRefused() throws Exception {
     String members = "1@127.0.0.1:1:2:3:4";
 
     assertThat(reasons("--cluster-members", members, members))

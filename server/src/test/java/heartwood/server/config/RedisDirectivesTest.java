@@ -95,7 +95,7 @@ class RedisDirectivesTest {
   }
 
   @Test
-  void theFileOfADistributionIsTakenWithOneRemark() throws Exception {
+  void distributionRedisConfIsAcceptedWithOneWarning() throws Exception {
     ServerConfig config = read(DEBIAN);
 
     assertThat(config.text(Directives.DIR)).isEqualTo("/var/lib/redis");
@@ -107,7 +107,7 @@ class RedisDirectivesTest {
   }
 
   @Test
-  void whatSomebodyWouldMissIsRefused() {
+  void directivesForUnsupportedFeaturesAreRefused() {
     assertRefused("rename-command FLUSHALL \"\"");
     assertRefused("rename-command FLUSHALL \"\"\nrename-command GET GET2");
     assertRefused("aclfile /etc/redis/users.acl");
@@ -127,7 +127,7 @@ class RedisDirectivesTest {
   }
 
   @Test
-  void whatAsksForNoMoreThanHoldsIsTaken() throws Exception {
+  void directivesThatAreAlreadySatisfiedAreAccepted() throws Exception {
     read(
         """
         notify-keyspace-events Ex
@@ -151,7 +151,7 @@ class RedisDirectivesTest {
 
   /** Redis writes it into its file by itself. */
   @Test
-  void theDefaultUserIsTakenWhenItSaysWhatRequirepassSays() throws Exception {
+  void defaultUserIsAcceptedWhenEquivalentToRequirepass() throws Exception {
     read("user default on nopass sanitize-payload ~* &* +@all");
     String hash = "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b"; // of "secret"
     read("user default on sanitize-payload #" + hash + " ~* &* +@all\nrequirepass secret");

@@ -25,7 +25,7 @@ class DirectoryModesTest {
   }
 
   @Test
-  void nobodyElseCanReadWhatANodeWritesNorWhatAnEarlierReleaseWrote() throws Exception {
+  void newAndExistingDataFilesArePrivateToTheOwner() throws Exception {
     ServerConfig config = ConfigReader.read(List.of("--port", "0", "--dir", data.toString()));
     ServerNode.start(config, null).close();
     assertThat(readableByOthers(data)).isEmpty();
@@ -39,7 +39,7 @@ class DirectoryModesTest {
   }
 
   @Test
-  void aDirectoryThatHoldsMoreThanANodesDataIsLeftAsItIs() throws Exception {
+  void directoryWithForeignFilesKeepsItsPermissions() throws Exception {
     Path mine = Files.writeString(Files.createDirectories(data).resolve("notes"), "");
     Path log = Files.createDirectory(data.resolve("log"));
     set(mine, "rw-r--r--");

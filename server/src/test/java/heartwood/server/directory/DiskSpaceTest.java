@@ -39,7 +39,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void whatWasDeletedBringsWritesBackThoughTheDiskIsAsFullAsBefore() {
+  void deletingDataReenablesWritesWithoutShrinkingTheFile() {
     space.look(700);
     assertThat(space.refusal())
         .startsWith("MISCONF The leader has only 700 bytes free on the disk, and 0 free in")
@@ -56,7 +56,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void headroomCountsFreePagesAndEndsAtTheMark() {
+  void headroomCountsFreePagesUpToTheThreshold() {
     state = new FileRoom(100, PLENTY);
 
     space.look(MARK + 50);
@@ -66,7 +66,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void freePagesAreNoRoomForTheLog() {
+  void freeStatePagesDoNotCountAsSpaceForTheLog() {
     state = new FileRoom(PLENTY, PLENTY);
 
     space.look(MARK / 8 - 1);
@@ -75,7 +75,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void noCheckpointIsAskedForWithoutRoomForItOrWhileTheDiskFillsUp() {
+  void noCheckpointIsRequestedWhileSpaceIsLowOrShrinking() {
     space.look(700);
     space.look(600);
     for (int i = 0; i < 10; i++) {
@@ -89,7 +89,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void whatIsStillInMemoryNeedsRoomToo() {
+  void unflushedDataCountsAgainstFreeSpace() {
     unwritten = 300;
 
     space.look(1000);
@@ -99,7 +99,7 @@ class DiskSpaceTest {
 
   /** At its end every node of a cluster would stop, at about the same time. */
   @Test
-  void aMapThatEndsSoonIsToldBeforeItIsFull() {
+  void nearlyFullMapIsReportedEarly() {
     state = new FileRoom(0, 500);
     space.look(PLENTY);
     assertThat(space.refusal())
@@ -112,7 +112,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void checksGoOnAfterAnError(@TempDir Path directory) throws InterruptedException {
+  void checksContinueAfterAnError(@TempDir Path directory) throws InterruptedException {
     CountDownLatch checks = new CountDownLatch(2);
     LongSupplier failing =
         () -> {

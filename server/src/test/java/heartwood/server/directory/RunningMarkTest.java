@@ -17,7 +17,7 @@ class RunningMarkTest {
   }
 
   @Test
-  void aProcessThatDiedIsToldOfToTheNext() {
+  void uncleanShutdownIsReportedAtTheNextStart() {
     assertThat(RunningMark.set(directory).wasThere()).isFalse();
     RunningMark second = RunningMark.set(directory); // The first has removed nothing.
     assertThat(second.wasThere()).isTrue();
@@ -27,7 +27,7 @@ class RunningMarkTest {
   }
 
   @Test
-  void aProcessThatDiedWhileItStartedMayHaveDiedOfWhatItRead() {
+  void crashDuringStartupMakesTheFilesSuspect() {
     RunningMark.set(directory);
 
     assertThat(RunningMark.set(directory).isCheckWanted()).isTrue();
@@ -36,14 +36,14 @@ class RunningMarkTest {
   }
 
   @Test
-  void aProcessThatWasKilledWhileItServedHasReadItsFiles() {
+  void killWhileServingDoesNotMakeTheFilesSuspect() {
     RunningMark.set(directory).enter(Phase.SERVING);
 
     assertThat(RunningMark.set(directory).isCheckWanted()).isFalse();
   }
 
   @Test
-  void aProcessThatTheJvmReportsAsCrashedMayHaveDiedOfWhatItRead() throws IOException {
+  void jvmCrashReportMakesTheFilesSuspect() throws IOException {
     RunningMark.set(directory).enter(Phase.SERVING);
     String name = "hs_err_pid" + ProcessHandle.current().pid() + ".log";
     Path report = Files.createFile(Path.of(System.getProperty("java.io.tmpdir"), name));
@@ -55,7 +55,7 @@ class RunningMarkTest {
   }
 
   @Test
-  void aMarkThatAPowerCutHasDamagedKeepsNobodyFromStarting() throws IOException {
+  void damagedMarkDoesNotPreventAStart() throws IOException {
     Files.write(directory.resolve("RUNNING"), new byte[] {0, 0, (byte) 0xC3});
 
     RunningMark mark = RunningMark.set(directory);
@@ -65,7 +65,7 @@ class RunningMarkTest {
   }
 
   @Test
-  void aStartThatOpenedNothingLeavesWhatItFound() {
+  void startThatOpenedNoFilesKeepsTheOldMark() {
     RunningMark.set(directory).withdraw();
     assertThat(RunningMark.set(directory).wasThere()).isFalse();
 

@@ -34,7 +34,7 @@ class StateFilesTest {
   }
 
   @Test
-  void theSizeIsToldWhileTheFilesAreCopiedOrReplaced() throws Exception {
+  void sizeIsAvailableWhileFilesAreCopiedOrReplaced() throws Exception {
     try (StateFiles files = open()) {
       synchronized (files) { // As staging and replacing do.
         assertThat(CompletableFuture.supplyAsync(files::usedBytes).get(60, SECONDS)).isPositive();
@@ -43,7 +43,7 @@ class StateFilesTest {
   }
 
   @Test
-  void theSizeOfWhatIsClosedIsNothing() {
+  void sizeOfAClosedStateIsZero() {
     StateFiles files = open();
 
     files.close();
@@ -52,7 +52,7 @@ class StateFilesTest {
   }
 
   @Test
-  void aReceivedStateTakesThePlaceOfTheOldOne() {
+  void receivedStateReplacesTheOldOne() {
     try (StateFiles files = open()) {
       VersionedStore old = files.store();
       IncomingSnapshot incoming = receivedFrom(files);
@@ -86,7 +86,7 @@ class StateFilesTest {
   }
 
   @Test
-  void aStateThatIsFoundDamagedAtTheStartIsMarkedAndGivenFree() {
+  void damagedStateIsMarkedAndClosedAtStartup() {
     try (StateDirectory opened = StateDirectory.open(directory, OPTIONS);
         LmdbTables tables = opened.openTables()) {
       Table meta = tables.open("meta");

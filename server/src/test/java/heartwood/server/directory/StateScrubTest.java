@@ -78,7 +78,7 @@ class StateScrubTest {
   }
 
   @Test
-  void whereTheLastProcessDiedItBeginsAtOnce() throws Exception {
+  void scrubStartsAtOnceAfterACrash() throws Exception {
     interval.set(TimeUnit.DAYS.toSeconds(1));
     try (StateFiles files = open()) {
       StateScrub scrub = scrub(files, true);
@@ -90,7 +90,7 @@ class StateScrubTest {
   }
 
   @Test
-  void allRowsAreReadAndItIsToldWhen() throws Exception {
+  void scrubReadsAllRowsAndRecordsItsCompletionTime() throws Exception {
     try (StateFiles files = open()) {
       StateScrub scrub = scrub(files);
       try (scrub) {
@@ -106,7 +106,7 @@ class StateScrubTest {
   }
 
   @Test
-  void aDamagedRowThatNobodyReadsIsFound() throws Exception {
+  void scrubFindsADamagedRowThatIsNeverRead() throws Exception {
     try (StateDirectory opened = StateDirectory.open(directory, OPTIONS);
         LmdbTables tables = opened.openTables()) {
       Table current = tables.open("current");
@@ -128,7 +128,7 @@ class StateScrubTest {
 
   /** A pass goes on where it was, between writes, and ends on whatever is there then. */
   @Test
-  void slicesGoOnWhereTheLastOneEnded() {
+  void eachSliceResumesAfterThePreviousOne() {
     try (StateFiles files = open()) {
       int slices = 1;
       for (StateFiles.ScrubStep step = files.scrub(4096, Long.MAX_VALUE);
@@ -142,7 +142,7 @@ class StateScrubTest {
   }
 
   @Test
-  void whereTheStateIsClosedThereIsNothingToRead() {
+  void scrubSkipsAClosedState() {
     StateFiles files = open();
 
     files.close();

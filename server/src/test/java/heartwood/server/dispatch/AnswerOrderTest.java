@@ -13,7 +13,7 @@ class AnswerOrderTest {
 
   /** The simulation's seed 5009406 of whole nodes: the refusal came first. */
   @Test
-  void aReadThatFailsAtOnceDoesNotPassOneThatWaitsForTime() {
+  void failedReadDoesNotOvertakeAReadWaitingForLogTime() {
     rig.client().send("SET foo 1 PX 100");
     rig.settle();
     rig.clockMillis += 100;
@@ -34,7 +34,7 @@ class AnswerOrderTest {
   }
 
   @Test
-  void whatALeaderDidNotExecuteGoesToTheNextBeforeAnythingNewer() {
+  void unexecutedCommandsAreRetriedBeforeNewerOnes() {
     ScriptedClient client = rig.proxiedClient().send("SET foo 0");
     rig.settle();
     rig.isPeerUp = false;
@@ -55,7 +55,7 @@ class AnswerOrderTest {
 
   /** What is no command at all is refused by the socket's decoder. */
   @Test
-  void aProtocolErrorIsToldBehindWhatWasForwarded() {
+  void protocolErrorFollowsRepliesToForwardedCommands() {
     rig.follow();
     ScriptedClient client = rig.proxiedClient().send("SET foo 1");
 

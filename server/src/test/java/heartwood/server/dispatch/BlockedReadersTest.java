@@ -27,7 +27,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void whatIsThereIsReadAtOnce() {
+  void availableEntriesAreReadWithoutBlocking() {
     send(other, "XADD s 1 f a", "SET x x");
 
     send(reader, "XREAD BLOCK 0 STREAMS s 0", "XREAD BLOCK 0 STREAMS x 0", "XREAD STREAMS s 1");
@@ -38,7 +38,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void allWhoWaitReadTheSameEntry() {
+  void allBlockedReadersGetTheSameEntry() {
     send(reader, "XREAD BLOCK 0 STREAMS s $", "PING");
     send(second, "XREAD BLOCK 0 STREAMS s 0");
     send(third, "XREAD BLOCK 0 STREAMS s 1");
@@ -54,7 +54,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void theEndOfAStreamIsThatWhenTheWaitBegan() {
+  void dollarIdIsResolvedWhenBlockingBegins() {
     send(other, "XADD s 1 f a");
     send(reader, "XREAD BLOCK 0 STREAMS s $");
 
@@ -67,7 +67,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void waitingToReadWritesNothingAndEndsWithItsTimeout() {
+  void blockedReadLogsNothingAndTimesOut() {
     long index = rig.log.lastIndex();
 
     send(reader, "XREAD BLOCK 33 STREAMS s $");
@@ -91,7 +91,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void aReaderGoesToTheNextLeaderWithTheIdThatItBeganWith() {
+  void blockedReaderKeepsItsStartIdAcrossALeaderChange() {
     ScriptedClient proxied = rig.proxiedClient();
     send(other, "XADD s 1 f a");
     send(proxied, "XREAD BLOCK 2000 STREAMS s $");
@@ -131,7 +131,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void whoWaitsForAGroupHearsThatItIsGone() {
+  void blockedReaderGetsAnErrorWhenItsGroupIsDestroyed() {
     send(other, "XGROUP CREATE s g $ MKSTREAM");
     send(reader, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
     send(second, "XREADGROUP GROUP g bob BLOCK 0 STREAMS s >");
@@ -157,7 +157,7 @@ class BlockedReadersTest {
   }
 
   @Test
-  void anEntryThatWasOnItsWayWhenTheWaitBeganIsRead() {
+  void entryInFlightWhenBlockingBeginsIsDelivered() {
     rig.isDiskStuck = true;
     send(other, "XADD s 1 f a");
     send(reader, "XREAD BLOCK 0 STREAMS s 0");

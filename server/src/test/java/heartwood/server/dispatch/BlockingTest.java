@@ -30,7 +30,7 @@ class BlockingTest {
   }
 
   @Test
-  void anElementThatIsThereIsTakenAtOnce() {
+  void availableElementIsPoppedWithoutBlocking() {
     send(other, "RPUSH {q}2 a b", "SET {q}3 x");
 
     send(worker, "BLPOP {q}1 {q}2 0", "BRPOP {q}2 0", "BLPOP {q}1 {q}3 0");
@@ -67,7 +67,7 @@ class BlockingTest {
   }
 
   @Test
-  void whoWaitsLongestIsServedFirst() {
+  void longestBlockedClientIsServedFirst() {
     ScriptedClient second = rig.client();
     ScriptedClient third = rig.client();
     send(worker, "BLPOP q 0");
@@ -83,7 +83,7 @@ class BlockingTest {
   }
 
   @Test
-  void whatOneClientMovesOnIsTakenByTheNext() {
+  void elementMovedByBlmoveWakesTheNextClient() {
     ScriptedClient second = rig.client();
     send(second, "BLMPOP 0 1 {q}2 RIGHT COUNT 5");
     send(worker, "BLMOVE {q}1 {q}2 LEFT LEFT 0");
@@ -96,7 +96,7 @@ class BlockingTest {
   }
 
   @Test
-  void whatAClientMovesWithoutWaitingIsTakenByTheNext() {
+  void elementMovedByLmoveWakesABlockedClient() {
     send(worker, "BLPOP {q}2 0");
     send(other, "RPUSH {q}1 a", "BLMOVE {q}1 {q}2 LEFT LEFT 0");
 
@@ -115,7 +115,7 @@ class BlockingTest {
   }
 
   @Test
-  void commandsThatBringAListFromElsewhereWakeClientsToo() {
+  void commandsThatMoveOrCopyAListWakeClients() {
     ScriptedClient second = rig.client();
     ScriptedClient third = rig.client();
     send(worker, "BLPOP {q}1 0");
@@ -134,7 +134,7 @@ class BlockingTest {
   }
 
   @Test
-  void commandsOfOneEntryThatAddNothingTakeNoTurnAway() {
+  void commandsThatAddNothingDoNotAffectTheWakeOrder() {
     ScriptedClient second = rig.client();
     send(worker, "BLPOP {q}1 0");
     send(second, "BLPOP {q}1 0");
@@ -156,7 +156,7 @@ class BlockingTest {
   }
 
   @Test
-  void membersOfSortedSetsAreWaitedForToo() {
+  void sortedSetPopsBlockUntilAMemberIsAdded() {
     ScriptedClient second = rig.client();
     ScriptedClient third = rig.client();
     send(worker, "BZPOPMIN {q}1 {q}2 0");
@@ -196,7 +196,7 @@ class BlockingTest {
   }
 
   @Test
-  void sortingIntoAKeyAndAddingPlacesWakeClients() {
+  void sortStoreAndGeoaddWakeClients() {
     ScriptedClient second = rig.client();
     send(worker, "BLPOP {q}1 0");
     send(second, "BZPOPMIN {q}3 0");
@@ -208,7 +208,7 @@ class BlockingTest {
   }
 
   @Test
-  void manyMembersFindManyClientsInOneEntry() {
+  void oneEntryServesManyBlockedClients() {
     List<ScriptedClient> workers = new ArrayList<>();
     List<String> jobs = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -226,7 +226,7 @@ class BlockingTest {
   }
 
   @Test
-  void aListIsNothingForWhoWaitsForASortedSet() {
+  void listDoesNotWakeAClientBlockedOnASortedSet() {
     ScriptedClient second = rig.client();
     send(worker, "BZPOPMIN q 0");
     send(second, "BLPOP q 0");
@@ -238,7 +238,7 @@ class BlockingTest {
   }
 
   @Test
-  void anElementOfAnEntryThatWasOpenIsFound() {
+  void elementOfAnInFlightEntryIsDelivered() {
     rig.isPeerUp = false;
     send(other, "RPUSH q a");
     send(worker, "BLPOP q 0");
@@ -250,7 +250,7 @@ class BlockingTest {
   }
 
   @Test
-  void anElementThatIsThereIsTakenHoweverShortTheTimeout() {
+  void availableElementIsPoppedHoweverShortTheTimeout() {
     send(other, "RPUSH q a b");
     rig.isApplyStuck = true;
     send(worker, "BLPOP q 0.001");
@@ -275,7 +275,7 @@ class BlockingTest {
   }
 
   @Test
-  void aClientThatHasGoneTakesNothing() {
+  void disconnectedClientPopsNothing() {
     send(worker, "BLPOP q 0");
     worker.isGone = true;
 
@@ -300,7 +300,7 @@ class BlockingTest {
   }
 
   @Test
-  void aClientGoesToTheNextLeaderForTheRestOfItsTime() {
+  void blockedClientMovesToTheNextLeaderWithItsRemainingTimeout() {
     ScriptedClient proxied = rig.proxiedClient();
     send(proxied, "BLPOP q 2");
     send(worker, "BLPOP q 0");
@@ -313,7 +313,7 @@ class BlockingTest {
   }
 
   @Test
-  void aClientInAnEntryThatIsReplacedGoesToTheNextLeader() {
+  void blockedClientMovesToTheNextLeaderIfItsEntryIsOverwritten() {
     ScriptedClient proxied = rig.proxiedClient();
     send(proxied, "BLPOP q 0");
     rig.isPeerUp = false;
@@ -326,7 +326,7 @@ class BlockingTest {
   }
 
   @Test
-  void aClientInAnEntryWhoseFateIsUnknownHearsThat() {
+  void blockedClientGetsUncertainIfItsEntrysOutcomeIsUnknown() {
     send(worker, "BLPOP q 0");
     rig.isPeerUp = false;
     send(other, "RPUSH q a");
@@ -357,7 +357,7 @@ class BlockingTest {
   }
 
   @Test
-  void aClientThatLeavesWhileItsElementIsFoundTakesNothing() {
+  void clientThatDisconnectsDuringTheCheckPopsNothing() {
     send(other, "RPUSH q a");
     rig.isApplyStuck = true;
     send(worker, "BLPOP q 0");
@@ -371,7 +371,7 @@ class BlockingTest {
   }
 
   @Test
-  void anElementThatWasFoundForAClientThatLeftGoesToTheNext() {
+  void elementForADisconnectedClientGoesToTheNextClient() {
     ScriptedClient second = rig.client();
     send(worker, "BLPOP q 0");
     send(second, "BLPOP q 0");
@@ -387,7 +387,7 @@ class BlockingTest {
   }
 
   @Test
-  void aClientThatWaitsForAnotherTypeHoldsUpNoOther() {
+  void clientBlockedOnAnotherTypeDoesNotDelayOthers() {
     ScriptedClient second = rig.client();
     send(worker, "BZPOPMIN q 0");
     send(second, "BLPOP q 0");
@@ -409,7 +409,7 @@ class BlockingTest {
   }
 
   @Test
-  void aTinyTimeoutIsAMillisecond() {
+  void tinyTimeoutIsRoundedUpToAMillisecond() {
     send(worker, "BLPOP q 1e-2000000000");
 
     pass(1);
@@ -430,7 +430,7 @@ class BlockingTest {
   }
 
   @Test
-  void aWaitOutlastsSeveralLeadersAndKeepsItsEnd() {
+  void blockedClientKeepsItsDeadlineAcrossLeaderChanges() {
     rig.leaderWaitMillis = 1500;
     ScriptedClient proxied = rig.proxiedClient();
     send(proxied, "BLPOP q 60");
@@ -464,7 +464,7 @@ class BlockingTest {
   }
 
   @Test
-  void aNodeThatStopsWaitsForAnElementThatIsOnItsWay() {
+  void stoppingNodeWaitsForAnElementInFlight() {
     send(other, "RPUSH q a");
     rig.isPeerUp = false;
     send(worker, "BLPOP q 0");

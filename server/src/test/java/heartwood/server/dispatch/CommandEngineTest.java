@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandEngineTest {
   @Test
-  void aLeaderWhoseClockIsADayAheadOfTheOthersDoesNotStampWithIt() {
+  void leaderDoesNotUseAClockThatIsADayAheadOfItsPeers() {
     DispatchRig rig = new DispatchRig().lead();
     long stamp = rig.state.stampMillis();
     rig.engine.logClock().heard(new NodeId(2), rig.clockMillis);

@@ -63,7 +63,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aFrozenConnectionTellsWhereItIs() {
+  void frozenConnectionReportsItsMoment() {
     assertThat(call("CLIENT ASOF")).isEqualTo("$-1");
     assertThat(call("CLIENT INFO")).doesNotContain("asof=");
 
@@ -74,7 +74,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aTimeAgoIsMadeOutWhenItIsSetAndStaysWhatItIs() {
+  void relativeTimeIsResolvedOnceWhenFreezing() {
     assertThat(call("CLIENT ASOF -1500ms")).isEqualTo("+OK");
     String where = call("CLIENT ASOF");
 
@@ -86,7 +86,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aSlidingConnectionFollowsThePresentAtADistance() {
+  void slidingConnectionLagsTheCurrentTimeByAFixedOffset() {
     assertThat(call("CLIENT ASOF -2500ms SLIDE")).isEqualTo("+OK");
 
     assertThat(call("GET foo")).as("half a second after the first write").isEqualTo("$3 old");
@@ -100,7 +100,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void whatTheClockSaysIsFrozenAsWell() {
+  void ttlsAreFrozenToo() {
     call("SET brief 1 PX 1500");
     rig.clockMillis += 10 * SECOND;
     call("GET foo");
@@ -113,7 +113,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void atHasItsOwnTimeInAFrozenConnection() {
+  void atOverridesTheMomentOfAFrozenConnection() {
     assertThat(call("CLIENT ASOF @" + before)).isEqualTo("+OK");
 
     assertThat(call("AT now GET foo")).isEqualTo("$3 new");
@@ -122,21 +122,21 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aScanGoesOnInAFrozenConnection() {
+  void scanContinuesInAFrozenConnection() {
     assertThat(call("CLIENT ASOF -1s")).isEqualTo("+OK");
 
     assertThat(call("SCAN 7")).startsWith("*2 ");
   }
 
   @Test
-  void whatHasNoPastIsRefusedWithAClearText() {
+  void commandsWithoutHistoryAreRefusedWithAClearError() {
     assertThat(call("CLIENT ASOF @" + before)).isEqualTo("+OK");
 
     assertThat(call("OBJECT FREQ foo")).isEqualTo("-ERR 'OBJECT FREQ' cannot read the past");
   }
 
   @Test
-  void presentMeansThePresentOfTheWholeCluster() {
+  void presentMeansTheLatestCommittedRevision() {
     long rounds = rig.readRounds();
 
     assertThat(call("CLIENT ASOF now")).isEqualTo("+OK");
@@ -148,7 +148,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aMomentThatCannotBeMadeOutFreezesNothing() {
+  void unresolvableMomentLeavesTheConnectionUnfrozen() {
     rig.state.store().raiseHorizon(before);
 
     assertThat(call("CLIENT ASOF @1")).startsWith("-COMPACTED @1 is no longer kept");
@@ -163,7 +163,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aMomentThatIsForgottenLaterIsRefused() {
+  void readsAreRefusedOnceTheFrozenMomentIsCompacted() {
     assertThat(call("CLIENT ASOF @" + before)).isEqualTo("+OK");
     rig.state.store().raiseHorizon(before + 1);
 
@@ -171,7 +171,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void resetThaws() {
+  void resetUnfreezesTheConnection() {
     assertThat(call("CLIENT ASOF @" + before)).isEqualTo("+OK");
     assertThat(call("RESET")).isEqualTo("+RESET");
     assertThat(call("AUTH " + PASSWORD)).isEqualTo("+OK");
@@ -197,7 +197,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aSilentConnectionIsFrozenInSilence() {
+  void freezingHonoursClientReplyOff() {
     client.isSilent = true;
     client.send("CLIENT ASOF @" + before);
     rig.settle();
@@ -226,7 +226,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aFollowerAsksTheLeaderWhatThePresentIs() {
+  void followerAsksTheLeaderForTheCurrentRevision() {
     rig.follow();
     client.send("CLIENT ASOF now", "GET foo");
     assertThat(rig.forwardedRequests).containsExactly("at now withrev");
@@ -239,7 +239,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void whatTheLeaderRefusesIsTheAnswer() {
+  void leadersErrorIsPassedToTheClient() {
     rig.follow();
     client.send("CLIENT ASOF now", "CLIENT ASOF");
 
@@ -264,7 +264,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aLoginWithoutItsPasswordIsToldNothingOfMoments() {
+  void loginWithAWrongPasswordRevealsNothingAboutTheMoment() {
     for (String user : List.of("default~@" + before, "default~soon", "nobody~-5m", "nobody", "~")) {
       assertThat(call("AUTH " + user + " wrong"))
           .isEqualTo("-WRONGPASS invalid username-password pair or user is disabled.");
@@ -273,7 +273,7 @@ class FrozenConnectionTest {
   }
 
   @Test
-  void aMomentThatIsNoneFailsTheLogin() {
+  void invalidMomentFailsTheLogin() {
     rig.state.store().raiseHorizon(before);
     client = rig.unknownClient();
 

@@ -41,7 +41,7 @@ class HistoryReadsTest {
   // ---- What is answered ----
 
   @Test
-  void aPastReadIsAnsweredWhatTheCommandWasAnsweredThen() {
+  void historicalReadReturnsTheReplyOfThatTime() {
     apply("SET k old");
     long before = revision();
     long millis = rig.clockMillis;
@@ -58,7 +58,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void withrevTellsTheRevisionAndTheTimeThatTheReplyIsOf() {
+  void withrevReturnsTheRevisionAndTimestampOfTheReply() {
     apply("SET k old");
     long before = revision();
     long stamp = rig.state.applied().present().stampMillis();
@@ -73,7 +73,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void withrevAloneTellsWhatAMomentComesTo() {
+  void withrevWithoutACommandResolvesTheMoment() {
     apply("SET k old");
     long before = revision();
     long stamp = rig.state.applied().present().stampMillis();
@@ -84,7 +84,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aKeyIsThereAtATimeIfItsExpiryIsLater() {
+  void keyIsVisibleAtTimesBeforeItsExpiry() {
     long begin = rig.clockMillis;
     apply("SET k 1 PX 5000", "SET other 1", "SET other 2");
     rig.clockMillis += 10 * SECOND;
@@ -103,7 +103,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aDeletedKeyIsThereBeforeAndNotAfter() {
+  void deletedKeyIsVisibleOnlyBeforeItsDeletion() {
     apply("HSET h f 1 g 2");
     long before = revision();
     apply("DEL h");
@@ -116,7 +116,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aTypeIsThatOfThen() {
+  void historicalReadSeesTheOldType() {
     apply("SET k text");
     long before = revision();
     apply("DEL k", "HSET k f 1");
@@ -128,7 +128,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void databasesAreThoseOfThen() {
+  void historicalReadSeesTheOldDatabaseMapping() {
     apply("SET k zero");
     long before = revision();
     apply("SWAPDB 0 1");
@@ -146,7 +146,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void databasesAreCountedInTheMidstOfAnEntryAsWell() {
+  void dbsizeIsCorrectAtRevisionsInsideAnEntry() {
     apply("SET a 1", "SET b 1");
     long before = revision();
     client.send("SET c 1", "DEL a", "SET c 2", "SET d 1", "FLUSHDB", "SET e 1");
@@ -163,7 +163,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void beforeTheFirstWriteThereIsNothing() {
+  void keyspaceIsEmptyBeforeTheFirstWrite() {
     apply("SET k 1");
 
     assertThat(call("AT @0 GET k")).isEqualTo("$-1");
@@ -174,7 +174,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void whatIsForgottenIsRefusedAndTheHorizonIsServed() {
+  void compactedMomentsAreRefusedAndTheHorizonIsReadable() {
     apply("SET k old");
     long horizon = revision();
     apply("SET k new");
@@ -192,7 +192,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void whatOneCommandWritesIsNeverSeenHalfWay() {
+  void historicalReadNeverSeesAPartialCommand() {
     for (int i = 0; i < 3; i++) {
       client.send("MSET {a}1 " + i + " {a}2 " + i);
     }
@@ -218,7 +218,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void whatACheckpointHasWrittenIsAnsweredAlike() {
+  void historicalReadsAreTheSameAfterACheckpoint() {
     apply("HSET h f 1 g 2", "SET k old");
     long before = revision();
     apply("DEL h", "SET k new", "FLUSHALL");
@@ -231,7 +231,7 @@ class HistoryReadsTest {
   // ---- What may be asked ----
 
   @Test
-  void onlyWhatReadsTheKeyspaceHasAPast() {
+  void atAcceptsOnlyKeyspaceReads() {
     assertThat(call("AT -5m PING")).isEqualTo("-ERR 'PING' cannot read the past");
     assertThat(call("AT -5m SET k 1")).isEqualTo("-ERR 'SET' cannot read the past");
     assertThat(call("AT -5m OBJECT FREQ k")).isEqualTo("-ERR 'OBJECT FREQ' cannot read the past");
@@ -241,7 +241,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void errorsOfTheInnerCommandAreItsOwn() {
+  void errorsOfTheInnerCommandArePassedThrough() {
     apply("SET k 1");
     rig.clockMillis += SECOND;
 
@@ -258,7 +258,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aScanGoesOnOnlyFromARevision() {
+  void scanCursorRequiresARevision() {
     for (int i = 0; i < 30; i++) {
       apply("SET k" + i + " 1");
     }
@@ -277,7 +277,7 @@ class HistoryReadsTest {
   // ---- Who answers ----
 
   @Test
-  void whatIsOverIsAnsweredByEveryNodeByItself() {
+  void everyNodeServesElapsedTimesLocally() {
     apply("SET foo old");
     long before = revision();
     long millis = rig.clockMillis;
@@ -300,7 +300,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aFollowerForwardsWhatIsNotOverWithItsTimeInFull() {
+  void followerForwardsARecentTimeAsAnAbsoluteTimestamp() {
     apply("SET foo 1");
     rig.follow();
     long now = rig.clockMillis;
@@ -327,7 +327,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void theLeaderClosesATimeBeforeItTellsHowItWas() {
+  void leaderAdvancesLogTimePastTheRequestedTimeBeforeReading() {
     apply("SET k old");
     rig.clockMillis += SECOND;
     long asked = rig.clockMillis;
@@ -341,7 +341,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void anIdleClusterIsNotBusiedByReadsOfWhatIsOver() {
+  void historicalReadsLogNothingOnAnIdleCluster() {
     apply("SET k 1", "SET k 2");
     long lastIndex = rig.node.core().lastIndex();
 
@@ -352,7 +352,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aReadThatNeedsTheLeaderIsAskedOfTheNextWhenThereIsAnother() {
+  void readThatNeedsTheLeaderIsRetriedAfterALeaderChange() {
     apply("SET foo 1");
     rig.isPeerUp = false;
 
@@ -369,7 +369,7 @@ class HistoryReadsTest {
   // ---- What is still to come ----
 
   @Test
-  void theFutureIsRefusedAndMovesNoClock() {
+  void farFutureIsRefusedWithoutAdvancingLogTime() {
     apply("SET k 1");
     long stamp = rig.state.stampMillis();
 
@@ -383,7 +383,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aTimeThatComesSoonIsAwaited() {
+  void nearFutureIsAwaited() {
     apply("SET k 1");
     rig.momentWaitMillis = 10 * SECOND;
     client.send("AT " + (rig.clockMillis + 5 * SECOND) + " GET k", "AT now GET k");
@@ -419,7 +419,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aRevisionOfAnotherIncarnationIsRefusedAtOnceHoweverLate() {
+  void revisionOfAnotherIncarnationIsRefusedWithoutWaiting() {
     apply("SET k 1");
     rig.momentWaitMillis = 3600 * SECOND;
     String own = "i" + Long.toHexString(rig.state.applied().incarnation());
@@ -433,7 +433,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void timelineWaitEndsWithTheRevisionOrItsOwnTime() {
+  void timelineWaitEndsAtTheRevisionOrOnTimeout() {
     apply("SET k old");
     long next = revision() + 1;
     rig.momentWaitMillis = 0;
@@ -453,7 +453,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void whenTheClockIsSetBackLogTimeGoesOnFromWhereItWas() {
+  void logTimeKeepsAdvancingWhenTheClockIsSetBack() {
     apply("SET k old");
     long stamp = rig.state.stampMillis();
     rig.clockMillis -= 3600 * SECOND;
@@ -467,7 +467,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void onlyWhatIsAppliedIsPast() {
+  void onlyAppliedEntriesAreReadableAsHistory() {
     apply("SET k old");
     rig.isPeerUp = false;
     ScriptedClient writer = rig.client().send("SET k lost");
@@ -484,7 +484,7 @@ class HistoryReadsTest {
   // ---- Order ----
 
   @Test
-  void aPastReadKeepsItsPlaceAmongTheCommandsOfItsConnection() {
+  void historicalReadKeepsItsPlaceInAPipeline() {
     apply("SET n 1");
     long before = revision();
     apply("SET n 5");
@@ -505,7 +505,7 @@ class HistoryReadsTest {
   }
 
   @Test
-  void aReadOfWhatIsNotOverWaitsUntilTheWritesBeforeItAreAnswered() {
+  void readOfARecentTimeWaitsForEarlierWrites() {
     apply("SET n 1");
 
     client.send("INCR n", "AT -0s GET n");

@@ -67,7 +67,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aConnectionIsAnsweredInItsOrderWhateverRunsBeside() {
+  void repliesStayInOrderAroundBackgroundReads() {
     fillHash();
     rig.areReadersStuck = true;
     client.send("SET k 1", "HKEYS big", "HDEL big f0", "HVALS big", "HLEN big", "TIME", "GET k");
@@ -99,7 +99,7 @@ class LongReadsTest {
   }
 
   @Test
-  void whatVisitsManyRowsRunsBesideWhateverItsCommandAndTime() {
+  void anyReadThatVisitsManyRowsRunsInTheBackground() {
     fillHash();
     ask("MSET" + words(" k%1$d v"));
     ask("SETRANGE s " + MANY * 4032L + " x");
@@ -140,7 +140,7 @@ class LongReadsTest {
   }
 
   @Test
-  void whatVisitsFewDoesNot() {
+  void readThatVisitsFewRowsRunsInline() {
     fillHash();
     ask("HSET small a 1 b 2");
     for (String command :
@@ -165,7 +165,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aLongReadOfThePastLeavesOutWhatWasPurged() {
+  void longHistoricalReadOmitsPurgedKeys() {
     ask("MSET" + words(" k%1$d v"));
     long before = rig.state.applied().present().revision();
     ask("TIMELINE PURGE k7");
@@ -178,7 +178,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aLongReadOfThePastAnswersWhatWasWhateverIsWrittenMeanwhile() {
+  void longHistoricalReadIsUnaffectedByConcurrentWrites() {
     fillHash();
     long before = rig.state.applied().present().revision();
     ask("HSET big f0 changed");
@@ -204,7 +204,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aLongReadWaitsForTimeWhereAnExpiryIsDue() {
+  void longReadWaitsForLogTimeWhenAnExpiryIsDue() {
     ask("MSET" + words(" k%1$d v"));
     ask("SET short lived PX 5");
     rig.clockMillis += 6;
@@ -217,7 +217,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aLongReadWaitsForTheTimeThatItAsksAbout() {
+  void longReadWaitsForTheRequestedTime() {
     ask("SET k 1");
     long asked = rig.clockMillis + 2;
     rig.clockMillis += 3;
@@ -229,7 +229,7 @@ class LongReadsTest {
   }
 
   @Test
-  void whereTooManyWaitTheNextIsRefusedAndTheOthersAreServed() {
+  void longReadIsRefusedWhenTheQueueIsFull() {
     fillHash();
     rig.areReadersStuck = true;
     List<ScriptedClient> clients = new ArrayList<>();
@@ -274,7 +274,7 @@ class LongReadsTest {
 
   /** Few rows may be much work all the same. */
   @Test
-  void aPatternThatIsMuchWorkRunsBeside() {
+  void expensivePatternRunsInTheBackground() {
     String letters = "b".repeat(5_000);
     ask("SET " + "a".repeat(4_000) + " v");
     ask("HSET h " + "a".repeat(4_000) + " v");
@@ -291,7 +291,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aPatternThatIsTooMuchWorkEnds() {
+  void tooExpensivePatternIsAborted() {
     ask("SET " + "a".repeat(10_000) + " v");
     rig.areReadersStuck = true;
     client.send("KEYS *[" + "b".repeat(10_000) + "]");
@@ -320,7 +320,7 @@ class LongReadsTest {
 
   /** Its snapshot would else hold pages for nobody. */
   @Test
-  void theReadOfAClientThatHasLeftIsGivenUp() {
+  void readOfADisconnectedClientIsCancelled() {
     fillHash();
     rig.areReadersStuck = true;
     client.send("HGETALL big", "HLEN big");
@@ -334,7 +334,7 @@ class LongReadsTest {
   }
 
   @Test
-  void aClientThatWantsNoReplyHearsNone() {
+  void longReadHonoursClientReplyOff() {
     fillHash();
     client.isSilent = true;
     client.send("HGETALL big");

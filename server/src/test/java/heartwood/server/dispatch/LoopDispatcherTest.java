@@ -34,7 +34,7 @@ class LoopDispatcherTest {
   // ---- Order ----
 
   @Test
-  void aConnectionIsAnsweredInTheOrderOfItsCommandsWhateverTheirWay() {
+  void repliesKeepCommandOrderAcrossRoutes() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
@@ -55,7 +55,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void clientsOfOneTurnAreServedInTheOrderInWhichTheyCame() {
+  void clientsOfOneLoopIterationAreServedInArrivalOrder() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient first = rig.client();
     ScriptedClient second = rig.client();
@@ -70,7 +70,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void largeCommandsOfOneTurnBecomeEntriesOfTheirOwn() {
+  void largeCommandsGetSeparateEntries() {
     DispatchRig rig = new DispatchRig().lead();
     String value = "v".repeat(WritePath.MAX_ENTRY_BYTES);
     long before = rig.log.lastIndex();
@@ -85,7 +85,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whatMustGoAnotherWayWaitsUntilAllBeforeItIsAnswered() {
+  void commandOnAnotherRouteWaitsForAllPendingReplies() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
@@ -99,7 +99,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void aSkippedReplyIsThatOfTheNextCommandAlsoWhenItIsHeld() {
+  void replySkipAppliesToTheNextCommandEvenIfItIsDelayed() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
@@ -111,7 +111,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void aReadBehindAnUnansweredWriteGoesWithItAndCostsNoRound() {
+  void readAfterAPendingWriteJoinsItsEntryWithoutAReadRound() {
     DispatchRig rig = new DispatchRig().lead();
     long rounds = rig.readRounds();
     ScriptedClient client = rig.client();
@@ -129,7 +129,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void aLeaderWithoutRoomTakesNoDataButDeletesAndReads() {
+  void leaderLowOnDiskRefusesNewDataButAllowsDeletesAndReads() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
     client.send("SET n 1", "SET m 1");
@@ -148,7 +148,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoHasTooMuchUnansweredIsNotReadFrom() {
+  void clientWithTooManyPendingCommandsGetsBackpressure() {
     DispatchRig rig = new DispatchRig().lead();
     rig.isPeerUp = false;
     ScriptedClient client = rig.client();
@@ -163,7 +163,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void aClientThatSentMuchIsNotReadFromUntilAllOfItIsAnswered() {
+  void backpressureLastsUntilAllPendingBytesAreAnswered() {
     DispatchRig rig = new DispatchRig().lead();
     rig.isPeerUp = false;
     ScriptedClient client = rig.client();
@@ -179,7 +179,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoWantsNoReplyHearsNothingAndIsServed() {
+  void commandsRunWithoutRepliesUnderClientReplyOff() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 
@@ -196,7 +196,7 @@ class LoopDispatcherTest {
   // ---- All clients together ----
 
   @Test
-  void whenAllTogetherHaveMuchUnansweredNobodyGetsAhead() {
+  void largeTotalBacklogLimitsEachClientToOneCommand() {
     DispatchRig rig = DispatchRig.withBacklog(1000).lead();
     ScriptedClient first = rig.client();
     ScriptedClient second = rig.client();
@@ -213,7 +213,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whatWouldTakeMemoryThatIsNotThereIsRefusedAndNotExecuted() {
+  void writesAboveTheBacklogLimitAreRefusedAndNotExecuted() {
     DispatchRig rig = DispatchRig.withBacklog(1000).lead();
     ScriptedClient first = rig.client();
     ScriptedClient second = rig.client();
@@ -235,7 +235,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoIsGoneIsNotCountedAnyMore() {
+  void disconnectedClientLeavesTheBacklog() {
     DispatchRig rig = DispatchRig.withBacklog(1000).lead();
     rig.isDiskStuck = true;
     ScriptedClient client = rig.client();
@@ -282,7 +282,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void keysOfSeveralSlotsAreTakenWhereThatIsAllowedAndFromProxiedClients() {
+  void crossSlotKeysAreAcceptedWhenAllowedOrProxied() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient proxied = rig.proxiedClient().send("MSET foo 1 bar 2");
     rig.allowsCrossSlot = true;
@@ -294,7 +294,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whatHasNoKeysIsForwardedSinceNoRedirectCanNameASlot() {
+  void keylessCommandIsForwardedInsteadOfRedirected() {
     DispatchRig rig = new DispatchRig().follow();
     ScriptedClient client = rig.client();
 
@@ -305,7 +305,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoHasSelectedADatabaseIsForwardedSinceARedirectWouldLoseIt() {
+  void clientWithASelectedDatabaseIsForwardedInsteadOfRedirected() {
     DispatchRig rig = new DispatchRig().follow();
     ScriptedClient client = rig.client();
 
@@ -322,7 +322,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void aLeaderThatIsReplacedRedirectsOnlyWhatMeantDatabaseZero() {
+  void formerLeaderRedirectsOnlyCommandsOfDatabaseZero() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient first = rig.client();
     ScriptedClient second = rig.client().send("SELECT 3");
@@ -340,7 +340,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void aProxiedClientIsForwardedAndWaitsWithWhatIsAnsweredHere() {
+  void localCommandWaitsForEarlierForwardedCommands() {
     for (String answeredHere : List.of("PING", "NO SUCH", "GET")) {
       DispatchRig rig = new DispatchRig().follow();
       ScriptedClient client = rig.proxiedClient();
@@ -358,7 +358,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whatAnotherProxyForwardedIsNotForwardedAgain() {
+  void forwardedCommandIsNotForwardedAgain() {
     DispatchRig rig = new DispatchRig().follow();
     ScriptedClient client = rig.proxiedClient();
     client.isForwarded = true;
@@ -371,7 +371,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void afterReadonlyAFollowerAnswersReadsFromWhatItHas() {
+  void afterReadonlyAFollowerServesReadsLocally() {
     DispatchRig rig = new DispatchRig().lead();
     rig.client().send("SET foo 1");
     rig.settle();
@@ -388,7 +388,7 @@ class LoopDispatcherTest {
   // ---- Waiting for a leader ----
 
   @Test
-  void commandsOverDataWaitForALeaderAndGoOnWhenThereIsOne() {
+  void dataCommandsWaitUntilALeaderIsElected() {
     DispatchRig rig = new DispatchRig();
     ScriptedClient client = rig.client();
 
@@ -402,7 +402,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoWaitedForALeaderIsRedirectedWhenItIsAnother() {
+  void waitingClientIsRedirectedToTheNewLeader() {
     DispatchRig rig = new DispatchRig();
     ScriptedClient client = rig.client().send("SET foo 1");
 
@@ -412,7 +412,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoWaitedLongEnoughHearsThatThereIsNoLeader() {
+  void waitingClientGetsAnErrorAfterTheLeaderWaitTimeout() {
     DispatchRig rig = new DispatchRig(600_000);
     ScriptedClient client = rig.client().send("SET foo 1", "PING");
     rig.dispatcher.onTick();
@@ -427,7 +427,7 @@ class LoopDispatcherTest {
   }
 
   @Test
-  void whoComesLateHearsAtOnceThatThereIsNoLeader() {
+  void newClientFailsFastAfterALongTimeWithoutALeader() {
     DispatchRig rig = new DispatchRig(300);
     rig.monotonicNanos += TimeUnit.SECONDS.toNanos(1);
 
@@ -440,7 +440,7 @@ class LoopDispatcherTest {
   // ---- Faults ----
 
   @Test
-  void aConnectionCommandThatThrowsIsAnInternalErrorAndLeavesTheConnectionInOrder() {
+  void exceptionInAConnectionCommandIsAnInternalErrorAndKeepsTheConnection() {
     DispatchRig rig = new DispatchRig().lead();
     ScriptedClient client = rig.client();
 

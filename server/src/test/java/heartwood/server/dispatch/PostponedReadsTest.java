@@ -18,7 +18,7 @@ class PostponedReadsTest {
   }
 
   @Test
-  void readsWaitUntilTheirClientHasTakenWhatCameBefore() {
+  void readsAreDeferredUntilTheClientConsumesEarlierReplies() {
     ask("SET k 1");
     rig.replies.full(client, true);
     client.send("GET k", "TIME", "STRLEN k", "NO SUCH", "GET k");
@@ -51,7 +51,7 @@ class PostponedReadsTest {
 
   /** What is told without being run has its place too. */
   @Test
-  void whatFailsBehindALateReadDoesNotOvertakeIt() {
+  void laterErrorDoesNotOvertakeADeferredRead() {
     ask("SET k 1");
     rig.replies.full(client, true);
     client.send("GET k");
@@ -71,7 +71,7 @@ class PostponedReadsTest {
   }
 
   @Test
-  void aLateReadMayBeLongAsWell() {
+  void deferredReadCanAlsoBeALongRead() {
     StringBuilder fill = new StringBuilder("HSET big");
     for (int i = 0; i < 2000; i++) {
       fill.append(" f").append(i).append(" v");
@@ -91,7 +91,7 @@ class PostponedReadsTest {
   }
 
   @Test
-  void nobodyReadsForAClientThatHasLeft() {
+  void deferredReadsOfADisconnectedClientAreDropped() {
     rig.replies.full(client, true);
     client.send("GET k", "GET k");
     rig.settle();
@@ -104,7 +104,7 @@ class PostponedReadsTest {
 
   /** Replies to these cannot wait: few are on their way until their size is known. */
   @Test
-  void aNewClientBeginsWithFewCommandsThatNobodyCanPutOff() {
+  void newClientStartsWithASmallWindowOfNonDeferrableCommands() {
     rig.isDiskStuck = true;
     client.send("SET k 1");
     for (int i = 0; i < 100; i++) {

@@ -15,7 +15,7 @@ class ReadModesTest {
   // ---- follower-reads read-index ----
 
   @Test
-  void aFollowersProxyAnswersOnceItHasAppliedWhatItsLeaderTold() {
+  void followerProxyRepliesOnceItHasAppliedTheReadIndex() {
     DispatchRig rig = followerWith("SET foo 1");
     ScriptedClient client = rig.proxiedClient().send("GET foo");
     rig.settle();
@@ -47,7 +47,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aReadBehindAForwardedWriteOfItsConnectionIsForwarded() {
+  void readAfterAForwardedWriteIsForwardedToo() {
     DispatchRig rig = followerWith("SET foo 1");
 
     rig.proxiedClient().send("SET foo 2", "GET foo");
@@ -71,7 +71,7 @@ class ReadModesTest {
   }
 
   @Test
-  void theRedirectPortGoesOnRedirecting() {
+  void redirectPortStillRedirects() {
     DispatchRig rig = followerWith("SET foo 1");
     ScriptedClient client = rig.client().send("GET foo");
     rig.settle();
@@ -80,7 +80,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aReadWhoseLeaderIsLostIsAskedOfTheNext() {
+  void readIsRetriedOnTheNextLeader() {
     DispatchRig rig = followerWith("SET foo 1");
     ScriptedClient client = rig.proxiedClient().send("GET foo");
     rig.settle();
@@ -122,7 +122,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aReadThatWasOnItsWayKeepsItsPlaceWhenFollowersAreToReadNoMore() {
+  void inFlightReadKeepsItsOrderWhenFollowerReadsAreDisabled() {
     DispatchRig rig = followerWith("SET foo 1");
     ScriptedClient client = rig.proxiedClient().send("GET foo");
     rig.settle();
@@ -140,7 +140,7 @@ class ReadModesTest {
   // ---- Time at a follower ----
 
   @Test
-  void aFollowerHasItsLeaderMoveTimeOnBeforeItTellsThatAKeyHasExpired() {
+  void followerWaitsForLogTimeBeforeReportingAnExpiry() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 1000;
     ScriptedClient client = rig.proxiedClient().send("GET foo");
@@ -155,7 +155,7 @@ class ReadModesTest {
   }
 
   @Test
-  void theLeadersClockDecidesWhatHasExpiredNotTheFollowers() {
+  void expiryFollowsTheLeadersClockNotTheFollowers() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 1000;
     ScriptedClient client = rig.proxiedClient().send("GET foo");
@@ -170,7 +170,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aLeaderMovesTimeOnForAFollower() {
+  void leaderAdvancesLogTimeOnAFollowersRequest() {
     DispatchRig rig = new DispatchRig().lead();
     rig.clockMillis += 1000;
     long before = rig.state.stampMillis();
@@ -182,7 +182,7 @@ class ReadModesTest {
   }
 
   @Test
-  void timeIsAskedForAgainAndInTheEndGivenUp() {
+  void logTimeRequestIsRetriedAndFinallyFails() {
     DispatchRig rig = followerWith("SET foo 1 PX 100");
     rig.clockMillis += 1000;
     ScriptedClient client = rig.proxiedClient().send("GET foo");
@@ -203,7 +203,7 @@ class ReadModesTest {
   // ---- read-mode lease ----
 
   @Test
-  void aLeaseSavesTheRoundsOfATime() {
+  void leaseAvoidsHeartbeatRoundsWhileItLasts() {
     DispatchRig rig = new DispatchRig().lead();
     rig.isLeaseWanted = true;
     ScriptedClient client = rig.client();
@@ -227,7 +227,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffServesNoReadOnceItsLeaseIsOver() {
+  void partitionedLeaderServesNoReadsAfterItsLeaseExpires() {
     DispatchRig rig = new DispatchRig().lead();
     rig.isLeaseWanted = true;
     ScriptedClient client = rig.client().send("GET foo");
@@ -248,7 +248,7 @@ class ReadModesTest {
   // ---- read-staleness-max ----
 
   @Test
-  void aStateOfUnknownAgeAnswersNothingUntilTheLeaderHasTold() {
+  void stateOfUnknownStalenessServesNoReadsUntilTheLeaderReplies() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
     ScriptedClient client = readonly(rig).send("GET foo", "PING", "GET foo");
@@ -262,7 +262,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aMachineThatWasSuspendedKnowsThatItsStateIsOldThoughItsMonotonicClockStoodStill() {
+  void machineSuspendMakesTheStateStaleEvenIfTheMonotonicClockStopped() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
     ScriptedClient client = readonly(rig).send("GET foo");
@@ -279,7 +279,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aFreshStateAnswersAtOnceAndAsksAgainInGoodTime() {
+  void freshStateServesReadsAtOnceAndRefreshesEarly() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
     ScriptedClient client = readonly(rig).send("GET foo");
@@ -307,7 +307,7 @@ class ReadModesTest {
   }
 
   @Test
-  void theAgeIsCountedFromTheQuestionNotFromTheAnswer() {
+  void stalenessIsMeasuredFromTheRequestNotTheReply() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
     ScriptedClient client = readonly(rig).send("GET foo");
@@ -326,7 +326,7 @@ class ReadModesTest {
   }
 
   @Test
-  void whoMayBeTooOldSendsToTheLeaderOrSaysThatItHasNone() {
+  void possiblyStaleFollowerRedirectsOrReportsNoLeader() {
     DispatchRig rig = followerWith("SET foo 1");
     rig.maxStalenessMillis = 100;
     ScriptedClient client = readonly(rig).send("GET foo");
@@ -354,7 +354,7 @@ class ReadModesTest {
   }
 
   @Test
-  void withoutABoundAFollowerAnswersHoweverOld() {
+  void withoutAStalenessBoundAFollowerAlwaysServesReads() {
     DispatchRig rig = followerWith("SET foo 1");
     ScriptedClient client = readonly(rig);
     rig.monotonicNanos += 3_600_000_000_000L;
@@ -369,7 +369,7 @@ class ReadModesTest {
   // ---- TIMELINE WAIT ----
 
   @Test
-  void whoWaitsForTheRevisionOfItsWriteReadsItAtAFollower() {
+  void clientReadsItsWriteOnAFollowerAfterWaitingForTheRevision() {
     DispatchRig rig = new DispatchRig().lead();
     call(rig, "SET foo 1");
     long next = rig.state.revision() + 1;
@@ -388,7 +388,7 @@ class ReadModesTest {
   }
 
   @Test
-  void whoWaitsForTheRevisionOfItsWriteReadsItAtALeaderWithALease() {
+  void clientReadsItsWriteOnALeaseHolderAfterWaitingForTheRevision() {
     DispatchRig rig = new DispatchRig().lead();
     rig.isLeaseWanted = true;
     call(rig, "SET foo 1");

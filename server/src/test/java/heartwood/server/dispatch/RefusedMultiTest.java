@@ -12,7 +12,7 @@ class RefusedMultiTest {
 
   /** A pool hands the connection on, though no EXEC has come. */
   @Test
-  void aClientThatHasHeardTheRefusalMayGoOnWithoutATransaction() {
+  void clientMayContinueWithoutATransactionAfterARefusedMulti() {
     multi.begin(0);
 
     multi.onSent(SECOND, true);
@@ -21,7 +21,7 @@ class RefusedMultiTest {
   }
 
   @Test
-  void aLongTransactionIsRefusedToItsEndHoweverLongItTakesToArrive() {
+  void slowlyArrivingTransactionIsRefusedUntilItsEnd() {
     multi.begin(0);
 
     for (int part = 1; part <= 10; part++) {
@@ -31,7 +31,7 @@ class RefusedMultiTest {
   }
 
   @Test
-  void aClientThatHadToWaitHasMadeNoPause() {
+  void serverSideDelayDoesNotCountAsAClientPause() {
     multi.begin(0);
 
     multi.onSent(5 * SECOND, false);

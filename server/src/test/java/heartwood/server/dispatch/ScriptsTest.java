@@ -33,7 +33,7 @@ class ScriptsTest {
   }
 
   @Test
-  void aScriptThatOnlyReadsRunsOnThePast() {
+  void readOnlyScriptRunsAtAHistoricalMoment() {
     ask("SET k old");
     long before = rig.state.applied().present().revision();
     String sha1 = ask("SCRIPT LOAD " + GET).substring(4);
@@ -48,7 +48,7 @@ class ScriptsTest {
   }
 
   @Test
-  void aScriptThatReadsForLongHoldsUpNobody() {
+  void longReadOnlyScriptDoesNotDelayOtherClients() {
     ask("SET k v");
     ScriptedClient other = rig.client();
     rig.areReadersStuck = true;
@@ -82,7 +82,7 @@ class ScriptsTest {
   }
 
   @Test
-  void aBudgetThatEndsDiscardsTheWholeTransaction() {
+  void exhaustedBudgetDiscardsTheWholeTransaction() {
     ask("SET k old");
     ask("MULTI");
     ask("SET k new");

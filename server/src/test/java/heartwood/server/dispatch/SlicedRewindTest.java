@@ -109,7 +109,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void rowsThatAreLargerThanASliceGoThrough() {
+  void rowsLargerThanASliceAreCopied() {
     String large = "x".repeat(5000);
     call("HSET k a " + large + " b small c " + large);
     String moment = now();
@@ -122,7 +122,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void allKeysSwitchInTheLastRevisionWhileOtherClientsGoOn() {
+  void allKeysSwitchInOneRevisionWhileOtherClientsAreServed() {
     call("SET s old");
     String moment = deletedSet();
     call("SET s new");
@@ -164,7 +164,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void jobsTakeTurns() {
+  void concurrentJobsAreInterleaved() {
     String moment = deletedSet();
     ScriptedClient second = rig.proxiedClient().send("REWIND k TO " + moment);
     begin("REWIND k TO " + moment);
@@ -212,7 +212,7 @@ class SlicedRewindTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"FLUSHALL", "SWAPDB 2 3"})
-  void theKeyComesBackInItsDatabaseWhateverHappensToThat(String meanwhile) {
+  void keyIsRestoredEvenIfItsDatabaseIsFlushedOrSwapped(String meanwhile) {
     client.send("SELECT 2");
     rig.settle();
     client.heard.clear();
@@ -244,7 +244,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void aJobKeepsItsMomentFromTheHorizon() {
+  void jobPinsItsMomentAgainstCompaction() {
     call("TIMELINE SET history-retention 1s");
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
@@ -302,7 +302,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void aLeaderThatLosesItsTermBetweenSlicesSaysSoAndLogTimeAbandonsTheJob() {
+  void leaderChangeBetweenSlicesFailsTheRewindAndTheJobTimesOut() {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
 
@@ -319,7 +319,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void aSliceWhoseFateIsUnknownMakesTheRewindUncertain() {
+  void sliceWithAnUnknownOutcomeMakesTheRewindUncertain() {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
 
@@ -367,7 +367,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void aRewindGoesOnWhenItsClientHasLeft() {
+  void rewindContinuesAfterItsClientDisconnects() {
     String moment = deletedSet();
     begin("REWIND k TO " + moment);
 
@@ -438,7 +438,7 @@ class SlicedRewindTest {
   }
 
   @Test
-  void largeCommandsInTheSameTurnDoNotFailASlice() {
+  void concurrentLargeCommandsDoNotFailASlice() {
     rig.engine.limitJobs(JobLimits.DEFAULT);
     fill(i -> "SADD k " + i + "x".repeat(30_000));
     call("SETRANGE large 0 " + "x".repeat(200_000));

@@ -25,7 +25,7 @@ class TrackingTest {
   }
 
   @Test
-  void aClientHearsOnceThatItsCopyIsOld() {
+  void clientGetsOneInvalidationPerTrackedKey() {
     ScriptedClient client = tracking(Mode.READ, false);
     ScriptedClient other = rig.client();
 
@@ -40,7 +40,7 @@ class TrackingTest {
   }
 
   @Test
-  void theNewsNeverOvertakesTheReplyWithTheOldValue() {
+  void invalidationNeverOvertakesTheReplyWithTheOldValue() {
     ScriptedClient client = tracking(Mode.READ, false);
     ScriptedClient other = rig.client();
 
@@ -57,7 +57,7 @@ class TrackingTest {
   }
 
   @Test
-  void aReadIsRememberedBeforeItLeavesForTheLeader() {
+  void readIsTrackedBeforeItIsForwarded() {
     rig.follow();
     ScriptedClient client = tracking(Mode.READ, false);
 
@@ -74,7 +74,7 @@ class TrackingTest {
 
   /** A follower may apply the change whose value the client already has from the leader. */
   @Test
-  void aCopyFromTheLeaderHearsOfTheNextChangeToo() {
+  void keyReadFromTheLeaderIsInvalidatedByTheNextChange() {
     rig.follow();
     ScriptedClient client = tracking(Mode.READ, false);
     client.send("GET k");
@@ -100,7 +100,7 @@ class TrackingTest {
   }
 
   @Test
-  void aClientWithNoLoopHearsOnlyOfTheChangesOfOthers() {
+  void noLoopSuppressesInvalidationsForOwnWrites() {
     ScriptedClient client = tracking(Mode.READ, true);
     ScriptedClient other = rig.client();
 
@@ -115,7 +115,7 @@ class TrackingTest {
   }
 
   @Test
-  void aFullTableForgetsKeysAndSaysSo() {
+  void fullTrackingTableEvictsAndInvalidatesKeys() {
     rig.maxTrackedKeys = 2;
     ScriptedClient client = tracking(Mode.READ, false);
 
@@ -127,7 +127,7 @@ class TrackingTest {
   }
 
   @Test
-  void withoutALeaderNoCopyIsSafe() {
+  void losingTheLeaderInvalidatesAllKeys() {
     ScriptedClient client = tracking(Mode.READ, false);
     client.send("GET k");
     rig.settle();
@@ -141,7 +141,7 @@ class TrackingTest {
   }
 
   @Test
-  void readsOfThePastAreNotRemembered() {
+  void historicalReadsAreNotTracked() {
     ScriptedClient client = tracking(Mode.READ, false);
 
     client.send("AT 0 GET k");
@@ -151,7 +151,7 @@ class TrackingTest {
   }
 
   @Test
-  void aClientThatWaitsForLongForgetsAllInOne() {
+  void pendingInvalidationsCollapseIntoOneFlush() {
     rig.follow();
     ScriptedClient client = tracking(Mode.READ, false);
     client.send("GET k"); // The leader does not reply yet.

@@ -67,7 +67,7 @@ class TransactionTest {
   }
 
   @Test
-  void anErrorInTheQueueEndsTheTransactionAndOneAtItsEndDoesNot() {
+  void queueingErrorAbortsTheTransactionButAnExecutionErrorDoesNot() {
     ScriptedClient client = rig.client();
 
     client.send("MULTI", "SET n x", "NOSUCH", "EXEC", "GET n");
@@ -87,7 +87,7 @@ class TransactionTest {
   }
 
   @Test
-  void aTransactionComesBackWholeWhenTheLeaderIsLost() {
+  void wholeTransactionIsRetriedWhenTheLeaderIsLost() {
     ScriptedClient client = rig.proxiedClient();
     rig.isPeerUp = false;
 
@@ -205,7 +205,7 @@ class TransactionTest {
   }
 
   @Test
-  void historyNamesNoRenameThatNeverWas() {
+  void historyShowsNoFalseRenameInATransaction() {
     ScriptedClient client = rig.client();
 
     client.send("SET {n}1 3", "MULTI", "HSET {n}h f 2", "RENAME {n}1 {n}2", "EXEC");
@@ -216,7 +216,7 @@ class TransactionTest {
   }
 
   @Test
-  void untilAllNodesKnowThemTransactionsAreRefusedWhole() {
+  void transactionsAreRefusedUntilAllNodesSupportThem() {
     DispatchRig old = new DispatchRig().lead();
     ScriptedClient client = old.client();
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** A forwarded blocking command runs only in the term that its node watches in the log. */
 class WaitTicketTest {
   @Test
-  void theLeaderOfALaterTermDoesNotTakeTheCommand() {
+  void ticketOfAnEarlierTermIsRefused() {
     DispatchRig rig = new DispatchRig().lead().upgrade();
     ScriptedClient worker = rig.proxiedClient();
     worker.isForwarded = true;

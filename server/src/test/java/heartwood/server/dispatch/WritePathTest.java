@@ -16,7 +16,7 @@ class WritePathTest {
   // ---- Entries ----
 
   @Test
-  void whatArrivesWhileAnEntryIsOnItsWayIsTheNext() {
+  void writesArrivingWhileAnEntryIsInFlightFormTheNextEntry() {
     ScriptedClient[] clients = {rig.client(), rig.client(), rig.client(), rig.client()};
     long before = rig.node.core().lastIndex();
     rig.isDiskStuck = true;
@@ -69,7 +69,7 @@ class WritePathTest {
 
   /** The simulation's seed 178 of whole nodes: replies changed places. */
   @Test
-  void aReadBehindACommittedWriteIsNotOvertakenByALaterWrite() {
+  void readAfterACommittedWriteIsNotOvertakenByALaterWrite() {
     ScriptedClient client = rig.client().send("SET foo 1");
     rig.settleButLoop(); // Committed, and its answer is not there yet.
     rig.areHeartbeatsLost = true;
@@ -85,7 +85,7 @@ class WritePathTest {
   // ---- Certainty ----
 
   @Test
-  void whatAnotherEntryTookThePlaceOfWasNotExecuted() {
+  void commandsOfAnOverwrittenEntryAreReportedAsNotExecuted() {
     rig.isPeerUp = false;
     long index = rig.node.core().lastIndex() + 1;
     ScriptedClient redirected = rig.client().send("SET foo 1", "GET foo", "PING");
@@ -107,7 +107,7 @@ class WritePathTest {
   }
 
   @Test
-  void aWriteWhoseFateCannotBeWaitedForIsUncertainAndTheReadsWithItAreNot() {
+  void writeWithAnUnknownOutcomeIsUncertainButItsReadsAreNot() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("SET foo 1", "GET foo", "PING", "INCR bar");
     rig.settle();
@@ -122,7 +122,7 @@ class WritePathTest {
   }
 
   @Test
-  void whoWantsNoReplyIsNotToldThatAWriteIsUncertain() {
+  void uncertainErrorHonoursClientReplyOff() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client();
     client.isSilent = true;
@@ -137,7 +137,7 @@ class WritePathTest {
   }
 
   @Test
-  void readsThatNoMajorityConfirmsAreAnsweredByTheWordOfTheNextLeader() {
+  void unconfirmedReadsUseTheNextLeadersReadIndex() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("GET foo");
     rig.settle();
@@ -151,7 +151,7 @@ class WritePathTest {
   }
 
   @Test
-  void readsThatWaitForTimeToMoveOnAreNotExecutedWhenItCannot() {
+  void readsWaitingForLogTimeFailWhenItCannotAdvance() {
     ScriptedClient client = readOfAKeyWhoseTimeIsOver();
 
     rig.clockMillis -= 100; // The entry that comes instead is from before.
@@ -164,7 +164,7 @@ class WritePathTest {
   }
 
   @Test
-  void readsThatWaitForTimeToMoveOnAreExecutedWhenAnotherLeaderMovesIt() {
+  void readsWaitingForLogTimeRunWhenAnotherLeaderAdvancesIt() {
     ScriptedClient client = readOfAKeyWhoseTimeIsOver();
 
     rig.followCommitOf(rig.node.core().lastIndex());
@@ -188,7 +188,7 @@ class WritePathTest {
   }
 
   @Test
-  void aFailureIsToldOnlyWhenAllBeforeItIsKnown() {
+  void failureIsReportedOnlyAfterAllEarlierOutcomes() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("SET foo 1");
     rig.settle();
@@ -205,7 +205,7 @@ class WritePathTest {
 
   /** The simulation's seed 62 of whole nodes: the refusal came first. */
   @Test
-  void aRefusalIsToldBehindWhatWasExecutedBeforeIt() {
+  void refusalFollowsTheRepliesOfEarlierCommands() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("SET foo 1");
     rig.settle();
@@ -220,7 +220,7 @@ class WritePathTest {
   }
 
   @Test
-  void whatWasNotExecutedIsRedirectedByItsOwnKey() {
+  void unexecutedCommandsAreRedirectedByTheirOwnKeys() {
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("SET foo 1", "GET bar", "SET bar 2", "DBSIZE");
     rig.settle();
@@ -234,7 +234,7 @@ class WritePathTest {
   // ---- Leadership lost and won again ----
 
   @Test
-  void whatFollowsACommittedWriteDoesNotRideWithItThoughAnOlderOneIsStillOpen() {
+  void commandDoesNotJoinACommittedEntryWhileAnOlderOneIsPending() {
     ScriptedClient orphan = leadAgainWithAnOpenWrite();
     ScriptedClient client = rig.client().send("SET foo new");
     rig.settleButLoop(); // It is executed, and its answer is on the way.
@@ -248,7 +248,7 @@ class WritePathTest {
 
   /** The simulation's seed 9003741 of whole nodes: replies to later commands came first. */
   @Test
-  void aCommittedWriteIsUncertainAtOnceThoughAnOlderOneIsStillOpen() {
+  void committedWriteIsUncertainAtOnceWhileAnOlderOneIsPending() {
     ScriptedClient orphan = leadAgainWithAnOpenWrite();
     rig.isPeerUp = false;
     ScriptedClient client = rig.client().send("SET foo new");

@@ -10,7 +10,7 @@ class ExclusionTest {
 
   /** What was born in the revision that set the pattern may have died since. */
   @Test
-  void momentsFromThePatternsRevisionToTheLastButOneAreHidden() {
+  void exclusionHidesRevisionsFromItsStartUntilBeforeTheLatest() {
     assertThat(active.hides(9, 15)).isFalse();
     assertThat(active.hides(10, 15)).isTrue();
     assertThat(active.hides(14, 15)).isTrue();
@@ -18,7 +18,7 @@ class ExclusionTest {
   }
 
   @Test
-  void fromWhereItEndsOnNothingIsHidden() {
+  void nothingIsHiddenAfterTheExclusionEnds() {
     Exclusion ended = active.endedIn(20);
 
     assertThat(ended.hides(19, 30)).isTrue();

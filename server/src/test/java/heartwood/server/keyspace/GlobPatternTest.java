@@ -42,7 +42,7 @@ class GlobPatternTest {
   }
 
   @Test
-  void manyStarsDoNotTakeForEver() {
+  void manyStarsDoNotCauseExponentialBacktracking() {
     assertThat(matches("*a".repeat(50) + "b", "a".repeat(10_000))).isFalse();
   }
 

@@ -19,7 +19,7 @@ class KeyLayoutTest {
   private final KeyLayout layout = new KeyLayout(secret());
 
   @Test
-  void theBytesOfARawKeyStayAsTheyAre() {
+  void rawKeyEncodingIsUnchanged() {
     byte[] key = bytes("a\0b");
 
     byte[] raw = layout.directoryKey(7, key);
@@ -40,7 +40,7 @@ class KeyLayoutTest {
   }
 
   @Test
-  void theRowOfAFieldsExpiryNamesTheFieldsRow() {
+  void fieldExpiryRowPointsToTheFieldRow() {
     for (String field : List.of("a\0b", "long".repeat(200))) {
       byte[] raw = layout.memberKey(5, KeyLayout.HASH_FIELD, bytes(field));
 
@@ -54,7 +54,7 @@ class KeyLayoutTest {
   }
 
   @Test
-  void noRawKeyIsTheBeginningOfAnother() {
+  void noRawKeyIsAPrefixOfAnother() {
     List<byte[]> keys = randomKeys();
 
     TreeMap<byte[], byte[]> sorted = new TreeMap<>(Arrays::compareUnsigned);
@@ -89,7 +89,7 @@ class KeyLayoutTest {
   }
 
   @Test
-  void whatIsWholeCanBeReadBack() {
+  void untruncatedKeysCanBeDecoded() {
     for (byte[] key : randomKeys()) {
       byte[] raw = layout.directoryKey(1, key);
 
@@ -103,7 +103,7 @@ class KeyLayoutTest {
   }
 
   @Test
-  void sipHashIsThatOfItsPaper() { // appendix A
+  void sipHashMatchesTheReferenceVectors() { // appendix A
     SipHash sipHash = new SipHash(secret());
 
     assertThat(sipHash.hash(new byte[0])).isEqualTo(0x726fdb47dd0e0e31L);

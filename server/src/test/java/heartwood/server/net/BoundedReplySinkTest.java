@@ -21,7 +21,7 @@ class BoundedReplySinkTest {
   }
 
   @Test
-  void aReplyThatBeginsAnewHasNoGap() {
+  void restartedReplyHasNoGap() {
     long mark = sink.mark();
     sink.bulk(new byte[200], 0, 200);
     sink.rollback(mark);

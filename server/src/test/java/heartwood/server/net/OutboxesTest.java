@@ -33,7 +33,7 @@ class OutboxesTest {
 
   /** As where a row is damaged behind the head of an array: somebody else is told something. */
   @Test
-  void whatWasBegunAndNotEndedIsNobodysReply() throws Exception {
+  void unfinishedReplyIsDiscarded() throws Exception {
     outboxes.begin(first, RespVersion.RESP2).integer(1);
     outboxes.end();
     outboxes.begin(first, RespVersion.RESP2).array(20); // And then its read failed.

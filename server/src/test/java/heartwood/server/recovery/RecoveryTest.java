@@ -73,7 +73,7 @@ class RecoveryTest {
   // ---- What becomes of the log ----
 
   @Test
-  void whatTheStateHasNotAppliedIsKept() throws Exception {
+  void unappliedEntriesAreKept() throws Exception {
     state(5, 1);
     log(0, 0, 1, 9); // Entries 1..9 of term 1.
 
@@ -171,7 +171,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whatTheNodeWroteSinceThePlanIsNotDropped() {
+  void entriesWrittenAfterPlanningAreKept() {
     state(5, 1);
     log(0, 0, 1, 9);
     Recovery recovery = Recovery.of(config);
@@ -187,7 +187,7 @@ class RecoveryTest {
   // ---- A run that was cut short ----
 
   @Test
-  void beforeTheRenamingsAllBeginsAnew() throws Exception {
+  void recoveryInterruptedBeforeTheRenamesStartsOver() throws Exception {
     state(5, 1);
     log(0, 0, 1, 9);
     recover(config, "first");
@@ -209,7 +209,7 @@ class RecoveryTest {
   }
 
   @Test
-  void betweenTheRenamingsTheNextRunGoesOn() throws Exception {
+  void recoveryInterruptedBetweenTheRenamesResumes() throws Exception {
     state(5, 1);
     log(0, 0, 1, 9);
     recover(config, "new");
@@ -226,7 +226,7 @@ class RecoveryTest {
   }
 
   @Test
-  void behindTheRenamingsTheNextRunWritesTheLine() throws Exception {
+  void recoveryInterruptedAfterTheRenamesStillWritesItsRecord() throws Exception {
     state(5, 1);
     log(0, 0, 1, 9);
     recover(config, "new");
@@ -242,7 +242,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whileTheConfigurationNamesTheOldClusterARecoveryIsNotOver() throws Exception {
+  void recoveryIsUnfinishedWhileTheConfigNamesTheOldCluster() throws Exception {
     state(5, 1);
     log(0, 0, 1, 9);
     recover(config, "new");
@@ -266,7 +266,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whatIsBegunUnderOneNameIsNotFinishedUnderAnother() throws Exception {
+  void recoveryCannotResumeUnderAnotherClusterName() throws Exception {
     state(5, 1);
     log(0, 0, 1, 9);
     recover(config, "new");
@@ -282,7 +282,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aRecoveredLogThatIsNotWholeIsNotTakenUp() {
+  void incompleteRecoveredLogIsNotUsed() {
     state(5, 1);
     log(0, 0, 1, 9);
     rename("log", "log.recovered"); // It has no mark.
@@ -316,7 +316,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aNameOfTwoLinesIsRefused() {
+  void clusterNameWithALineBreakIsRefused() {
     state(5, 1);
     log(0, 0, 1, 9);
 
@@ -328,7 +328,7 @@ class RecoveryTest {
   // ---- A start meanwhile ----
 
   @Test
-  void aStartBetweenTheRenamingsSaysWhereTheLogIs() throws Exception {
+  void startDuringAnInterruptedRecoveryReportsWhereTheLogIs() throws Exception {
     state(0, 0); // Nothing is checkpointed yet: all that there is, is in the log.
     log(0, 0, 1, 9);
     recover(config, "new");

@@ -17,7 +17,7 @@ class EntryProposalTest {
   private final List<Outcome> told = new ArrayList<>();
 
   @Test
-  void whatIsCommittedCanOnlyBeLostSightOf() {
+  void committedProposalCannotBecomeNotExecuted() {
     EntryProposal proposal = proposal();
 
     proposal.committed();
@@ -28,7 +28,7 @@ class EntryProposalTest {
   }
 
   @Test
-  void whatHasEndedStaysSo() {
+  void finalOutcomeNeverChanges() {
     EntryProposal refused = proposal();
     refused.notExecuted();
 
@@ -38,7 +38,7 @@ class EntryProposalTest {
   }
 
   @Test
-  void aLargeCommandIsCopiedOnceOnItsWayIntoItsEntry() {
+  void largeCommandIsCopiedOnlyOnceIntoItsEntry() {
     CommandBatch batch = batchOf("SET", "large", "v".repeat(1 << 20));
 
     EntryProposal first = new EntryProposal(List.of(batch), 0, 0, 1, 2, ended -> {});

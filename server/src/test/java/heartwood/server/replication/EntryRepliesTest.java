@@ -27,7 +27,7 @@ class EntryRepliesTest {
   }
 
   @Test
-  void aReadSeesWhatStandsBeforeItInItsEntryAndNothingBehind() {
+  void readSeesOnlyEarlierWritesOfItsEntry() {
     replica.write(NOON, "a GET k", "a SET k first", "a GET k", "a SET k second", "a GET k");
 
     assertThat(replica.answers)
@@ -35,7 +35,7 @@ class EntryRepliesTest {
   }
 
   @Test
-  void whatWasAttachedToAnEntryIsExecutedBehindAllOfIt() {
+  void attachedReadsRunAfterTheWholeEntry() {
     EntryProposal entry = entry(NOON, replica.batch("a SET k 1"), replica.batch("b APPEND k 2"));
     entry.attach(replica.batch("a GET k", "a =+PONG"));
 
@@ -56,7 +56,7 @@ class EntryRepliesTest {
   }
 
   @Test
-  void whoWantsNoReplyIsServedAndCounted() {
+  void commandsWithoutRepliesAreExecutedAndCounted() {
     replica.client("a").isSilent = true;
 
     replica.write(NOON, "a SET k 1", "a GET k", "b GET k");

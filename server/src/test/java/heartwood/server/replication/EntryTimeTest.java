@@ -26,7 +26,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void anEntryWithoutCommandsMovesTimeOn() {
+  void emptyEntryAdvancesLogTime() {
     replica.write(NOON, "a SET k 1 PX 100");
     replica.lead(entry(NOON + 100));
 
@@ -37,7 +37,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void aReadOfWhatHasExpiredByTheClockAloneWaitsForTheLogAndSoDoAllBehind() {
+  void readOfAKeyExpiredOnlyByTheClockWaitsForLogTimeAsDoLaterReads() {
     replica.write(NOON, "a SET k 1 PX 100", "a SET l 1");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
@@ -54,7 +54,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void aReadOfAFieldThatHasExpiredByTheClockAloneWaitsForTheLog() {
+  void readOfAFieldExpiredOnlyByTheClockWaitsForLogTime() {
     replica.write(NOON, "a HSET h f 1 g 2", "a HPEXPIRE h 100 FIELDS 1 f");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
@@ -68,7 +68,7 @@ class EntryTimeTest {
   }
 
   @Test
-  void anEntryThatIsTooEarlyDoesNotEndTheWaitForTheOneAskedFor() {
+  void entryWithTooEarlyATimestampDoesNotEndTheWait() {
     replica.write(NOON, "a SET k 1 PX 100");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
@@ -84,7 +84,7 @@ class EntryTimeTest {
 
   /** Else a read that takes long would meet something newly expired each time, and never end. */
   @Test
-  void whatExpiresWhileAReadWaitsIsNotWaitedForAgain() {
+  void expiryDuringTheWaitCausesNoSecondWait() {
     replica.write(NOON, "a SET k 1 PX 100", "a SET l 1 PX 200");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;

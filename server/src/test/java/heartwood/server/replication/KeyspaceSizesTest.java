@@ -32,7 +32,7 @@ class KeyspaceSizesTest {
   }
 
   @Test
-  void theAverageTimeToLiveIsExactOfFewKeysAndComesCloseOfMany() {
+  void averageTtlIsExactForFewKeysAndApproximateForMany() {
     replica.clockMillis = NOON;
     replica.client("b").database = 3;
     replica.write(NOON, "a SET j 1 PX 1000", "a SET k 1 PX 3000", "a SET l 1", "b SET k 1");

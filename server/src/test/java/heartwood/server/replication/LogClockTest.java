@@ -20,7 +20,7 @@ class LogClockTest {
   private final LogClock clock = new LogClock(SELF, NodeClock.of(() -> nanos, () -> wallMillis));
 
   @Test
-  void whereClocksAgreeTheNodesOwnDecides() {
+  void localClockIsUsedWhenClocksAgree() {
     followThree();
     hear(NOON - 300, NOON + 800);
 
@@ -32,7 +32,7 @@ class LogClockTest {
   }
 
   @Test
-  void whenTheOwnClockIsSetBackALittleLogTimeRunsSlowerUntilBothAgree() {
+  void logTimeSlowsDownAfterASmallBackwardClockStep() {
     clock.follow(Set.of(SELF));
     assertThat(clock.millis()).isEqualTo(NOON);
     wallMillis -= 100;
@@ -45,7 +45,7 @@ class LogClockTest {
   }
 
   @Test
-  void logTimeMovesHoweverOftenItIsAsked() {
+  void logTimeAdvancesHoweverOftenItIsRead() {
     clock.follow(Set.of(SELF));
     clock.reached(NOON + DAY);
 
@@ -58,7 +58,7 @@ class LogClockTest {
   }
 
   @Test
-  void aClusterOfOneBelievesItsClockAndRunsOnWhenThatWasWrong() {
+  void singleNodeTrustsItsClockAndKeepsAdvancingAfterACorrection() {
     clock.follow(Set.of(SELF));
     wallMillis += DAY;
     assertThat(clock.millis()).isEqualTo(NOON + DAY);
@@ -72,7 +72,7 @@ class LogClockTest {
   }
 
   @Test
-  void whoseClockIsADayAheadOfTheOthersGoesOnWithTheirTime() {
+  void nodeWithAClockADayAheadUsesItsPeersTime() {
     followThree();
     hear(NOON, NOON);
     assertThat(clock.millis()).isEqualTo(NOON);
@@ -89,7 +89,7 @@ class LogClockTest {
   }
 
   @Test
-  void whoseClockIsADayBehindTheOthersGoesOnWithTheirTime() {
+  void nodeWithAClockADayBehindUsesItsPeersTime() {
     followThree();
     hear(NOON, NOON);
     clock.millis();
@@ -101,7 +101,7 @@ class LogClockTest {
   }
 
   @Test
-  void ofTwoClocksThatDifferNeitherMovesLogTime() {
+  void twoDisagreeingClocksDoNotMakeLogTimeJump() {
     followThree();
     clock.reached(NOON);
     clock.heard(SECOND_NODE, NOON);
@@ -114,7 +114,7 @@ class LogClockTest {
   }
 
   @Test
-  void aMajorityIsBelievedForward() { // A laptop with three nodes was asleep.
+  void majorityOfClocksCanMoveLogTimeForward() { // A laptop with three nodes was asleep.
     followThree();
     hear(NOON, NOON);
     clock.millis();
@@ -139,7 +139,7 @@ class LogClockTest {
   }
 
   @Test
-  void whatAWrongClockSaidBeforeTheOthersToldTheirsIsForgotten() {
+  void wrongLocalTimeIsDiscardedOncePeersReportTheirClocks() {
     followThree();
     clock.reached(NOON - DAY); // The last entry on disk is of yesterday.
     wallMillis = NOON + DAY;
@@ -151,7 +151,7 @@ class LogClockTest {
   }
 
   @Test
-  void peersThatDoNotTellTheirClocksLeaveTheOwnOneBelieved() { // Of an older version.
+  void localClockIsTrustedIfPeersReportNoClocks() { // Of an older version.
     followThree();
     clock.reached(NOON - DAY);
 

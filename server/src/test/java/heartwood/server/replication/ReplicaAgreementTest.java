@@ -52,7 +52,7 @@ class ReplicaAgreementTest {
   }
 
   @Test
-  void timeMakesADifferenceWhereACommandDependsOnIt() {
+  void differentTimestampsChangeTheDigestOfAnExpiringKey() {
     Replica later = new Replica();
 
     replica.write(NOON, "a SET k 1 EX 10");
@@ -72,7 +72,7 @@ class ReplicaAgreementTest {
   }
 
   @Test
-  void aCommandThatThrowsTakesItsWritesBackOnEveryNode() {
+  void commandThatThrowsIsRolledBackOnEveryNode() {
     CommandTable table = tableWhereAppendFails();
     Replica leader = new Replica(new MemoryTables(), table);
     Replica follower = new Replica(new MemoryTables(), table);

@@ -16,7 +16,7 @@ class ReplicaRestartTest {
   }
 
   @Test
-  void aReplicaGoesOnFromItsCheckpoint() {
+  void replicaResumesFromItsCheckpoint() {
     Replica lasting = new Replica();
     feedBoth(lasting, "a SET k 1", "a HSET h f v");
     replica.store.checkpoint();
@@ -36,7 +36,7 @@ class ReplicaRestartTest {
   }
 
   @Test
-  void whatNoCheckpointHoldsIsReplayedFromTheLog() {
+  void entriesAfterTheCheckpointAreReplayed() {
     replica.write(NOON, "a SET k 1");
     replica.store.checkpoint();
     EntryProposal lost = entry(NOON, replica.batch("a INCR k"));
@@ -50,7 +50,7 @@ class ReplicaRestartTest {
   }
 
   @Test
-  void theStateOfAnotherStoreIsTakenUpAsAWhole() { // Raft §7: a snapshot was installed.
+  void installedStateReplacesTheWholeStore() { // Raft §7: a snapshot was installed.
     Replica ahead = new Replica();
     ahead.write(NOON + 5_000, "a SET k 1", "a SET l 2");
     replica.write(NOON, "a SET k old");

@@ -23,7 +23,7 @@ class SweepTest {
   }
 
   @Test
-  void keysWhoseTimeIsOverAreRemovedByASweepAlikeOnEveryNode() {
+  void expiredKeysAreSweptIdenticallyOnEveryNode() {
     Replica follower = new Replica();
     EntryProposal writes = entry(NOON, replica.batch("a SET k 1 PX 100", "a SET l 1"));
     replica.lead(writes);
@@ -41,7 +41,7 @@ class SweepTest {
   }
 
   @Test
-  void fieldsWhoseTimeIsOverAreRemovedByASweepAlikeOnEveryNode() {
+  void expiredFieldsAreSweptIdenticallyOnEveryNode() {
     Replica follower = new Replica();
     EntryProposal writes =
         entry(
@@ -77,7 +77,7 @@ class SweepTest {
   }
 
   @Test
-  void whatWasDeletedIsSweptOnceItIsForgottenThoughNobodyWrites() {
+  void deletedValuesAreSweptAfterRetentionEvenWithoutWrites() {
     Replica follower = new Replica();
     EntryProposal writes = entry(NOON, replica.batch(hashOf(3000), "a DEL h"));
     replica.lead(writes);
@@ -122,7 +122,7 @@ class SweepTest {
   }
 
   @Test
-  void theLastWritesBeforeALongSilenceAreForgottenOnTime() {
+  void historyIsCompactedOnTimeWhileIdle() {
     replica.write(NOON, "a SET k 1");
     replica.write(NOON + 5, "a DEL k");
     replica.lead(sweep(NOON + DAY));
@@ -136,7 +136,7 @@ class SweepTest {
   }
 
   @Test
-  void anIdleStateIsNotWorthAnEntryForEver() {
+  void idleStateEventuallyNeedsNoMoreSweepEntries() {
     replica.write(NOON, "a SET k 1");
     replica.clockMillis = NOON + 3 * DAY;
     replica.lead(sweep(replica.clockMillis));
@@ -147,7 +147,7 @@ class SweepTest {
   }
 
   @Test
-  void aSizeMovesTheHorizonToo() {
+  void historySizeLimitAdvancesTheHorizon() {
     replica.write(NOON, "a TIMELINE SET history-max-bytes 10kb");
     String value = "v".repeat(1000);
     for (int i = 0; i < 20; i++) {
@@ -177,7 +177,7 @@ class SweepTest {
   }
 
   @Test
-  void aPinInTheMidstOfAnEntryHoldsTheEndOfTheOneBefore() { // from which DBSIZE counts on
+  void pinInsideAnEntryHoldsTheHorizonAtThePreviousEntry() { // from which DBSIZE counts on
     replica.write(NOON, "a SET k 1");
     long before = replica.state.revision();
     replica.write(NOON + 5, "a SET l 1", "a SET m 1");
@@ -189,7 +189,7 @@ class SweepTest {
   }
 
   @Test
-  void withoutRetentionNothingIsRemembered() {
+  void zeroRetentionKeepsNoHistory() {
     replica.write(NOON, "a TIMELINE SET history-retention 0");
     replica.write(NOON + 1, "a SET k 1", "a SET k 2");
     replica.write(NOON + 2, "a SET k 3", "a DEL k");
@@ -200,7 +200,7 @@ class SweepTest {
   }
 
   @Test
-  void aSweepThatRemovedAsManyKeysAsOneMayIsUnfinished() {
+  void sweepThatHitsItsKeyLimitIsUnfinished() {
     String[] writes = new String[1001];
     Arrays.setAll(writes, i -> "a SET k" + i + " 1 PX 100");
     replica.write(NOON, writes);

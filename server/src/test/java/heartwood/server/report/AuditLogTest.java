@@ -57,7 +57,7 @@ class AuditLogTest {
   }
 
   @Test
-  void whatRewritesWhatOthersRelyOnIsWrittenDown() throws Exception {
+  void destructiveAndAdministrativeCommandsAreAudited() throws Exception {
     FakeNode node = new FakeNode();
     CommandMeter meter = new CommandMeter(new SlowLog(node.config, Clock.systemUTC()));
     Runner runner =
@@ -87,7 +87,7 @@ class AuditLogTest {
   }
 
   @Test
-  void theCommandsOfATransactionCountToo() throws Exception {
+  void commandsInsideATransactionAreAudited() throws Exception {
     FakeNode node = new FakeNode();
     CommandMeter meter = new CommandMeter(new SlowLog(node.config, Clock.systemUTC()));
     CommandSpec flush = Objects.requireNonNull(node.table.named("flushall"));

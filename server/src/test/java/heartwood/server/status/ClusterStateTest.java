@@ -20,7 +20,7 @@ class ClusterStateTest {
 
   /** Whoever waits for the new voter and then stops the old one would stop the cluster for good. */
   @Test
-  void aNewVoterIsJoiningUntilItDecidesWithoutTheOldOnes() {
+  void newVoterIsShownAsJoiningUntilJointConsensusEnds() {
     Configuration alone = Configuration.of(List.of(member(OLD)));
     Configuration joint = alone.withLearner(member(NEW), true).enterJoint(Set.of(OLD, NEW));
 

@@ -24,14 +24,14 @@ class ExplanationTest {
 
   /** For example, n2 has lost its state and has the newest log. */
   @Test
-  void anElectionThatNoVoterWinsNamesTheWayOut() {
+  void electionWithoutAWinnerComesWithRecoveryAdvice() {
     assertThat(sentence(11, false))
         .contains("but no voter has won", "start or reach n3", "heartwood recover")
         .doesNotContain("under way");
   }
 
   @Test
-  void aNodeWithoutStateNamesTheWayOutToo() {
+  void nodeWithoutStateComesWithRecoveryAdvice() {
     assertThat(sentence(1, true))
         .isEqualTo("n1 has its log but no state, and waits for a leader for a snapshot.");
     assertThat(sentence(11, true))

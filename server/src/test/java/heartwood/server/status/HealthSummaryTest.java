@@ -21,7 +21,7 @@ class HealthSummaryTest {
   private static final NodeId SELF = new NodeId(1);
 
   @Test
-  void allIsWell() {
+  void healthyClusterIsReportedAsHealthy() {
     Health health = health(3, 2, Role.FOLLOWER, Set.of(), 0);
 
     assertThat(health.state()).isEqualTo(State.HEALTHY);
@@ -32,7 +32,7 @@ class HealthSummaryTest {
   }
 
   @Test
-  void aFollowerThatDoesNotAnswerIsToBeStarted() {
+  void summaryAdvisesStartingAnUnreachableFollower() {
     Health health = health(3, 1, Role.LEADER, Set.of(3), 0);
 
     assertThat(health.state()).isEqualTo(State.ATTENTION);
@@ -44,7 +44,7 @@ class HealthSummaryTest {
   }
 
   @Test
-  void aLeaderThatDoesNotAnswerLeadsNobody() {
+  void unreachableLeaderIsReportedAsNoLeader() {
     Health health = health(3, 2, Role.FOLLOWER, Set.of(2), 0);
 
     assertThat(health.state()).isEqualTo(State.WAITING);
@@ -53,13 +53,13 @@ class HealthSummaryTest {
   }
 
   @Test
-  void aCandidateSaysThatItAsks() {
+  void candidateReportsAnElection() {
     assertThat(health(3, 0, Role.CANDIDATE, Set.of(2), 0).title())
         .isEqualTo("No leader. n1 is asking for votes.");
   }
 
   @Test
-  void aLeaderThatIsCutOffKnowsThatNothingCanCommit() {
+  void partitionedLeaderReportsThatNothingCanCommit() {
     Health health = health(3, 1, Role.LEADER, Set.of(2, 3), 0);
 
     assertThat(health.state()).isEqualTo(State.WAITING);
@@ -69,7 +69,7 @@ class HealthSummaryTest {
   }
 
   @Test
-  void aDiskThatHasStalledIsTheFirstThingToLookAt() {
+  void stalledDiskIsReportedFirst() {
     Health health = health(3, 2, Role.FOLLOWER, Set.of(), 1200);
 
     assertThat(health.state()).isEqualTo(State.ATTENTION);

@@ -32,7 +32,7 @@ class IsolationDetectorTest {
   }
 
   @Test
-  void eachIsolationDisconnectsAllClientsOnceAndThenThoseThatNeedTheCluster() {
+  void isolationDisconnectsAllClientsOnceAndLaterOnlyThoseThatNeedTheCluster() {
     for (int partition = 0; partition < 2; partition++) {
       assertThat(disconnects(LEADERLESS, GRACE_TICKS + 2 * IsolationDetector.REPEAT_TICKS))
           .containsExactly(ALL, DEPENDENT, DEPENDENT);
@@ -41,7 +41,7 @@ class IsolationDetectorTest {
   }
 
   @Test
-  void aNodeThatHearsItsLeaderButIsNotHeardIsIsolated() {
+  void nodeThatCanReceiveButNotSendIsIsolated() {
     isolation.heard(new FailedMembers(3, Set.of(SELF)));
 
     assertThat(disconnects(LED, GRACE_TICKS)).containsExactly(ALL);

@@ -64,7 +64,7 @@ class MasterChoiceTest {
   }
 
   @Test
-  void aLeaderTakesThePlaceOfAMasterThatIsLost() {
+  void leaderReplacesALostMaster() {
     choice.heard(new NamedMaster(1, SECOND));
     reach(SECOND, THIRD);
     lead(2, SELF);
@@ -77,7 +77,7 @@ class MasterChoiceTest {
   }
 
   @Test
-  void aFollowerRepeatsWhatTheLatestLeaderTells() {
+  void followerReportsTheMasterChosenByTheLatestLeader() {
     lead(3, THIRD);
     choice.heard(new NamedMaster(3, THIRD));
     choice.heard(new NamedMaster(2, SECOND)); // From a leader that does not know yet that it lost.
@@ -90,7 +90,7 @@ class MasterChoiceTest {
   }
 
   @Test
-  void aNodeIsCutOffWhenItHasNoLeaderForLongerThanAnElection() {
+  void nodeIsIsolatedAfterAnElectionTimeWithoutALeader() {
     assertThat(choice.isCutOff()).isFalse();
 
     leadership.set(

@@ -24,7 +24,7 @@ class RecentEventsTest {
   private final RecentEvents events = new RecentEvents(SELF, new SlowLog(config, clock), clock);
 
   @Test
-  void aNodeThatHasNotAnsweredYetHasNotStoppedAnswering() {
+  void nodeThatNeverAnsweredIsNotReportedAsLost() {
     events.look(BOTH, Set.of(OTHER), BOTH, 0);
     events.look(BOTH, Set.of(), BOTH, 0);
     assertThat(events.events()).extracting(Event::text).containsExactly("n1 started");
@@ -37,7 +37,7 @@ class RecentEventsTest {
   }
 
   @Test
-  void aRemovedNodeDoesNotAnswerAgain() {
+  void removedNodeIsNotReportedAsBack() {
     events.look(BOTH, Set.of(), BOTH, 0);
     events.look(BOTH, Set.of(OTHER), BOTH, 0);
 
@@ -49,7 +49,7 @@ class RecentEventsTest {
   }
 
   @Test
-  void whoLostTheLeaderIsNamed() {
+  void eventNamesTheNodeThatLostItsLeader() {
     events.onLeader("n2", 1, 0);
     events.onLeader(null, 1, 0);
     events.onLeader("n1", 2, 0);

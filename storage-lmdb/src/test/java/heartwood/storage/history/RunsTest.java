@@ -48,7 +48,7 @@ class RunsTest {
   private long horizon;
 
   @Test
-  void formerVersionsAreFoundAtEveryRevisionAfterMergesRestartsAndRaisedHorizons() {
+  void oldVersionsAreReadableAfterMergesRestartsAndCompaction() {
     int merges = 0;
     for (int checkpoint = 0; checkpoint < 60; checkpoint++) {
       checkpoint(random.nextInt(10) == 0 ? 0 : random.nextInt(1, 600));
@@ -129,7 +129,7 @@ class RunsTest {
   }
 
   @Test
-  void revisionsInWhichNothingDiedDoNotKeepARun() {
+  void revisionsWithoutOldVersionsDoNotKeepARunAlive() {
     checkpoint(500);
     long last = lastDeath();
     revision += 100;
@@ -392,7 +392,7 @@ class RunsTest {
   }
 
   @Test
-  void aFilterNeverMissesAKeyAndSeldomReportsAWrongOne() {
+  void bloomFilterHasNoFalseNegativesAndFewFalsePositives() {
     KeyFilter filter = new KeyFilter(10_000);
     for (int i = 0; i < 10_000; i++) {
       filter.add(Hash64.hash(0, bytes("has " + i)));

@@ -30,7 +30,7 @@ class StampListTest {
   private Stamp last = new Stamp(1000, 0, 0);
 
   @Test
-  void aStampIsFoundByTimeByRevisionAndByBytesWritten() {
+  void timestampIsFoundByTimeRevisionAndBytesWritten() {
     for (int checkpoint = 0; checkpoint < 40; checkpoint++) {
       checkpoint(random.nextInt(4) == 0 ? random.nextInt(3000) : random.nextInt(4));
     }
@@ -41,7 +41,7 @@ class StampListTest {
 
   /** A millisecond that continues in the next checkpoint is still one stamp. */
   @Test
-  void theLaterOfTwoEqualStampsCounts() {
+  void laterOfTwoEqualTimestampsWins() {
     add(new Stamp(1000, 3, 30));
     add(new Stamp(1010, 5, 50));
     add(new Stamp(1010, 6, 60));
@@ -57,7 +57,7 @@ class StampListTest {
   }
 
   @Test
-  void stampsOfAnUnfinishedCheckpointAreInvisibleAndRemovedAfterACrash() {
+  void timestampsOfAnUnfinishedCheckpointAreInvisibleAndRemovedAfterACrash() {
     add(new Stamp(1000, 3, 30));
     add(new Stamp(1010, 5, 50));
     add(new Stamp(1010, 6, 60));
@@ -83,7 +83,7 @@ class StampListTest {
   }
 
   @Test
-  void stampsFromTheHorizonOnAreKept() {
+  void timestampsFromTheHorizonOnAreKept() {
     while (rows("stamps") < 20) {
       checkpoint(random.nextInt(1500));
     }
@@ -97,7 +97,7 @@ class StampListTest {
   }
 
   @Test
-  void aMillisecondTakesFewBytes() {
+  void timestampsAreStoredCompactly() {
     for (int i = 0; i < 100_000; i++) {
       last = new Stamp(last.stampMillis() + 1, last.revision() + 10, last.writtenBytes() + 1200);
       byStamp.put(last.stampMillis(), last);

@@ -49,7 +49,7 @@ class JournalTest {
   /** The first size allows direct writes, in whole pages; the second does not. */
   @ParameterizedTest
   @ValueSource(ints = {128 * 4096, 128 * 4096 + 512})
-  void recordsOfManySizesAllStay(int fileBytes) throws IOException {
+  void recordsOfManySizesAreRecovered(int fileBytes) throws IOException {
     Journal.create(directory, OWNER, fileBytes);
     String[] bodies =
         IntStream.range(0, 40)
@@ -109,7 +109,7 @@ class JournalTest {
   }
 
   @Test
-  void aFileHasRoomForTheRecordsThatFitIntoItsBlocks() throws IOException {
+  void fileCapacityIsCountedInBlocks() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER)) {
       journal.recover(0, Set.of(), body -> {});
       journal.turn(Set.of());
@@ -240,7 +240,7 @@ class JournalTest {
   }
 
   @Test
-  void aKeptFileStaysUntilItIsFreeAgain() throws IOException {
+  void retainedFileIsKeptUntilItIsReleased() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER);
         JournalReader reader = journal.reader()) {
       journal.recover(0, Set.of(), body -> {});
@@ -264,7 +264,7 @@ class JournalTest {
   }
 
   @Test
-  void filesThatNobodyNeedsAreDeleted() throws IOException {
+  void unneededFilesAreDeleted() throws IOException {
     try (Journal journal = Journal.open(directory, OWNER)) {
       journal.recover(0, Set.of(), body -> {});
       Set<Integer> kept = new HashSet<>();

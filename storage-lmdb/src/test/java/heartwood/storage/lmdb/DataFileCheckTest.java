@@ -30,7 +30,7 @@ class DataFileCheckTest {
 
   /** Without the check LMDB would read beyond the end of the file, and the process would end. */
   @Test
-  void aFileThatWasCutShortIsRefusedBeforeItIsMapped() throws IOException {
+  void truncatedFileIsRefusedBeforeItIsMapped() throws IOException {
     write(2000, 300);
     cutTo(Files.size(file) / 2);
 

@@ -23,7 +23,7 @@ class FileRoomTest {
   }
 
   @Test
-  void deletedRowsMakeRoomForLaterWritesSoThatTheFileDoesNotGrow() throws IOException {
+  void spaceOfDeletedRowsIsReusedWithoutGrowingTheFile() throws IOException {
     try (LmdbTables tables = LmdbTables.open(directory, LmdbOptions.forState())) {
       Table rows = tables.open("rows");
       fill(tables, rows);

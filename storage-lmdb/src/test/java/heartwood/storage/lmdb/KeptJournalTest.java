@@ -37,7 +37,7 @@ class KeptJournalTest extends SmallJournalTest {
   void requireFullAtStart(Path directory, LmdbOptions small) {}
 
   @Test
-  void aPayloadLiesOnTheDiskOnce() throws IOException {
+  void payloadIsStoredOnDiskOnlyOnce() throws IOException {
     LmdbLogStore log = log();
     String text = "only once on this disk";
     log.write(
@@ -58,7 +58,7 @@ class KeptJournalTest extends SmallJournalTest {
 
   /** The entry is then fetched from another node. */
   @Test
-  void aPayloadThatRotsInTheJournalIsFoundAndRepaired() throws IOException {
+  void corruptedPayloadInTheJournalIsFoundAndRepaired() throws IOException {
     LmdbLogStore log = log();
     List<LogEntry> written = run(1, 300, 1);
     for (LogEntry entry : written) {

@@ -109,7 +109,7 @@ class LmdbLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void aFullMapPoisonsTheLogAndARestartFindsTheEarlierEntries() {
+  void fullMapStopsTheLogAndARestartFindsTheEarlierEntries() {
     LmdbLogStore log =
         kept(
             LmdbLogStore.create(
@@ -189,7 +189,7 @@ class LmdbLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void anEntryOfAnotherHistoryIsRepaired() {
+  void entryOfADivergentLogIsRepaired() {
     LmdbLogStore other = log();
     other.write(batch(TERM_9, entries(1, 1, 2, 2)));
     reopen(other).close();
@@ -211,7 +211,7 @@ class LmdbLogStoreTest extends LogStoreContract {
    * one.
    */
   @Test
-  void anEntryOfAnotherHistoryIsFound() {
+  void entryOfADivergentLogIsDetected() {
     LmdbLogStore other = log();
     other.write(batch(TERM_9, entries(1, 1, 2, 2)));
     reopen(other).close();

@@ -82,7 +82,7 @@ abstract class LogStoreContract {
   }
 
   @Test
-  void conflictingEntriesAreCutWithAllLaterOnes() { // Raft §5.3
+  void conflictingEntriesAreTruncatedWithAllLaterOnes() { // Raft §5.3
     LogStore log = log();
     log.write(batch(TERM_9, entries(1, 1, 1, 2, 2, 3)));
     log.write(batch(TERM_9, entries(3, 4, 4)));
@@ -96,7 +96,7 @@ abstract class LogStoreContract {
   }
 
   @Test
-  void aLongSuffixIsCutCompletely() {
+  void longSuffixIsTruncatedCompletely() {
     LogStore log = log();
     log.write(batch(TERM_9, run(1, 5000, 1)));
     log.write(batch(TERM_9, entries(7, 2)));
@@ -221,7 +221,7 @@ abstract class LogStoreContract {
 
   /** After any sequence of valid changes the log equals a plain list. */
   @Test
-  void aLogAgreesWithAListWhateverIsDoneToIt() {
+  void logMatchesAListModelUnderRandomOperations() {
     for (long seed = 1; seed <= 15; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       LogStore log = log();
@@ -260,7 +260,7 @@ abstract class LogStoreContract {
   }
 
   @Test
-  void readersSeeWholeBatchesWhileTheLogIsWrittenCutAndCompacted() throws Exception {
+  void readersSeeWholeBatchesDuringAppendTruncateAndCompact() throws Exception {
     LogStore log = log();
     log.write(batch(TERM_9, run(1, 10, 1)));
     AtomicBoolean done = new AtomicBoolean();

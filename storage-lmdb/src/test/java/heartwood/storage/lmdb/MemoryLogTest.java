@@ -27,7 +27,7 @@ class MemoryLogTest extends LogStoreContract {
 
   @ParameterizedTest
   @EnumSource(MemoryLog.Fault.class)
-  void afterAFaultOnlyARestartHelps(MemoryLog.Fault fault) {
+  void logRefusesWritesAfterAFaultUntilRestart(MemoryLog.Fault fault) {
     MemoryLog log = log();
     log.write(batch(TERM_9, entries(1, 1)));
     log.failNextWrite(fault);
@@ -44,7 +44,7 @@ class MemoryLogTest extends LogStoreContract {
   }
 
   @Test
-  void aLyingDiskLosesTheLastWrite() {
+  void diskThatIgnoresFsyncLosesTheLastWrite() {
     MemoryLog log = log();
     log.write(batch(TERM_9, entries(1, 1, 1, 2)));
     log.write(batch(new HardState(10, null, 1), entries(2, 3)));
@@ -57,7 +57,7 @@ class MemoryLogTest extends LogStoreContract {
   }
 
   @Test
-  void aLyingDiskLosesACompaction() {
+  void diskThatIgnoresFsyncLosesACompaction() {
     MemoryLog log = log();
     log.write(batch(TERM_9, entries(1, 1, 1, 2)));
     log.compact(2);

@@ -40,7 +40,7 @@ class ReadAheadTest implements ReadAhead.Posix {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void theSystemsFunctionsAreFound() {
+  void nativeFunctionsAreFound() {
     assertThat(ReadAhead.load()).isNotNull();
   }
 }

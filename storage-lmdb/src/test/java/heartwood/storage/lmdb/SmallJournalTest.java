@@ -175,7 +175,7 @@ class SmallJournalTest extends LogStoreContract {
 
   /** The full map is noticed in the background, long after the writes were acknowledged. */
   @Test
-  void aFullMapStopsTheLogAndALargerOneHasAllWrittenEntries() {
+  void fullMapStopsTheLogAndALargerMapRecoversAllEntries() {
     created++;
     LmdbOptions small = OPTIONS.withMapSizeBytes(1 << 18);
     LmdbLogStore log = kept(LmdbLogStore.create(directory(), IDENTITY, small, FILE_BYTES));

@@ -33,7 +33,7 @@ class MemoryTablesTest extends TablesContract {
   }
 
   @Test
-  void aLyingDiskLosesTheLastCommit() {
+  void diskThatIgnoresFsyncLosesTheLastCommit() {
     MemoryTables tables = tables();
     put(tables, "a", "1");
     put(tables, "a", "2");

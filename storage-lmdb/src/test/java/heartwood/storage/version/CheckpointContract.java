@@ -101,7 +101,7 @@ abstract class CheckpointContract extends StoreContract {
   }
 
   @Test
-  void anOverlayOverItsShareIsSealedAtTheEndOfAnEntryOnly() {
+  void oversizedOverlayIsSealedOnlyAtTheEndOfAnEntry() {
     VersionedStore store = store();
     put(store, 1, "a", "x".repeat((int) LIMIT / 2));
     assertThat(store.maybeCheckpoint()).isFalse();

@@ -21,7 +21,7 @@ class CheckpointPaceTest {
   private static final int MIB = 1 << 20;
 
   @Test
-  void aCheckpointHurriesSoonerIfItsOverlayLeavesLittleRoom() {
+  void checkpointSpeedsUpSoonerWhenTheOverlayIsNearlyFull() {
     try (VersionedStore store =
         VersionedStore.openStepped(new MemoryTables(), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
       put(store, 1, "a", "x".repeat(12 * MIB));
@@ -35,7 +35,7 @@ class CheckpointPaceTest {
   }
 
   @Test
-  void aRestEndsWhenWorkBecomesUrgent() {
+  void checkpointPauseEndsWhenWorkBecomesUrgent() {
     Tables unchecked = new MemoryTables();
     VersionedStore.initialize(unchecked, new Applied(0, 0, 0, 0, 0, new byte[0]));
     Tables tables = new CheckedTables(unchecked);

@@ -124,7 +124,7 @@ abstract class FormerVersionsContract extends StoreContract {
 
   /** Rows that are not in a run are restored from the undo table. */
   @Test
-  void versionsBelowAFloorReturnWhenItsCheckpointIsInterrupted() {
+  void interruptedCheckpointRestoresVersionsBelowItsFloor() {
     int slices = 0;
     for (boolean isWhole = false; !isWhole; slices++) {
       VersionedStore store = store();
@@ -156,7 +156,7 @@ abstract class FormerVersionsContract extends StoreContract {
    * If a revision writes a row twice, the first write decides whether the former version is kept.
    */
   @Test
-  void aFormerVersionThatIsNotKeptIsListedButLeavesNoHistory() {
+  void discardedVersionAppearsInTheChangeListButNotInHistory() {
     VersionedStore store = store();
     putNotKeeping(store, 1, "k", "first");
     put(store, 2, "k", "kept");

@@ -74,7 +74,7 @@ class LmdbStoreTest {
 
     /** With a checkpoint thread, as in a server, so that checkpoints run at any time. */
     @Test
-    void checkpointsRunBesideTheApplyThread() {
+    void checkpointsRunConcurrentlyWithTheApplyThread() {
       VersionedStore store =
           kept(VersionedStore.open(tables(), KINDS, LIMIT, durableLogIndex::get));
       SplittableRandom random = new SplittableRandom(5);
@@ -140,7 +140,7 @@ class LmdbStoreTest {
      * runs.
      */
     @Test
-    void readersBesideTheApplyThreadSeeTheirRevisionAndItsHistory() throws Exception {
+    void concurrentReadersSeeTheirRevisionAndItsHistory() throws Exception {
       VersionedStore store =
           kept(VersionedStore.open(tables(), KINDS, 8 * LIMIT, durableLogIndex::get));
       ExecutorService readers = Executors.newFixedThreadPool(2);

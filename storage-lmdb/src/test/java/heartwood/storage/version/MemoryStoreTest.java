@@ -58,7 +58,7 @@ class MemoryStoreTest {
     }
 
     @Test
-    void aCheckpointThatFailsStopsTheStoreAndIsPresentOrAbsentAfterwards() {
+    void failedCheckpointStopsTheStoreAndIsAtomic() {
       for (MemoryTables.Fault fault : MemoryTables.Fault.values()) {
         VersionedStore store = store();
         put(store, 1, "a", "1");

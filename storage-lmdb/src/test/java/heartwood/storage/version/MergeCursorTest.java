@@ -96,7 +96,7 @@ class MergeCursorTest {
   }
 
   @Test
-  void backwardsToo() {
+  void reverseScanReadsNoMoreThanItsRange() {
     Layer upper = new Layer(1);
     Layer lower = new Layer(42);
     try (Cursor cursor = scan(upper, lower, 40, 45, false)) {

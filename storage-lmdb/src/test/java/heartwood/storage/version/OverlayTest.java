@@ -109,7 +109,7 @@ class OverlayTest {
   }
 
   @Test
-  void aLongListOfChangesDoesNotTakeRoomForEver() {
+  void memoryOfALongChangeListIsReleased() {
     Overlay overlay = new Overlay(0);
     long whenNew = overlay.bytes();
     for (int revision = 1; revision <= 10_000; revision++) {
@@ -150,7 +150,7 @@ class OverlayTest {
 
   /** Each reader checks that at revision R it sees exactly the keys written up to R. */
   @Test
-  void readersAtARevisionNeverSeeTheWriterAtWork() throws Exception {
+  void readersAtARevisionNeverSeeConcurrentWrites() throws Exception {
     Overlay overlay = new Overlay(0);
     int[] keys = new int[REVISIONS + 1];
     int[] distinctUpTo = new int[REVISIONS + 1];

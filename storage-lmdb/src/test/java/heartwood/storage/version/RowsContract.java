@@ -118,7 +118,7 @@ abstract class RowsContract extends StoreContract {
   }
 
   @Test
-  void aDeletionHidesTheRowBelowAndTheCheckpointRemovesIt() {
+  void tombstoneHidesTheStoredRowUntilACheckpointRemovesIt() {
     VersionedStore store = store();
     put(store, 1, "a", "1", "b", "2");
     applied(store, 1);
@@ -236,7 +236,7 @@ abstract class RowsContract extends StoreContract {
    * failure names its seed.
    */
   @Test
-  void theStoreAgreesWithASortedMapWhateverHappens() {
+  void storeMatchesASortedMapUnderRandomOperations() {
     long only = Long.getLong("seed", 0);
     long compared = 0;
     for (long seed = only == 0 ? 1 : only; seed <= (only == 0 ? 20 : only); seed++) {

@@ -29,7 +29,7 @@ abstract class TimelineContract extends StoreContract {
 
   /** Covers changes and stamps, and those that were deleted in the meantime. */
   @Test
-  void aCrashAfterAnySliceLosesOnlyTheChangesAndStampsOfItsCheckpoint() {
+  void crashAfterAnySliceLosesOnlyTheUnfinishedCheckpoint() {
     List<String> whole = wholeTimeline();
     int slices = 0;
     for (boolean isWhole = false; !isWhole; slices++) {
@@ -61,7 +61,7 @@ abstract class TimelineContract extends StoreContract {
 
   /** All of them are in the sealed overlay, and some are already in the tables. */
   @Test
-  void readersSeeChangesAndStampsOnceWhateverSlicesAreWritten() {
+  void readersSeeEachChangeAndTimestampOnceDuringACheckpoint() {
     int slices = 0;
     for (boolean isWhole = false; !isWhole; slices++) {
       VersionedStore store = store();
@@ -87,7 +87,7 @@ abstract class TimelineContract extends StoreContract {
 
   /** Entries without writes, as in a cluster that only serves reads. They leave only stamps. */
   @Test
-  void aCheckpointWithOnlyStampsIsRolledBackToo() {
+  void checkpointWithOnlyTimestampsIsRolledBackToo() {
     VersionedStore store = store();
     for (int revision = 1; revision < 100; revision++) {
       store.applied(new Applied(revision, 1, revision, 1000 + revision, 0, new byte[0]));
@@ -109,7 +109,7 @@ abstract class TimelineContract extends StoreContract {
   }
 
   @Test
-  void forgettingKeepsUpWithWriting() {
+  void compactionKeepsUpWithWrites() {
     Tables tables = tables();
     VersionedStore store =
         kept(VersionedStore.openStepped(tables, KINDS, LIMIT, durableLogIndex::get));

@@ -41,7 +41,7 @@ class TombstoneCostTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rowsThatCameAndWentInOneOverlayAreSkippedByTheFirstScan(boolean isForward) {
+  void rowsCreatedAndDeletedInOneOverlayAreSkippedByTheFirstScan(boolean isForward) {
     commit(txn -> KEPT.forEach(number -> txn.put(key(number), VALUE)));
     store.checkpoint();
     commit(txn -> put(txn, number -> !KEPT.contains(number)));
@@ -93,7 +93,7 @@ class TombstoneCostTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rowsThatCameAndWentInTheOpenTransactionAreSkipped(boolean isForward) {
+  void rowsCreatedAndDeletedInTheOpenTransactionAreSkipped(boolean isForward) {
     try (WriteTxn txn = store.write(++revision)) {
       put(txn, number -> true);
       delete(txn, number -> true);
@@ -135,7 +135,7 @@ class TombstoneCostTest {
   }
 
   @Test
-  void aSnapshotSkipsItsTombstonesWhileOtherRowsComeAndGo() {
+  void snapshotSkipsItsTombstonesDespiteChurn() {
     commit(txn -> put(txn, number -> true));
     commit(txn -> delete(txn, number -> true));
     try (StoreSnapshot snapshot = store.snapshot()) {

@@ -23,7 +23,7 @@ class ArchitectureTest {
   // ---- Modules ----
 
   @ArchTest
-  static final ArchRule respKnowsNoOtherModule =
+  static final ArchRule respDependsOnNoOtherModule =
       noClasses()
           .that()
           .resideInAPackage("heartwood.resp..")
@@ -32,7 +32,7 @@ class ArchitectureTest {
               resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.resp.."))));
 
   @ArchTest
-  static final ArchRule raftKnowsNoOtherModule =
+  static final ArchRule raftDependsOnNoOtherModule =
       noClasses()
           .that()
           .resideInAPackage("heartwood.raft..")
@@ -41,7 +41,7 @@ class ArchitectureTest {
               resideInAPackage("heartwood..").and(not(resideInAPackage("heartwood.raft.."))));
 
   @ArchTest
-  static final ArchRule luaKnowsOnlyTheJdk =
+  static final ArchRule luaDependsOnlyOnTheJdk =
       classes()
           .that()
           .resideInAPackage("heartwood.lua..")
@@ -50,7 +50,7 @@ class ArchitectureTest {
               resideInAnyPackage("heartwood.lua..", "java..", "org.jspecify.annotations"));
 
   @ArchTest
-  static final ArchRule theSimulationKnowsOnlyRaft =
+  static final ArchRule simulationDependsOnlyOnRaft =
       classes()
           .that()
           .resideInAPackage("heartwood.simulation..")
@@ -60,7 +60,7 @@ class ArchitectureTest {
               "heartwood.simulation..", "heartwood.raft..", "java..", "org.jspecify.annotations");
 
   @ArchTest
-  static final ArchRule storageKnowsNothingButTheLogsPort =
+  static final ArchRule storageDependsOnlyOnTheRaftLogInterfaces =
       noClasses()
           .that()
           .resideInAPackage("heartwood.storage..")
@@ -75,7 +75,7 @@ class ArchitectureTest {
                               "heartwood.raft.message"))));
 
   @ArchTest
-  static final ArchRule nobodyKnowsToolsAndTests =
+  static final ArchRule noModuleDependsOnToolsOrTests =
       noClasses()
           .that()
           .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..")
@@ -92,7 +92,7 @@ class ArchitectureTest {
   // ---- The core is a function ----
 
   @ArchTest
-  static final ArchRule theCoreUsesOnlyWhatABrowserHas =
+  static final ArchRule coreUsesOnlyClassesAvailableInTheBrowser =
       classes()
           .that()
           .resideInAPackage("heartwood.raft.core")
@@ -111,7 +111,7 @@ class ArchitectureTest {
               "org.jspecify.annotations");
 
   @ArchTest
-  static final ArchRule theCoreHasNoThreadClockOrChance =
+  static final ArchRule coreUsesNoThreadsClocksOrRandomness =
       noClasses()
           .that()
           .resideInAPackage("heartwood.raft.core")
@@ -133,7 +133,7 @@ class ArchitectureTest {
   // ---- Commands ----
 
   @ArchTest
-  static final ArchRule commandsKnowNeitherRaftNorNettyNorLmdb =
+  static final ArchRule commandsDoNotDependOnRaftNettyOrLmdb =
       noClasses()
           .that()
           .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
@@ -149,7 +149,7 @@ class ArchitectureTest {
   // ---- Configuration ----
 
   @ArchTest
-  static void everyDirectiveThatCanBeGivenIsRead(JavaClasses classes) throws Exception {
+  static void everySettableDirectiveIsRead(JavaClasses classes) throws Exception {
     for (JavaField field : classes.get(Directives.class).getFields()) {
       if (!field.getRawType().isEquivalentTo(Directive.class)) {
         continue;
@@ -165,7 +165,7 @@ class ArchitectureTest {
   // ---- Libraries ----
 
   @ArchTest
-  static final ArchRule onlyStorageLmdbKnowsLmdb =
+  static final ArchRule onlyStorageLmdbUsesLmdb =
       noClasses()
           .that()
           .resideOutsideOfPackage("heartwood.storage.lmdb")
@@ -174,7 +174,7 @@ class ArchitectureTest {
           .resideInAPackage("org.lmdbjava..");
 
   @ArchTest
-  static final ArchRule onlyNetAndTheCodecKnowNetty =
+  static final ArchRule onlyNetAndTheCodecUseNetty =
       noClasses()
           .that()
           .resideInAPackage("heartwood..")
@@ -192,7 +192,7 @@ class ArchitectureTest {
           .resideInAPackage("io.netty..");
 
   @ArchTest
-  static final ArchRule onlyAdminKnowsHttp =
+  static final ArchRule onlyAdminUsesHttp =
       noClasses()
           .that()
           .resideInAPackage("heartwood..")

@@ -9,7 +9,7 @@ class AvailabilityTest {
   private static final long[] WRITE_ENDS = {1, 2, 3, 20, 21, 40};
 
   @Test
-  void theLongestGapIsLookedForFromTheFaultOn() {
+  void longestOutageIsMeasuredFromTheFault() {
     assertThat(Availability.longestGapNanos(WRITE_ENDS, 5, 30)).isEqualTo(15);
     assertThat(Availability.longestGapNanos(WRITE_ENDS, 20, 50)).isEqualTo(19);
     assertThat(Availability.longestGapNanos(WRITE_ENDS, 0, 3)).isEqualTo(1);

@@ -32,13 +32,13 @@ class ChaosCommandTest {
   }
 
   @Test
-  void aHistoryThatIsInOrderEndsWithZero() throws Exception {
+  void linearizableHistoryExitsWithZero() throws Exception {
     assertThat(judge("1 k SET a ok - 0 5", "2 k GET - ok a 6 9"))
         .startsWith("0 linearizable: 2 operations on 1 objects");
   }
 
   @Test
-  void aBrokenHistoryEndsWithOneAndShowsTheWindow() throws Exception {
+  void nonLinearizableHistoryExitsWithOneAndShowsTheWindow() throws Exception {
     assertThat(judge("1 k SET a ok - 0 5", "1 k SET b ok - 6 9", "2 k GET - ok a 10 11"))
         .startsWith("1 NOT linearizable: 1 objects are broken")
         .contains("broken: k: a read returned a", "before this it was b", "client 2   GET: a");

@@ -29,7 +29,7 @@ class ChaosRunTest {
 
   @ParameterizedTest
   @MethodSource("heartwood.tests.rig.IoThreadRuns#counts")
-  void whatClientsHearUnderFaultsIsLinearizable(int ioThreads) throws Exception {
+  void clientHistoryIsLinearizableUnderFaults(int ioThreads) throws Exception {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     ChaosOptions options =
         new ChaosOptions(

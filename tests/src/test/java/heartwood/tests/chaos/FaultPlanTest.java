@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class FaultPlanTest {
   @Test
-  void theSeedDecides() {
+  void sameSeedGivesTheSamePlan() {
     Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
 
     assertThat(FaultPlan.draw(1, kinds, 60_000)).isEqualTo(FaultPlan.draw(1, kinds, 60_000));
@@ -19,7 +19,7 @@ class FaultPlanTest {
   }
 
   @Test
-  void everyKindHasItsTurnBeforeOneHasItAgain() {
+  void everyFaultKindOccursBeforeAnyRepeats() {
     Set<FaultKind> kinds = EnumSet.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.DELAY);
     List<Fault> faults = FaultPlan.draw(7, kinds, 120_000).faults();
 
@@ -33,7 +33,7 @@ class FaultPlanTest {
   }
 
   @Test
-  void everyFormIsDrawnSometimes() {
+  void everyFaultVariantIsEventuallyChosen() {
     Set<FaultForm> drawn = EnumSet.noneOf(FaultForm.class);
     for (int seed = 0; seed < 20; seed++) {
       FaultPlan.draw(seed, EnumSet.allOf(FaultKind.class), 300_000)
@@ -45,7 +45,7 @@ class FaultPlanTest {
   }
 
   @Test
-  void withoutKindsNothingHappens() {
+  void planWithoutFaultKindsIsEmpty() {
     assertThat(FaultPlan.draw(1, Set.of(), 60_000).faults()).isEmpty();
   }
 }

@@ -104,7 +104,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void aHelloInPiecesIsUnderstood() throws IOException {
+  void fragmentedHandshakeIsRecognized() throws IOException {
     try (Socket caller = new Socket(InetAddress.getLoopbackAddress(), port)) {
       for (byte each : hello(1)) {
         caller.getOutputStream().write(each);
@@ -117,7 +117,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void anEndIsPassedOn() throws IOException {
+  void endOfStreamIsForwarded() throws IOException {
     try (Ends first = connect(1);
         Ends second = connect(1)) {
       first.caller.close();
@@ -129,7 +129,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void aCutBreaksThePairsConnectionsOnlyUntilItIsHealed() throws IOException {
+  void partitionBreaksOnlyThatPairsConnectionsUntilHealed() throws IOException {
     try (Ends one = connect(1);
         Ends three = connect(3)) {
       proxy.set(1, 2, LinkCondition.CUT);
@@ -150,7 +150,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void aCutOfTheOtherWayLetsWordsPassAndHoldsAnswers() throws IOException {
+  void reversePartitionPassesRequestsAndHoldsReplies() throws IOException {
     try (Ends ends = connect(1)) {
       proxy.set(2, 1, LinkCondition.CUT);
 
@@ -166,7 +166,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void aClogHoldsBytesWithoutClosing() throws IOException {
+  void stalledLinkBuffersBytesWithoutClosing() throws IOException {
     try (Ends one = connect(1);
         Ends three = connect(3)) {
       proxy.set(1, 2, LinkCondition.CLOGGED);
@@ -185,7 +185,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void aClogHidesThatTheCallerIsGone() throws IOException {
+  void stalledLinkHidesADisconnect() throws IOException {
     try (Ends ends = connect(1)) {
       proxy.set(1, 2, LinkCondition.CLOGGED);
       ends.say('a');

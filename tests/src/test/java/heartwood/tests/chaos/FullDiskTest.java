@@ -27,7 +27,7 @@ class FullDiskTest {
   private static final int WRITES_A_LOOK = 20;
 
   @Test
-  void aLoneNodeWithLittleRoomLivesAndTakesDataAgainWhenItHasSome() throws IOException {
+  void singleNodeLowOnDiskStaysUpAndAcceptsWritesOnceSpaceReturns() throws IOException {
     onSmallDisk(
         ClusterLayout.create(1, SteadyFlags.with("--disk-min-free", "64mb")),
         (rig, disks, disk) -> {
@@ -50,7 +50,7 @@ class FullDiskTest {
 
   /** The disk gets no byte back: LMDB's file keeps its length, and has free pages inside. */
   @Test
-  void dataIsTakenAgainOnceEnoughWasDeletedAndForgotten() throws IOException {
+  void writesResumeAfterDataIsDeletedAndCompacted() throws IOException {
     String[] flags = {
       "--disk-min-free", "64mb", "--overlay-max-bytes", "8mb", "--log-max-bytes", "8mb"
     };
@@ -84,7 +84,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aLeaderWithLittleRoomHandsOverToOneWithMore() throws IOException {
+  void leaderLowOnDiskTransfersLeadership() throws IOException {
     onSmallDisk(
         ClusterLayout.create(3, SteadyFlags.with("--disk-min-free", "64mb")),
         (rig, disks, disk) -> {
@@ -104,7 +104,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aNodeWhoseDiskIsFullSaysSoStopsAndHasLostNothingWhenItHasRoomAgain() throws IOException {
+  void nodeStopsOnAFullDiskAndRestartsWithoutDataLoss() throws IOException {
     onSmallDisk(
         ClusterLayout.create(3, SteadyFlags.with("--disk-min-free", "0")),
         (rig, disks, disk) -> {

@@ -24,7 +24,7 @@ class LostWaitRepliesTest {
 
   @ParameterizedTest(name = "the leader is killed: {0}")
   @ValueSource(booleans = {true, false})
-  void servedClientsGetTheirRepliesAndOthersGoOnWaiting(boolean isKilled, @TempDir Path directory)
+  void servedClientsGetTheirRepliesAndOthersStayBlocked(boolean isKilled, @TempDir Path directory)
       throws IOException {
     ClusterLayout layout = ClusterLayout.mapped(directory, 3, SteadyFlags.with());
     try (FaultProxy proxy = new FaultProxy(1)) {

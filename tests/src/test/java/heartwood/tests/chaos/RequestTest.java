@@ -27,7 +27,7 @@ class RequestTest {
   }
 
   @Test
-  void longValuesAreShortInAHistoryAndTheSameWhereTheyAreTheSame() {
+  void longValuesAreAbbreviatedConsistently() {
     String value = "c1-7" + LongText.filler(8000);
     Request set = new Request("h/f", OperationKind.SET, value, List.of("HSET", "h", "f", value));
     Request get = new Request("h/f", OperationKind.GET, null, List.of("HGET", "h", "f"));
@@ -40,7 +40,7 @@ class RequestTest {
   }
 
   @Test
-  void aReadOfThePastKnowsItsRevision() {
+  void historicalReadRecordsItsRevision() {
     Request present =
         new Request("k", OperationKind.PAST, null, List.of("AT", "now", "WITHREV", "GET", "k"));
     Reply told =

@@ -26,7 +26,7 @@ class BenchCommandTest {
   private final StringWriter progress = new StringWriter();
 
   @Test
-  void everyLoadIsAnsweredWithoutErrorsHereAndByRedis(@TempDir Path out) throws Exception {
+  void everyWorkloadRunsWithoutErrorsOnHeartwoodAndRedis(@TempDir Path out) throws Exception {
     RedisTool.require("redis-server");
     try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
       int port = rig.address(rig.awaitLeader()).proxyPort();
@@ -106,7 +106,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void whatCannotBeMeasuredIsRefusedInOneLine() {
+  void invalidOptionsAreRefusedInOneLine() {
     assertThat(run("--loads=get,fly")).isNotZero();
     assertThat(run("--clients=0")).isNotZero();
     assertThat(run("--size=-1")).isNotZero();

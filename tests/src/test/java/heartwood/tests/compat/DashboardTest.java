@@ -55,7 +55,7 @@ class DashboardTest {
   }
 
   @Test
-  void leaderIsCutOffAndReconnectedFromThePage() {
+  void leaderIsPartitionedAndReconnectedFromThePage() {
     rig.awaitLeader();
     try (Browser browser = openPageOf(rig.follower())) {
       browser.awaitText("#title", "Healthy");
@@ -126,7 +126,7 @@ class DashboardTest {
   }
 
   @Test
-  void everyTypeIsShownNowAndInThePast() throws IOException {
+  void everyTypeIsShownWithCurrentAndHistoricalValues() throws IOException {
     try (RawConnection client = rig.connect(rig.awaitLeader());
         Browser browser = openPageOf(rig.follower())) {
       browser.awaitText("#title", "Healthy");

@@ -39,7 +39,7 @@ class DialogueTest {
   }
 
   @Test
-  void redisItselfGivesTheseReplies() throws IOException {
+  void redisGivesTheScriptedReplies() throws IOException {
     Installed.require("redis-server");
     try (RedisServer redis = RedisServer.start(FreePorts.find(1).get(0))) {
       assertSame(redis.port(), TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB, TRACKING);
@@ -47,7 +47,7 @@ class DialogueTest {
   }
 
   @Test
-  void theLeaderGivesThem() throws IOException {
+  void leaderGivesTheScriptedReplies() throws IOException {
     int leader = cluster.awaitLeader();
 
     assertSame(
@@ -57,7 +57,7 @@ class DialogueTest {
 
   /** Its clients may hear of a changed key twice, so client-side caching has no fixed replies. */
   @Test
-  void aFollowerGivesThem() throws IOException {
+  void followerGivesTheScriptedReplies() throws IOException {
     int follower = cluster.awaitLeader() % 3 + 1;
 
     assertSame(cluster.address(follower).proxyPort(), TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB);
@@ -65,7 +65,7 @@ class DialogueTest {
   }
 
   @Test
-  void aClusterOfOneGivesThem() throws IOException {
+  void singleNodeGivesTheScriptedReplies() throws IOException {
     try (LocalCluster alone = LocalCluster.of(1)) {
       alone.awaitVersion();
 

@@ -82,7 +82,7 @@ class RedisBenchmarkTest {
   }
 
   @Test
-  void runsAgainstTheLeadersProxyInTheThirdProtocol() {
+  void runsAgainstTheLeadersProxyWithResp3() {
     requireAllRun(
         benchmark.run("-3", "-p", rig.address(rig.awaitLeader()).proxyPort(), "-q", "-n", 2000),
         NAMES);
@@ -90,7 +90,7 @@ class RedisBenchmarkTest {
 
   /** It wants two primaries or more, whoever the server is; ours are one group, hence one. */
   @Test
-  void findsTheClusterThoughOneShardIsTooFewForIt() {
+  void clusterModeRefusesAClusterOfOneShard() {
     String output =
         benchmark.runFor(
             30_000,

@@ -63,7 +63,7 @@ class RedisCliTest {
   }
 
   @Test
-  void aFollowersRedirectIsShownToThoseWhoDoNotFollow() {
+  void redirectIsShownWithoutClusterMode() {
     int follower = rig.follower();
 
     String answer = cli.run("-p", rig.address(follower).redirectPort(), "SET", "foo", "bar");
@@ -124,7 +124,7 @@ class RedisCliTest {
   }
 
   @Test
-  void theThirdProtocolHasMapsAndDoubles() {
+  void resp3ReturnsMapsAndDoubles() {
     int leader = rig.awaitLeader();
     for (int port : new int[] {rig.address(1).proxyPort(), rig.address(leader).redirectPort()}) {
       cli.run("-3", "-p", port, "HSET", "h", "f", "1");
@@ -135,7 +135,7 @@ class RedisCliTest {
   }
 
   @Test
-  void theClusterManagerFindsNothingAmiss() {
+  void clusterCheckFindsNoProblems() {
     for (int node = 1; node <= 3; node++) {
       assertThat(cli.run("--cluster", "check", "127.0.0.1:" + rig.address(node).redirectPort()))
           .contains("[OK] All 16384 slots covered.", "[OK] All nodes agree about slots")

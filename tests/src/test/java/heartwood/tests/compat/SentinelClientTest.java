@@ -88,7 +88,7 @@ class SentinelClientTest {
   }
 
   @Test
-  void subscribersHearOfTheNewMaster() throws IOException {
+  void subscribersAreNotifiedOfTheNewMaster() throws IOException {
     int first = master(1);
     int other = first % 3 + 1;
     try (RawConnection subscriber = connect(other)) {

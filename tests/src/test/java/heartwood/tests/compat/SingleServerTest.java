@@ -82,8 +82,7 @@ class SingleServerTest {
 
   /** The steps of "From one node to a cluster" in docs/clients.md. */
   @Test
-  void withClusterEnabledNoPlainClientsKeepTheirPortWhenTheNodeGrowsIntoACluster()
-      throws ConfigException {
+  void plainClientsKeepTheirPortAfterGrowthIfClusterModeIsDisabled() throws ConfigException {
     List<Integer> ports = FreePorts.find(4);
     MemberAddress one = new MemberAddress(1, HOST, ports.get(0), 0, ports.get(1), 0);
     MemberAddress two = new MemberAddress(2, HOST, ports.get(2), 0, ports.get(3), 0);

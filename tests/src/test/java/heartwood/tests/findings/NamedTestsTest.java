@@ -55,7 +55,7 @@ class NamedTestsTest {
 
   /** Else this test could not fail. */
   @Test
-  void whatDoesNotExistIsMissed() throws IOException {
+  void missingTestIsDetected() throws IOException {
     assertThat(exists("raft:ElectionTest#startsAsFollower")).isTrue();
     assertThat(exists("raft/script:campaign")).isTrue();
     assertThat(exists("raft:ElectionTest#startsAsLeader")).isFalse();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Histories that one knows the verdict of. */
 class HistoryCheckerTest {
   @Test
-  void aReadThatOverlapsAWriteMayTellEitherValue() {
+  void readOverlappingAWriteMayReturnEitherValue() {
     Histories history =
         new Histories()
             .ok(1, 0, 1, SET, "a", null)
@@ -46,7 +46,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aValueThatNobodyReadMayBeWrittenBehindARemoval() {
+  void unreadWriteMayBeOrderedAfterADelete() {
     Histories history =
         new Histories()
             .ok(1, 0, 1, SET, "a", null)
@@ -58,7 +58,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void twoReadsDoNotTellTheNewValueAndThenTheOldOne() {
+  void readOfTheOldValueAfterTheNewOneIsFound() {
     Histories history =
         new Histories()
             .ok(1, 0, 1, SET, "a", null)
@@ -113,7 +113,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aValueFromNowhereIsFound() {
+  void valueThatWasNeverWrittenIsFound() {
     Histories history = new Histories().ok(1, 0, 1, SET, "a", null).ok(2, 2, 3, GET, null, "z");
 
     assertThat(history.judge().text()).contains("a read returned z, which nobody wrote");
@@ -127,7 +127,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anUnknownWriteMayAppearLongAfterItWasGivenUpButNotAgain() {
+  void uncertainWriteMayTakeEffectLateButOnlyOnce() {
     Histories history =
         new Histories()
             .ok(1, 0, 1, SET, "a", null)
@@ -154,7 +154,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anUnknownWriteThatNobodyReadExplainsAPresence() {
+  void unreadUncertainWriteExplainsThatAKeyExists() {
     Histories history = new Histories().unknown(1, 0, 1, SET, "a").ok(2, 2, 3, DEL, null, "1");
 
     assertThat(history.judge().isLinearizable()).isTrue();
@@ -162,7 +162,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void whatIsAppendedStaysInItsOrder() {
+  void appendsKeepTheirOrder() {
     Histories history =
         new Histories()
             .ok(1, 0, 5, APPEND, "a;", "2")
@@ -176,7 +176,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aPieceThatNobodySawIsStillInTheLength() {
+  void unreadAppendStillCountsInTheLength() {
     Histories history =
         new Histories().unknown(1, 0, 1, APPEND, "a;").ok(2, 2, 3, APPEND, "b;", "4");
 
@@ -194,7 +194,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void thePastDoesNotChange() {
+  void historicalReadsMustBeRepeatable() {
     Histories history = new Histories().ok(1, 0, 1, PAST, "@7", "a").ok(1, 2, 3, PAST, "@8", "b");
 
     assertThat(history.ok(2, 4, 5, PAST, "@7", "a").judge().isLinearizable()).isTrue();
@@ -203,7 +203,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aSearchThatIsGivenUpIsNoVerdict() {
+  void abortedSearchGivesNoVerdict() {
     Histories history = new Histories();
     for (int i = 0; i < 9; i++) {
       history.ok(i, 0, 10 + i, SET, "v" + i, null);

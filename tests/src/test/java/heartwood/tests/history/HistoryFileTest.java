@@ -15,7 +15,7 @@ class HistoryFileTest {
   @TempDir private Path directory = Path.of("");
 
   @Test
-  void whatIsWrittenIsRead() throws IOException {
+  void writtenHistoryIsReadBack() throws IOException {
     Path file = directory.resolve("history.txt");
     List<Operation> operations =
         List.of(
@@ -47,7 +47,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void aFileThatIsNoneSaysWhereAndWhy() throws IOException {
+  void malformedFileIsReportedWithLineAndReason() throws IOException {
     Path file = directory.resolve("history.txt");
 
     Files.writeString(file, "heartwood-history 2\n");

@@ -18,7 +18,7 @@ class LongHistoryTest {
   private final Random random = new Random(1);
 
   @Test
-  void aRegisterOfManyClients() {
+  void checksARegisterWithManyClients() {
     List<Operation> operations = new ArrayList<>();
     String value = Model.ABSENT;
     for (int i = 0; i < OPERATIONS; i++) {
@@ -39,7 +39,7 @@ class LongHistoryTest {
   }
 
   @Test
-  void aCounterWithManyUnknownIncrements() {
+  void checksACounterWithManyUncertainIncrements() {
     List<Operation> operations = new ArrayList<>();
     int sum = 0;
     for (int i = 0; i < OPERATIONS; i++) {
@@ -57,7 +57,7 @@ class LongHistoryTest {
   }
 
   @Test
-  void aFieldThatIsSetAndDeletedWithManyUnknown() {
+  void checksAFieldWithManyUncertainWritesAndDeletes() {
     List<Operation> operations = new ArrayList<>();
     String value = Model.ABSENT;
     for (int i = 0; i < 2_000; i++) {

@@ -35,7 +35,7 @@ class QueueHistoryTest {
   }
 
   @Test
-  void anElementThatIsMovedAndTakenAtBothPlacesIsFound() {
+  void elementPoppedFromBothSourceAndDestinationIsFound() {
     List<Operation> operations = new ArrayList<>();
     operations.addAll(QueueCall.push("q", List.of("a")).done(1, null, List.of(), 0, 1));
     operations.addAll(QueueCall.move("q", "r").failed(2, Outcome.UNKNOWN, 2, 3));
@@ -70,14 +70,14 @@ class QueueHistoryTest {
   }
 
   @Test
-  void aPopThatBeganLaterDoesNotExplainIt() {
+  void laterPopDoesNotExplainAMissingElement() {
     history.ok(1, 0, 1, PUSH, "a", null).ok(3, 4, 5, POP, null, null).unknown(2, 6, 7, POP, null);
 
     assertThat(history.judge().text()).contains("a is lost");
   }
 
   @Test
-  void aClientThatHearsOfNothingBesideAnElementIsFound() {
+  void emptyReplyFromANonEmptyQueueIsFound() {
     history.ok(1, 0, 1, PUSH, "a", null).ok(2, 2, 5, POP, null, null).ok(3, 6, 7, POP, null, "a");
 
     assertThat(history.judge().text()).contains("a was gone before it was taken");
@@ -102,14 +102,14 @@ class QueueHistoryTest {
   }
 
   @Test
-  void anElementFromNowhereIsFound() {
+  void elementThatWasNeverPushedIsFound() {
     history.ok(1, 0, 1, PUSH, "a", null).ok(2, 2, 3, POP, null, "z");
 
     assertThat(history.judge().text()).contains("z was never pushed");
   }
 
   @Test
-  void anElementIsNotThereAfterItWasTaken() {
+  void poppedElementMustNotBeSeenAgain() {
     history.ok(1, 0, 1, PUSH, "a", null).ok(2, 2, 3, POP, null, "a").ok(2, 4, 5, LIST, null, "a");
 
     assertThat(history.judge().text()).contains("a was still there after it was taken");

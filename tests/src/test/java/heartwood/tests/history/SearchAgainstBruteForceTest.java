@@ -21,7 +21,7 @@ class SearchAgainstBruteForceTest {
   @EnumSource(
       value = Model.class,
       names = {"REGISTER", "COUNTER", "TEXT"})
-  void bothSayTheSame(Model model) {
+  void searchAgreesWithBruteForce(Model model) {
     int linearizable = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
       List<Operation> operations = new SmallHistory(model, new Random(seed)).draw();

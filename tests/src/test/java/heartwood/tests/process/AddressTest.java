@@ -26,7 +26,7 @@ class AddressTest {
   }
 
   @Test
-  void aClusterOfOneAnnouncesThePortOnWhichItListensNow() throws IOException {
+  void singleNodeAnnouncesItsCurrentPort() throws IOException {
     for (int start = 1; start <= 2; start++) {
       try (ServerNode node = start("--port", "0")) {
         assertThat(announced(node)).isEqualTo("127.0.0.1:" + node.port());
@@ -35,7 +35,7 @@ class AddressTest {
   }
 
   @Test
-  void aClusterOfOneAnnouncesWhatItIsToldTo() throws IOException {
+  void singleNodeAnnouncesTheConfiguredAddress() throws IOException {
     String[] flags = {"--cluster-announce-ip", "db.example", "--cluster-announce-port", "7777"};
     try (ServerNode node = start("--port", "0", flags)) {
       assertThat(announced(node)).isEqualTo("db.example:7777");
@@ -43,7 +43,7 @@ class AddressTest {
   }
 
   @Test
-  void aNodeListensWhereItsMembersAnnounceIt() throws IOException {
+  void nodeListensOnItsAnnouncedAddress() throws IOException {
     MemberAddress announced = ClusterLayout.create(1).members().get(0);
     String[] flags = {"--cluster-id", "x", "--cluster-bootstrap", "yes"};
     try (ServerNode node = start("--cluster-members", announced.toString(), flags)) {

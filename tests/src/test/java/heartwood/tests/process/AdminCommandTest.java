@@ -45,7 +45,7 @@ class AdminCommandTest {
   }
 
   @Test
-  void wordsKeepEveryByte() throws Exception {
+  void argumentsAreBinarySafe() throws Exception {
     cluster = LocalCluster.of(1, "--admin-port", "" + port);
 
     post("word=SET&word=binary&word=%FF%00%C3%A9");
@@ -75,7 +75,7 @@ class AdminCommandTest {
   }
 
   @Test
-  void commandNeedsThePasswordOfTheDataAndAPageOfTheCluster() throws Exception {
+  void commandRequiresThePasswordAndAClusterOrigin() throws Exception {
     cluster = LocalCluster.of(1, "--admin-port", "" + port, "--requirepass", "sesame");
 
     assertThat(post("word=DBSIZE").body()).contains("\"error\":\"NOAUTH");
@@ -86,7 +86,7 @@ class AdminCommandTest {
   }
 
   @Test
-  void commandNeedsTheTokenOfThePortToo() throws Exception {
+  void commandRequiresTheAdminToken() throws Exception {
     cluster = LocalCluster.of(1, "--admin-port", "" + port, "--admin-token", "open");
 
     assertThat(post("word=DBSIZE").statusCode()).isEqualTo(401);

@@ -49,7 +49,7 @@ class AdminPortTest {
   }
 
   @Test
-  void statusTellsRoleLogMembersAndHealth() throws Exception {
+  void statusReportsRoleLogMembersAndHealth() throws Exception {
     start();
     cluster.call(1, "SET", "key", "value");
 
@@ -68,7 +68,7 @@ class AdminPortTest {
   }
 
   @Test
-  void eventsTellOfEachWriteAndGoOnAfterAPause() throws Exception {
+  void eventStreamReportsEachWriteAndResumesAfterAPause() throws Exception {
     start();
     String id;
     try (Stream<String> lines = events("").body()) {
@@ -140,7 +140,7 @@ class AdminPortTest {
   }
 
   @Test
-  void aNodeWithoutItsPeersLivesButIsNotReady() throws Exception {
+  void nodeWithoutPeersIsLiveButNotReady() throws Exception {
     cluster = LocalCluster.firstOf(3, "--admin-port", "" + port);
 
     assertThat(get("/livez").statusCode()).isEqualTo(200);
@@ -154,7 +154,7 @@ class AdminPortTest {
   }
 
   @Test
-  void aReadyNodeSaysSoAndWhyIfAsked() throws Exception {
+  void readinessProbeGivesDetailsOnRequest() throws Exception {
     start();
 
     assertThat(get("/readyz").body()).isEqualTo("ok\n");
@@ -179,7 +179,7 @@ class AdminPortTest {
   }
 
   @Test
-  void pagesOfOtherSitesGetNothing() throws Exception {
+  void crossOriginRequestsAreRefused() throws Exception {
     start();
 
     HttpRequest foreign = request("/v1/status").header("Origin", "http://evil.example").build();
@@ -236,7 +236,7 @@ class AdminPortTest {
   }
 
   @Test
-  void failuresAreOnlyCausedWithTheDirectiveDev() throws Exception {
+  void faultInjectionRequiresTheDevDirective() throws Exception {
     start();
 
     HttpResponse<String> refusal = cause("fault=cut", "");
@@ -247,7 +247,7 @@ class AdminPortTest {
   }
 
   @Test
-  void failuresAreNotCausedForPagesOfOtherSites() throws Exception {
+  void crossOriginFaultInjectionIsRefused() throws Exception {
     start("--dev", "yes", "--admin-token", TOKEN);
 
     assertThat(cause("fault=cut", "http://evil.example").statusCode()).isEqualTo(403);
@@ -256,7 +256,7 @@ class AdminPortTest {
   }
 
   @Test
-  void unknownFailuresAndNumbersAreRefused() throws Exception {
+  void unknownFaultsAndInvalidNumbersAreRefused() throws Exception {
     start("--dev", "yes");
 
     assertThat(cause("fault=explode", "").body()).contains("offers: cut, delay, elect, reconnect");
@@ -282,7 +282,7 @@ class AdminPortTest {
   }
 
   @Test
-  void aTokenIsAskedForButNotByProbes() throws Exception {
+  void tokenIsRequiredExceptForProbes() throws Exception {
     start("--admin-token", TOKEN);
 
     assertThat(get("/v1/status").statusCode()).isEqualTo(401);
@@ -306,7 +306,7 @@ class AdminPortTest {
   }
 
   @Test
-  void theFirstPageSaysHowThingsAre() throws Exception {
+  void rootPageIsServed() throws Exception {
     start();
 
     HttpResponse<String> page = get("/");
@@ -319,7 +319,7 @@ class AdminPortTest {
   }
 
   @Test
-  void theSimulatorIsServedWithTheCoreItRuns() throws Exception {
+  void simulatorPageAndScriptAreServed() throws Exception {
     start();
 
     HttpResponse<String> address = get("/sim");

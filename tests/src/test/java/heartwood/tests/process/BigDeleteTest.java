@@ -41,7 +41,7 @@ class BigDeleteTest {
   private final Random random = new Random(SEED);
 
   @Test
-  void aHugeHashGoesAtOnceAndItsPastStays() throws IOException {
+  void hugeHashIsDeletedAtOnceAndKeepsItsHistory() throws IOException {
     ClusterRig rig = cluster.rig();
     int leader = rig.awaitLeader();
     try (RawConnection connection = rig.connect(leader);

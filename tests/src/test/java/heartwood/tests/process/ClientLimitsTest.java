@@ -17,7 +17,7 @@ class ClientLimitsTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
-  void anIdleClientIsCutOffAndOneThatWaitsIsNot() throws IOException {
+  void idleClientIsDisconnectedButABlockedOneIsNot() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(1, "--timeout", "10", "--io-threads", "1");
         RawConnection waiting = cluster.connect(1);
         RawConnection idle = cluster.connect(1)) {
@@ -36,7 +36,7 @@ class ClientLimitsTest {
   }
 
   @Test
-  void aClientThatDoesNotTakeItsRepliesIsCutOff() throws IOException {
+  void clientThatDoesNotReadItsRepliesIsDisconnected() throws IOException {
     int gets = 400;
     try (LocalCluster cluster =
             LocalCluster.of(1, "--client-output-buffer-limit", "normal", "1mb", "0", "0");
@@ -61,7 +61,7 @@ class ClientLimitsTest {
   }
 
   @Test
-  void howLongARequestWaitsForALeaderCanChange() throws IOException {
+  void leaderWaitTimeoutCanChangeAtRuntime() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(3, "--leader-wait-ms", "600000")) {
       cluster.stop(2);
       cluster.stop(3);

@@ -95,7 +95,7 @@ class ClientProtocolTest {
 
   /** Nothing else is sent to the client, so nothing else makes the reply leave. */
   @Test
-  void aLongReplyLeavesByItself() throws IOException {
+  void longReplyIsFlushedWithoutFurtherRequests() throws IOException {
     String value = "x".repeat(100_000);
     try (RawConnection connection = connect()) {
       assertThat(connection.call("SET", "long", value)).isEqualTo(OK);
@@ -160,7 +160,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void aClientThatClosesItsSideIsStillAnswered() throws IOException {
+  void halfClosedClientStillGetsItsReplies() throws IOException {
     String large = "x".repeat(3 << 20);
     for (boolean isLeader : new boolean[] {true, false}) {
       try (RawConnection connection = isLeader ? connect() : connectToFollower()) {
@@ -180,7 +180,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void aClientThatClosesItsSideAndAwaitsNoReplyIsClosed() throws IOException {
+  void halfClosedClientWithoutPendingRepliesIsClosed() throws IOException {
     try (RawConnection idle = connect();
         RawConnection waiting = connect()) {
       idle.call("PING");
@@ -208,7 +208,7 @@ class ClientProtocolTest {
   }
 
   @Test
-  void aProtocolErrorIsToldBehindWhatTheLeaderStillAnswers() throws IOException {
+  void protocolErrorFollowsPendingRepliesFromTheLeader() throws IOException {
     cluster.call(cluster.awaitLeader(), "SET", "k", "v");
     try (RawConnection connection = connectToFollower()) {
       connection.send("GET", "k");

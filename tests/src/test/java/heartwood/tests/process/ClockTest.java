@@ -27,7 +27,7 @@ class ClockTest {
   }
 
   @Test
-  void whatHasExpiredStaysAwayWhenTheLeadersClockIsSetBack() {
+  void expiredKeyStaysExpiredWhenTheLeadersClockIsSetBack() {
     int leader = cluster.awaitLeader();
     cluster.call(1, "SET", "brief", "x", "PX", "200");
     cluster.call(1, "SET", "lasting", "x", "EX", "1000");
@@ -46,7 +46,7 @@ class ClockTest {
   }
 
   @Test
-  void aLeaderWhoseClockIsADayAheadDoesNotCarryTheOthersAlong() {
+  void leaderClockADayAheadDoesNotAffectTheCluster() {
     int leader = cluster.awaitLeader();
     cluster.call(1, "SET", "lasting", "x", "EX", "600");
     cluster.clock(leader).set(DAY);
@@ -103,7 +103,7 @@ class ClockTest {
   }
 
   @Test
-  void aTtlThatWasToldIsNotGivenBackByTheNextLeader() {
+  void reportedTtlDoesNotIncreaseAfterALeaderChange() {
     int present = cluster.awaitLeader() % NODES + 1;
     cluster.call(1, "SET", "hours", "x", "EX", "7200");
 
@@ -120,7 +120,7 @@ class ClockTest {
   }
 
   @Test
-  void aTtlThatIsPolledCostsAnEntryInTenMilliseconds() throws IOException {
+  void pollingATtlLogsAtMostOneEntryPerTenMilliseconds() throws IOException {
     int leader = cluster.awaitLeader();
     cluster.call(1, "SET", "key", "x", "EX", "1000");
     try (RawConnection connection = cluster.connect(leader)) {
@@ -137,7 +137,7 @@ class ClockTest {
   }
 
   @Test
-  void aTtlCountsDownWhileNobodyWrites() {
+  void ttlCountsDownWithoutWrites() {
     cluster.call(1, "SET", "key", "x", "EX", "100");
     for (int node = 1; node <= NODES; node++) {
       int asked = node;

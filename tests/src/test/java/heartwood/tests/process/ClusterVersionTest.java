@@ -26,7 +26,7 @@ class ClusterVersionTest {
   }
 
   @Test
-  void theVersionRisesWhenTheLastNodeGoesAlongAndStays() throws IOException {
+  void versionRisesOnceAllNodesSupportItAndNeverFalls() throws IOException {
     cluster.awaitLeader();
     for (int node = 1; node <= 3; node++) {
       assertThat(cluster.info(node, "raft")).containsEntry("raft_cluster_version", "0");

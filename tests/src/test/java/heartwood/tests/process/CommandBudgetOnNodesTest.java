@@ -24,7 +24,7 @@ class CommandBudgetOnNodesTest {
       ClusterRig.start(3, SteadyFlags.with("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"));
 
   @Test
-  void theSmallestHeapSetsTheBudgetAndANodeNamesTheHeapThatAnOlderEntryNeeds() throws IOException {
+  void smallestHeapSetsTheBudgetAndTooSmallAHeapIsReported() throws IOException {
     rig.awaitVersion();
     int leader = rig.awaitLeader();
     int small = rig.follower();

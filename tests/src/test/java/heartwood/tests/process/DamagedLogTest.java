@@ -23,7 +23,7 @@ class DamagedLogTest {
   @RegisterExtension final RunningCluster cluster = new RunningCluster(NODES);
 
   @Test
-  void aNodeWhoseLogIsDamagedFetchesTheEntriesAndComesToTheSameState() throws IOException {
+  void nodeRepairsItsDamagedLogAndReachesTheSameState() throws IOException {
     ClusterRig rig = cluster.rig();
     int victim = rig.follower();
     try (RawConnection client = rig.connectProxy(victim)) {

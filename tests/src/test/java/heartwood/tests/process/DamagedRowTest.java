@@ -41,7 +41,7 @@ class DamagedRowTest {
 
   /** The round of a majority, and then the row: a follower's read index asks for it as well. */
   @Test
-  void aRowThatALinearizableReadMeetsIsNotServedEither() throws IOException {
+  void linearizableReadDoesNotReturnADamagedRow() throws IOException {
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--follower-reads", "read-index"))) {
       int victim = damageARowOfAFollower(rig);
 
@@ -56,7 +56,7 @@ class DamagedRowTest {
   }
 
   @Test
-  void aRowThatNobodyAsksForIsFoundByTheScrub() throws IOException {
+  void scrubFindsADamagedRowThatIsNeverRead() throws IOException {
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--scrub-interval", "1"))) {
       Await.until(
           "a pass is whole",

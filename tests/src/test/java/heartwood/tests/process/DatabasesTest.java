@@ -25,7 +25,7 @@ class DatabasesTest {
   }
 
   @Test
-  void aClientStaysInItsDatabaseWhicheverNodeItHasAsked() throws IOException {
+  void clientKeepsItsSelectedDatabaseOnEveryNode() throws IOException {
     int leader = cluster.awaitLeader();
     for (int node = 1; node <= NODES; node++) {
       String key = "key" + node;

@@ -20,7 +20,7 @@ class DivergenceTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
-  void aNodeWhoseStateDiffersEndsAndDoesNotComeBackWithIt() throws IOException {
+  void divergedNodeStopsAndDoesNotRestartWithThatState() throws IOException {
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       set(rig, "before");
       int victim = rig.follower();

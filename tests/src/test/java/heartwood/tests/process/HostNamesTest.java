@@ -21,7 +21,8 @@ class HostNamesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
-  void aClusterFollowsAMovedMemberAndOutlastsItsResolver(@TempDir Path directory) throws Exception {
+  void clusterFollowsAnAddressChangeAndSurvivesAResolverFailure(@TempDir Path directory)
+      throws Exception {
     HostsFile hosts = new HostsFile(directory.resolve("hosts"));
     hosts.write("127.0.0.1 n1.test n2.test n3.test");
     try (ClusterRig rig =

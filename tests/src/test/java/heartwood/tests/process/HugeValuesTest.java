@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -45,7 +46,7 @@ class HugeValuesTest {
   }
 
   @Test
-  void hugeValuesAreReadAsTheyWere() throws IOException {
+  void oldVersionsOfHugeValuesAreReadable() throws IOException {
     TreeMap<Long, String> written = new TreeMap<>();
     try (RawConnection connection = connectLeader()) {
       for (int i = 0; i < HUGE_VERSIONS; i++) {
@@ -57,7 +58,7 @@ class HugeValuesTest {
       long deleted = Replied.lastRevision(connection);
 
       for (long revision : written.keySet()) {
-        String value = written.get(revision);
+        String value = Objects.requireNonNull(written.get(revision));
         assertThat(Replied.text(connection.call("AT", "@" + revision, "GET", "huge")))
             .hasSize(value.length())
             .isEqualTo(value);
@@ -80,7 +81,7 @@ class HugeValuesTest {
   }
 
   @Test
-  void hugeNamesHaveAPast() throws IOException {
+  void hugeKeyNamesHaveHistory() throws IOException {
     String key = "{k}" + "k".repeat(NAME_BYTES);
     String other = key + "2"; // Differs where no index of a fixed length looks.
     String field = "f".repeat(NAME_BYTES);

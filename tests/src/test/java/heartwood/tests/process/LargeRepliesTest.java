@@ -88,7 +88,7 @@ class LargeRepliesTest {
   }
 
   @Test
-  void whoStopsReadingForAWhileHoldsUpNobodyAndMissesNothing() throws IOException {
+  void pausedReaderDelaysNoOtherClientAndMissesNoReplies() throws IOException {
     writeValues();
     List<RawConnection> slow = new ArrayList<>();
     int gets = GETS / 6;
@@ -111,7 +111,7 @@ class LargeRepliesTest {
 
   /** A read must not see what its own client wrote after it, however late it runs. */
   @Test
-  void largeReadsBetweenWritesSeeWhatWasWrittenBefore() throws IOException {
+  void largeReadsSeeEarlierWritesOfTheirPipeline() throws IOException {
     try (RawConnection connection = toLeader()) {
       int rounds = 60;
       for (int i = 0; i < rounds; i++) {

@@ -20,7 +20,7 @@ class LostStateTest {
   private static final int KEYS = 200;
 
   @Test
-  void aNodeWhoseStateIsGoneOrUnreadableGetsAnotherOfItsLeader() throws IOException {
+  void nodeWithMissingOrUnreadableStateGetsASnapshot() throws IOException {
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       int removed = rig.follower();
       write(rig, "first");

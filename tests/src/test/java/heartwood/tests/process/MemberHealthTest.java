@@ -21,7 +21,7 @@ class MemberHealthTest {
   @RegisterExtension static final RunningCluster cluster = new RunningCluster(NODES);
 
   @Test
-  void allMembersAreOnlineWhereAllRun() {
+  void allRunningMembersAreOnline() {
     ClusterRig rig = cluster.rig();
     for (int asked = 1; asked <= NODES; asked++) {
       for (int member = 1; member <= NODES; member++) {
@@ -31,7 +31,7 @@ class MemberHealthTest {
   }
 
   @Test
-  void clientsAreNotSentToADeadFollowerByAnyNodeUntilItIsBack() {
+  void noNodeAdvertisesADeadFollowerUntilItReturns() {
     ClusterRig rig = cluster.rig();
     int leader = rig.awaitLeader();
     int dead = rig.follower();

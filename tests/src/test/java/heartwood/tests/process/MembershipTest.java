@@ -71,7 +71,7 @@ class MembershipTest {
 
   /** One of three is dead: the other two are all that there is. */
   @Test
-  void noMemberIsTakenOutThatTheMajorityNeeds() throws IOException {
+  void removalThatWouldLoseTheQuorumIsRefused() throws IOException {
     ClusterRig rig = cluster.rig();
     int leader = rig.awaitLeader();
     int lost = leader % 3 + 1;

@@ -26,7 +26,7 @@ class MixedTrafficTest {
   private static final int COMMANDS = 1000;
 
   @Test
-  void everyIncrementCountsOnceBesideReadersOfTheSameLoop() {
+  void everyIncrementCountsOnceWithConcurrentReaders() {
     try (LocalCluster cluster = LocalCluster.of(1, "--io-threads", "1")) {
       int port = cluster.address(1).redirectPort();
       ExecutorService threads = Executors.newCachedThreadPool();

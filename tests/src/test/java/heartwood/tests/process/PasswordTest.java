@@ -26,7 +26,7 @@ class PasswordTest {
   }
 
   @Test
-  void aPasswordHoldsOnAllNodesWhenItsChangeIsAnswered() throws IOException {
+  void passwordAppliesOnAllNodesOnceItsChangeIsAcknowledged() throws IOException {
     try (RawConnection operator = cluster.connect(1)) {
       awaitConfirmation(operator);
     }
@@ -41,7 +41,7 @@ class PasswordTest {
   }
 
   @Test
-  void whoIsAwayIsNamedAndTakesThePasswordOverWhenItIsBack() throws IOException {
+  void offlineNodeIsReportedAndGetsThePasswordWhenItReturns() throws IOException {
     cluster.stop(3);
     try (RawConnection operator = cluster.connect(1)) {
       String error = RawConnection.errorOf(operator.call("CONFIG", "SET", "requirepass", "secret"));

@@ -55,7 +55,7 @@ class PipelineTest {
 
   /** redisraft#25 to #27: replies went to another client of the proxy's one link to the leader. */
   @Test
-  void clientsThatShareAProxyHearOnlyTheirOwn() throws InterruptedException {
+  void clientsThatShareAProxyGetOnlyTheirOwnReplies() throws InterruptedException {
     ClusterRig rig = cluster.rig();
     rig.awaitLeader();
     int proxy = rig.address(rig.follower()).proxyPort();
@@ -78,7 +78,7 @@ class PipelineTest {
   }
 
   @Test
-  void plannedChangesOfTheLeaderCostNoErrors() throws InterruptedException, IOException {
+  void leadershipTransfersCauseNoErrors() throws InterruptedException, IOException {
     ClusterRig rig = cluster.rig();
     int leader = rig.awaitLeader();
     List<PipelineClient> proxied = new ArrayList<>();

@@ -40,7 +40,7 @@ class ProxyTest {
   }
 
   @Test
-  void theFirstClientsOfAClusterThatStartsAgainWaitForItsLeader() throws IOException {
+  void clientsOfARestartedClusterWaitForItsLeader() throws IOException {
     ClusterRig rig = cluster.rig();
     rig.awaitLeader();
     List<String> errors = new ArrayList<>();

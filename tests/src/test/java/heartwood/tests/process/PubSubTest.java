@@ -164,7 +164,7 @@ class PubSubTest {
   }
 
   @Test
-  void keyEventsReachAllNodesAndARestartRepeatsNone() throws IOException {
+  void keyspaceNotificationsReachAllNodesAndAreNotRepeatedAfterARestart() throws IOException {
     awaitAllTelling();
     int follower = cluster.rig().follower();
     List<RawConnection> clients = new ArrayList<>();
@@ -263,7 +263,7 @@ class PubSubTest {
   }
 
   @Test
-  void subscribersGoOnWhenTheLeaderIsKilled() throws Exception {
+  void subscriptionsSurviveALeaderKill() throws Exception {
     int leader = cluster.rig().awaitLeader();
     List<Integer> others =
         IntStream.rangeClosed(1, NODES).filter(n -> n != leader).boxed().toList();

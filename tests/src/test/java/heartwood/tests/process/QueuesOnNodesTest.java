@@ -85,7 +85,7 @@ class QueuesOnNodesTest {
   }
 
   @Test
-  void waitsAtAFollowerOutlastAHandOverAndAKill() throws Exception {
+  void blockedClientsOnAFollowerSurviveATransferAndAKill() throws Exception {
     ClusterRig rig = cluster.rig();
     rig.awaitVersion();
     int first = rig.awaitLeader();

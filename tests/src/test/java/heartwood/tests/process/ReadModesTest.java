@@ -17,7 +17,7 @@ class ReadModesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   @Test
-  void followersAnswerWhatWasJustWrittenAndTheLeaderByItsLease() {
+  void followerReadsAndLeaseReadsSeeTheLatestWrite() {
     try (LocalCluster cluster =
         LocalCluster.of(3, "--follower-reads", "read-index", "--read-mode", "lease")) {
       int leader = cluster.awaitLeader();
@@ -36,7 +36,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aFollowersReadTellsThatAKeyHasExpiredAsSoonAsTheLeaderWould() {
+  void followerReadReportsAnExpiryAsSoonAsTheLeaderWould() {
     try (LocalCluster cluster = LocalCluster.of(3, "--follower-reads", "read-index")) {
       int leader = cluster.awaitLeader();
       int follower = leader % 3 + 1;
@@ -57,7 +57,7 @@ class ReadModesTest {
   }
 
   @Test
-  void aFollowerWithoutALeaderRefusesToAnswerWhatMayBeTooOld() throws IOException {
+  void followerWithoutALeaderRefusesPossiblyStaleReads() throws IOException {
     try (LocalCluster cluster = LocalCluster.of(3, "--read-staleness-max", "200")) {
       int leader = cluster.awaitLeader();
       int follower = leader % 3 + 1;

@@ -15,7 +15,7 @@ class RestartTest {
   private static final int NODES = 3;
 
   @Test
-  void aNodeThatStopsLeavesNoConnectionBehindThatItsPeersWouldTrust() {
+  void stoppedNodeClosesAllPeerConnections() {
     try (LocalCluster cluster = LocalCluster.of(NODES)) {
       cluster.call(1, "SET", "key", "value");
 

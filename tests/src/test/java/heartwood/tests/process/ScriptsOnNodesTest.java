@@ -48,7 +48,8 @@ class ScriptsOnNodesTest {
           local function f() return 1 + f() end return f()      | ERR user_script:1: stack overflow
           return (('a'):rep(500)):find(('.-'):rep(20) .. 'b')   | ERR script used up its budget of
           """)
-  void aScriptThatGoesTooFarEndsAlikeOnAllNodes(String script, String error) throws IOException {
+  void scriptOverItsLimitsFailsIdenticallyOnAllNodes(String script, String error)
+      throws IOException {
     int port = rig.address(rig.follower()).proxyPort();
     try (RawConnection connection = RawConnection.open(port, BUDGET_USED)) {
       String writing = "redis.call('INCR', 'runs') " + script;
@@ -167,7 +168,7 @@ class ScriptsOnNodesTest {
   }
 
   @Test
-  void thePastShowsWhatAScriptDidToEachKey() throws IOException {
+  void historyShowsAScriptsWritesToEachKey() throws IOException {
     try (RawConnection connection = rig.connectProxy(rig.follower())) {
       connection.call("SET", "s", "old");
       connection.call("SET", "gone", "old");

@@ -46,7 +46,7 @@ class SnapshotTest {
   private final Ledger ledger = new Ledger(WRITERS);
 
   @Test
-  void aFollowerThatWasAwayForLongerThanTheLogIsKeptComesBack() throws IOException {
+  void followerBehindTheCompactedLogCatchesUpBySnapshot() throws IOException {
     ClusterRig rig = cluster.rig();
     try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, 1)) {
       comeBackAfter(crew, rig::kill);
@@ -67,7 +67,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aFollowerThatIsKilledWhileItPullsASnapshotGoesOnWithIt() throws IOException {
+  void followerKilledDuringASnapshotTransferResumesIt() throws IOException {
     ClusterRig rig = cluster.rig();
     int follower = rig.follower();
     rig.kill(follower);
@@ -90,7 +90,7 @@ class SnapshotTest {
   }
 
   @Test
-  void aSnapshotOutlivesTheDeathOfTheLeaderThatSendsIt() throws IOException {
+  void snapshotTransferSurvivesTheDeathOfTheLeader() throws IOException {
     ClusterRig rig = cluster.rig();
     int follower = rig.follower();
     rig.kill(follower);

@@ -24,7 +24,7 @@ class StatisticsTest {
   }
 
   @Test
-  void readsCountWhatTheyFindAndWhatTheyMiss() throws IOException {
+  void readsCountKeyspaceHitsAndMisses() throws IOException {
     try (RawConnection connection = cluster.connect(1)) {
       connection.call("SET", "here", "x");
       connection.call("CONFIG", "RESETSTAT");
@@ -40,7 +40,7 @@ class StatisticsTest {
   }
 
   @Test
-  void keysAreCountedAtOnceAndTheirTimeToLiveSoon() throws IOException {
+  void keyCountIsImmediateAndAverageTtlFollows() throws IOException {
     try (RawConnection connection = cluster.connect(1)) {
       for (int i = 0; i < 20; i++) {
         connection.call("SET", "first", "x", "EX", "1000");
@@ -62,7 +62,7 @@ class StatisticsTest {
   }
 
   @Test
-  void keysThatExpireAreCountedAndKeysThatAreDeletedAreNot() throws IOException {
+  void expiredKeysCounterExcludesDeletedKeys() throws IOException {
     try (RawConnection connection = cluster.connect(1)) {
       connection.call("SET", "first", "x", "PX", "50");
       connection.call("SET", "second", "x", "PX", "50");
@@ -79,7 +79,7 @@ class StatisticsTest {
   }
 
   @Test
-  void aCommandThatAnswersAnErrorHasFailedAndOneThatDidNotRunWasRejected() throws IOException {
+  void failedAndRejectedCallsAreCountedSeparately() throws IOException {
     try (RawConnection connection = cluster.connect(1)) {
       connection.call("SET", "string", "x");
       connection.call("CONFIG", "RESETSTAT");
@@ -102,7 +102,7 @@ class StatisticsTest {
   }
 
   @Test
-  void errorWordsOfScriptsAreCleanedAndLimitedAsInRedis() throws IOException {
+  void scriptErrorPrefixesAreSanitizedAndLimitedAsInRedis() throws IOException {
     cluster.awaitVersion();
     try (RawConnection connection = cluster.connect(1)) {
       connection.call("CONFIG", "RESETSTAT");

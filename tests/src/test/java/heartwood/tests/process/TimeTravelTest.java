@@ -52,7 +52,7 @@ class TimeTravelTest {
   }
 
   @Test
-  void everyPortOfEveryNodeTellsHowItWas() throws IOException {
+  void everyPortOfEveryNodeServesHistoricalReads() throws IOException {
     long revision;
     long millis;
     try (RawConnection leader = connectLeader()) {
@@ -80,7 +80,7 @@ class TimeTravelTest {
   }
 
   @Test
-  void aTimeAgoIsCountedByTheClock() throws IOException {
+  void relativeTimeIsMeasuredByTheClock() throws IOException {
     try (RawConnection leader = connectLeader();
         RawConnection follower = rig.connect(rig.follower())) {
       leader.call("SET", "ago", "old");
@@ -101,7 +101,7 @@ class TimeTravelTest {
   }
 
   @Test
-  void afterALeaderIsLostThePastIsToldByThoseWhoAreLeft() throws IOException {
+  void remainingNodesServeHistoryAfterTheLeaderIsLost() throws IOException {
     String[] flags = SteadyFlags.with("--leader-wait-ms", "100");
     try (ClusterRig cluster = ClusterRig.start(3, flags)) {
       int leader = cluster.awaitLeader();
@@ -140,7 +140,7 @@ class TimeTravelTest {
   }
 
   @Test
-  void theFutureIsAwaitedForAMomentAndThenRefused() throws IOException {
+  void nearFutureIsAwaitedAndFarFutureIsRefused() throws IOException {
     try (RawConnection leader = connectLeader()) {
       leader.call("SET", "k", "1");
       long revision = number(now(leader), 0);
@@ -157,7 +157,7 @@ class TimeTravelTest {
   }
 
   @Test
-  void aFrozenConnectionOfAFollowerStaysWhereItIs() throws IOException {
+  void frozenConnectionOnAFollowerKeepsItsMoment() throws IOException {
     try (RawConnection leader = connectLeader()) {
       leader.call("SET", "frozen", "old");
       for (RawConnection each :
@@ -179,7 +179,7 @@ class TimeTravelTest {
   }
 
   @Test
-  void pipelinedReadsOfThePastKeepTheirPlaces() throws IOException {
+  void pipelinedHistoricalReadsKeepTheirOrder() throws IOException {
     for (RawConnection each : List.of(connectLeader(), rig.connectProxy(rig.follower()))) {
       try (each) {
         each.call("SET", "place", "0");

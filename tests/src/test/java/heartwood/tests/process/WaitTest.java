@@ -43,7 +43,7 @@ class WaitTest {
   }
 
   @Test
-  void waitEndsWithTheTimeoutAndTellsHowFarItCame() throws IOException {
+  void waitTimesOutAndReturnsTheAcknowledgementCount() throws IOException {
     int leader = cluster.awaitLeader();
     cluster.stop(leader % NODES + 1);
     try (RawConnection connection = cluster.connect(leader)) {
@@ -60,7 +60,7 @@ class WaitTest {
   }
 
   @Test
-  void waitHoldsBackItsOwnConnectionUntilAFollowerIsThere() throws IOException {
+  void waitBlocksItsConnectionUntilAFollowerAcknowledges() throws IOException {
     int leader = cluster.awaitLeader();
     int stopped = leader % NODES + 1;
     int other = stopped % NODES + 1;
@@ -98,7 +98,7 @@ class WaitTest {
   }
 
   @Test
-  void whoLeavesWaitsNoMore() throws IOException {
+  void disconnectCancelsAWait() throws IOException {
     int leader = cluster.awaitLeader();
     try (RawConnection near = cluster.connect(leader);
         RawConnection far = cluster.connect(leader % NODES + 1)) {

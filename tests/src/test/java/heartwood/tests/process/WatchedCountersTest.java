@@ -42,7 +42,7 @@ class WatchedCountersTest {
   private final List<Told> counters = new ArrayList<>();
 
   @Test
-  void eachCounterIsExactUpToWhatIsUncertain() throws Exception {
+  void countersAreExactApartFromUncertainIncrements() throws Exception {
     ClusterRig rig = cluster.rig();
     rig.awaitVersion();
     List<Thread> clients = new ArrayList<>();

@@ -41,14 +41,14 @@ class SimulateCommandTest {
   }
 
   @Test
-  void mistakesAreUsage() {
+  void invalidArgumentsAreUsageErrors() {
     assertThat(execute("--for", "soon")).isEqualTo(ExitCode.USAGE);
     assertThat(execute("--threads", "0")).isEqualTo(ExitCode.USAGE);
     assertThat(complaints.toString()).contains("--threads: 0 (expected: 1 or more)");
   }
 
   @Test
-  void seedsTakeTheSameCourseInOneThreadAndInSeveral() throws InterruptedException {
+  void threadCountDoesNotChangeTheResultOfASeed() throws InterruptedException {
     SeedRuns alone = runs(12, null);
     SeedRuns together = runs(12, null);
 
@@ -61,7 +61,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void noSeedIsBegunWhenTheTimeIsOver() throws InterruptedException {
+  void noSeedStartsAfterTheTimeLimit() throws InterruptedException {
     SeedRuns runs = runs(Long.MAX_VALUE, Duration.ZERO);
 
     runs.run(1);
@@ -70,7 +70,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void ofSeedsThatFailTheLowestIsTold() {
+  void lowestFailingSeedIsReported() {
     LongFunction<Simulation> failing =
         seed -> {
           if (seed < 5) {

@@ -25,12 +25,12 @@ class SimulationTest {
   }
 
   @Test
-  void nothingThatMustHoldOfConsensusIsBrokenUnderFaults() {
+  void consensusInvariantsHoldUnderFaults() {
     assertCovers(run(SimulationMode.CORE, CORE_SEEDS), Coverage.RARE);
   }
 
   @Test
-  void nothingThatMustHoldOfWholeNodesIsBrokenUnderFaults() {
+  void nodeInvariantsHoldUnderFaults() {
     assertCovers(run(SimulationMode.NODE, NODE_SEEDS), Coverage.RARE_OF_NODES);
   }
 
@@ -50,7 +50,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void theSameSeedTakesTheSameCourse(SimulationMode mode) {
+  void sameSeedProducesTheSameTrace(SimulationMode mode) {
     for (long seed = 1; seed <= 4; seed++) {
       Simulation.Result once = new Simulation(seed, mode).run(STEPS);
       Simulation.Result again = new Simulation(seed, mode).run(STEPS);
@@ -61,7 +61,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void differentSeedsTakeDifferentCourses(SimulationMode mode) {
+  void differentSeedsProduceDifferentTraces(SimulationMode mode) {
     assertThat(new Simulation(1, mode).run(STEPS).traceHash())
         .isNotEqualTo(new Simulation(2, mode).run(STEPS).traceHash());
   }

@@ -12,7 +12,7 @@ class KeyChoiceTest {
   private static final int DRAWS = 200_000;
 
   @Test
-  void aFewKeysGetMostRequestsAsZipfSays() {
+  void zipfDistributionConcentratesRequestsOnFewKeys() {
     long[] counts = counts(KeyChoice.zipf(KEYS));
 
     double sum = 0;
@@ -24,7 +24,7 @@ class KeyChoiceTest {
   }
 
   @Test
-  void allKeysGetTheSameOtherwise() {
+  void uniformDistributionSpreadsRequestsEvenly() {
     long[] counts = counts(KeyChoice.uniform(KEYS));
 
     assertThat(counts[0]).isGreaterThan(DRAWS / KEYS / 2);

@@ -20,7 +20,7 @@ class LoadClientTest {
   private final RandomRequestParts draw = new RandomRequestParts(1, random -> 7, 3);
 
   @Test
-  void theNextRequestsFollowWhenAllRepliesAreThere() {
+  void closedLoopSendsTheNextBatchAfterAllReplies() {
     tally.measure(now - HOUR, now + HOUR);
     EmbeddedChannel channel = new EmbeddedChannel(client("", 2, 0, now));
     String two = "*2\r\n$3\r\nGET\r\n$22\r\nbench:key:000000000007\r\n".repeat(2);
@@ -59,7 +59,7 @@ class LoadClientTest {
   }
 
   @Test
-  void anErrorIsNoResult() {
+  void errorReplyIsNotCountedAsAResult() {
     tally.measure(now - HOUR, now + HOUR);
     EmbeddedChannel channel = new EmbeddedChannel(client("secret", 1, 0, now));
     assertThat(sent(channel)).isEqualTo("*2\r\n$4\r\nAUTH\r\n$6\r\nsecret\r\n");

@@ -21,7 +21,7 @@ class CommandWordsTest {
   }
 
   @Test
-  void anOpenQuoteIsNoCommand() {
+  void unbalancedQuoteIsRefused() {
     assertThat(CommandWords.split("get \"a")).isNull();
     assertThat(CommandWords.split("get \"a\"b")).isNull();
   }

@@ -62,7 +62,7 @@ class DocHintsTest {
   }
 
   @Test
-  void anArgumentThatRepeatsStays() {
+  void repeatableArgumentStaysInTheHint() {
     assertThat(hints.after("del a b ")).isEqualTo("key [key ...]");
   }
 

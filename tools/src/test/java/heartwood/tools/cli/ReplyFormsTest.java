@@ -83,14 +83,14 @@ class ReplyFormsTest {
   }
 
   @Test
-  void numbersOfElementsAreAsWideAsTheLast() {
+  void elementNumbersArePaddedToEqualWidth() {
     String ten = "*10|" + ":0|".repeat(10);
 
     assertThat(pretty(ten)).startsWith(" 1) (integer) 0\n 2) ").endsWith("\n10) (integer) 0\n");
   }
 
   @Test
-  void aMapShowsPairsAndASetItsMark() {
+  void mapsAndSetsUseTheirOwnMarkers() {
     String map = "%3|$1|a|:1|$1|b|*2|:2|:3|$1|c|%1|$1|d|:4|";
 
     assertThat(pretty(map))

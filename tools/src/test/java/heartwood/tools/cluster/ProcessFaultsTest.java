@@ -75,7 +75,7 @@ class ProcessFaultsTest {
   }
 
   @Test
-  void aNodeCutsItselfOffAndComesBack() throws Exception {
+  void nodePartitionsItselfAndReconnects() throws Exception {
     cause(leader, "fault=cut");
     await(() -> !role(leader).equals("leader"));
     assertThat(status(leader).at("/faults/isCut").asBoolean()).isTrue();
@@ -86,7 +86,7 @@ class ProcessFaultsTest {
 
   /** By less than the interval of heartbeats: longer round trips seem shorter than they are. */
   @Test
-  void aNodeSendsLate() throws Exception {
+  void nodeDelaysItsMessages() throws Exception {
     cause(follower, "fault=delay&millis=40");
 
     String roundTrip = "/members/" + (follower - 1) + "/roundTripMillis";
@@ -96,7 +96,7 @@ class ProcessFaultsTest {
   }
 
   @Test
-  void aFollowerAsksForVotesAtOnce() throws Exception {
+  void followerStartsAnElectionOnRequest() throws Exception {
     cause(follower, "fault=elect");
 
     await(() -> role(follower).equals("leader"));

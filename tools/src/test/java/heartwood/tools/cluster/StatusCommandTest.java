@@ -56,7 +56,7 @@ class StatusCommandTest {
 
   /** Without a password INFO tells nothing, so what is known comes from the admin port. */
   @Test
-  void theAdminPortTellsMoreThanInfo() throws Exception {
+  void adminPortReportsMoreThanInfo() throws Exception {
     String adminPort = String.valueOf(FreeBasePort.find(1) + 1);
     try (ServerNode node = node("--requirepass", "secret", "--admin-port", adminPort)) {
       ClientOptions stranger = ClientOptions.of("127.0.0.1", node.port());

@@ -89,7 +89,7 @@ class VerifyCommandTest {
   }
 
   @Test
-  void aDamagedRowAndTheMarkOfANodeAreFound() throws Exception {
+  void damagedRowAndDamageMarkAreFound() throws Exception {
     runNode();
     LmdbOptions options = LmdbOptions.forState();
     try (StateDirectory state = StateDirectory.open(directory.resolve("state"), options);

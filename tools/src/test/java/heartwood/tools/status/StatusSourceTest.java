@@ -64,7 +64,7 @@ class StatusSourceTest {
   }
 
   @Test
-  void membersThatAReportNamesAreAskedAsWell() throws IOException {
+  void membersNamedInAReportAreQueriedToo() throws IOException {
     HttpServer first = server();
     HttpServer second = server();
     int[] ports = {first.getAddress().getPort(), second.getAddress().getPort()};
@@ -79,7 +79,7 @@ class StatusSourceTest {
   }
 
   @Test
-  void whoGivesNoReportIsShownWithTheReason() throws IOException {
+  void unreachableMemberIsShownWithTheReason() throws IOException {
     HttpServer locked = server();
     answer(locked, 200, report("n1"));
     HttpServer other = server();
@@ -91,7 +91,7 @@ class StatusSourceTest {
 
   /** A socket that is bound and does not listen keeps its port from others. */
   @Test
-  void whereNothingListensItSaysSo() throws IOException {
+  void refusedConnectionIsReported() throws IOException {
     try (Socket quiet = new Socket()) {
       quiet.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 

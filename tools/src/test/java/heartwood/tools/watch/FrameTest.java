@@ -115,7 +115,7 @@ class FrameTest {
   }
 
   @Test
-  void withoutAnAnswerItSaysSo() {
+  void frameReportsWhenNoNodeAnswers() {
     ClusterReports sight =
         new ClusterReports(
             NOW, List.of(new NodeSight("127.0.0.1:7301", "127.0.0.1:7301", null, "no answer")));

@@ -16,7 +16,7 @@ class BusiestKeysTest {
   }
 
   @Test
-  void busyKeysStandOutAmongManyThatWriteOnce() {
+  void hotKeysAreFoundAmongManyColdOnes() {
     server.keyspace.writer().countIn(keys);
     String value = "v".repeat(1000);
     call("SELECT 3");
@@ -32,7 +32,7 @@ class BusiestKeysTest {
   }
 
   @Test
-  void tenKeysAreNamedAndNoNameBreaksALine() {
+  void topTenKeysAreListedWithoutLineBreaks() {
     server.keyspace.writer().countIn(keys);
     for (int i = 0; i < 12; i++) {
       server.call(RandomCommands.bytes(new String[] {"SET", "a:,=\n" + i, "v".repeat(200_000)}));

@@ -93,7 +93,7 @@ class CollectionCostTest {
     "ZREMRANGEBYRANK z 0 -11, 10",
     "ZREMRANGEBYLEX z - +, 0"
   })
-  void removingMostOfASortedSetCostsWhatRemains(String command, int kept) {
+  void removingMostOfASortedSetCostsOnlyTheRemainder(String command, int kept) {
     addSortedSet();
 
     Cost cost = costOf(command);
@@ -120,7 +120,8 @@ class CollectionCostTest {
     "RPUSH k, an-element-that-is-not-short, LREM k -2990 an-element-that-is-not-short, LLEN k",
     "RPUSH k, an-element-that-is-not-short, LPOP k 2990, LLEN k"
   })
-  void takingMostElementsWritesWhatRemains(String add, String element, String take, String size) {
+  void poppingMostElementsWritesOnlyTheRemainder(
+      String add, String element, String take, String size) {
     call(add + words(SIZE, i -> element.replace("#", "" + i)));
     call("PEXPIRE k 5000");
 
@@ -141,7 +142,7 @@ class CollectionCostTest {
 
   @ParameterizedTest
   @CsvSource({"MAXLEN ~ 10 LIMIT 0, 100", "MINID ~ 2950, 100", "MAXLEN ~ 0, 0"})
-  void approximateTrimmingOfMostEntriesWritesWhatRemains(String options, int kept) {
+  void approximateTrimOfMostEntriesWritesOnlyTheRemainder(String options, int kept) {
     IntStream.rangeClosed(1, SIZE).forEach(i -> call("XADD s " + i + " f v"));
 
     assertThat(costOf("XTRIM s " + options).writes).isLessThan(kept + 10);
@@ -182,7 +183,7 @@ class CollectionCostTest {
     "XGROUP DELCONSUMER s g ann, 10",
     "XINFO STREAM s FULL, 3000-0"
   })
-  void aConsumersPendingEntriesAreFoundWithoutThoseOfOthers(String command, String replyPart) {
+  void pendingEntriesOfOneConsumerAreFoundWithoutScanningOthers(String command, String replyPart) {
     deliverAroundABusyConsumer();
 
     Cost cost = costOf(command);

@@ -72,7 +72,7 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   @Test
-  void whatAnInnerCommandHasCollectedIsFreeWhenItEnds() {
+  void innerCommandMemoryIsReleasedWhenItEnds() {
     run("SET k " + TEN_KB);
 
     assertThat(exec(Collections.nCopies(500, "LCS k none LEN"))).startsWith("[0, 0");
@@ -145,7 +145,7 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   @Test
-  void aLimitOfLcsThatRedisDoesNotHaveDiscardsTheTransaction() {
+  void exceedingTheLcsLimitDiscardsTheTransaction() {
     run("SET k " + TEN_KB);
 
     assertThat(exec(List.of("LCS k k LEN", "DEL k"))).startsWith("-ERR Insufficient memory");
@@ -153,7 +153,7 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   @Test
-  void longNamesOfWrittenKeysAreNotAllKept() {
+  void memoryForLongWrittenKeyNamesIsBounded() {
     WrittenKeys written = new WrittenKeys();
     server.keyspace.changes().recordIn(written);
     written.beginWatch();
@@ -166,7 +166,7 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   @Test
-  void theLargeWritesOfOneEntryShareItsMemoryAndSmallOnesStillSucceed() {
+  void largeWritesOfOneEntryShareABudgetAndSmallWritesStillSucceed() {
     run("SET big " + "x".repeat(900_000));
     server.endEntry();
     List<String> replies = new ArrayList<>();

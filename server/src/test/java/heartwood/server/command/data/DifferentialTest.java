@@ -22,32 +22,32 @@ class DifferentialTest {
   private final RandomCommands random = new RandomCommands(SEED);
 
   @Test
-  void everyReplyIsThatOfARealRedis() {
+  void randomCommandsReplyAsInRedis() {
     compare(COMMANDS, random::timeless);
   }
 
   @Test
-  void everyReplyAboutListsIsThatOfARealRedis() {
+  void listCommandsReplyAsInRedis() {
     compare(COMMANDS / 2, new RandomLists(SEED)::next);
   }
 
   @Test
-  void setsReplyAsThoseOfARealRedis() {
+  void setCommandsReplyAsInRedis() {
     compare(COMMANDS / 2, amongOthers(new RandomSetCommands(random)::next));
   }
 
   @Test
-  void sortedSetsReplyAsThoseOfARealRedis() {
+  void sortedSetCommandsReplyAsInRedis() {
     compare(COMMANDS / 2, amongOthers(new RandomSortedSetCommands(random)::next));
   }
 
   @Test
-  void sortRepliesAsThatOfARealRedis() {
+  void sortRepliesAsInRedis() {
     compare(COMMANDS / 2, new RandomSorts(SEED)::next);
   }
 
   @Test
-  void placesAreFoundAsInARealRedis() {
+  void geoCommandsReplyAsInRedis() {
     compare(COMMANDS / 2, new RandomGeoCommands(SEED)::next);
   }
 
@@ -57,7 +57,7 @@ class DifferentialTest {
   }
 
   @Test
-  void streamsReplyAsThoseOfARealRedis() {
+  void streamCommandsReplyAsInRedis() {
     compare(COMMANDS * 2 / 3, amongOthers(new RandomStreamCommands(random)::next));
   }
 

@@ -33,7 +33,9 @@ class FieldExpiryTest {
   // What is stored.
 
   @Test
-  void rowsStayAsTheyAre() { // a format on disk: this test may grow, its lines may not change
+  void
+      storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
+                                     // change
     call("HSET h f v g w");
     call("HPEXPIREAT h 1700000000999 FIELDS 1 f");
     call("HSET all f v");
@@ -75,7 +77,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aHashOfWhichNoFieldIsDueIsCountedFromItsDirectoryRow() {
+  void hashWithoutExpiredFieldsIsCountedFromItsMetadata() {
     call("HSET h f v g w");
     call("HPEXPIRE h 100 FIELDS 1 f");
 
@@ -91,7 +93,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void whatKeysCostDoesNotDependOnHowManyFieldsExpire() {
+  void keyCommandCostDoesNotDependOnTheNumberOfExpiringFields() {
     fill("h", 2000);
     call("HPEXPIRE h 1000 FIELDS 2000 " + fields(2000));
     server.sweepRows = 0;
@@ -138,7 +140,7 @@ class FieldExpiryTest {
   // What is due is not there, swept or not.
 
   @Test
-  void randomFieldsAreDrawnFromThoseThatAreThere() {
+  void randomFieldsExcludeExpiredOnes() {
     for (int size : new int[] {20, 3000}) {
       fill("h", size);
       call("HPEXPIRE h 10 FIELDS " + (size - 5) + " " + fields(size - 5));
@@ -153,7 +155,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void randomFieldsOfALargeHashAreNotThoseThatAreDue() {
+  void randomFieldsOfALargeHashExcludeExpiredOnes() {
     fill("h", 3000);
     call("HPEXPIRE h 10 FIELDS 1000 " + fields(1000));
     server.stampMillis += 10;
@@ -165,7 +167,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aWalkOverAHashPassesOverWhatIsDue() {
+  void hashIterationSkipsExpiredFields() {
     fill("h", 100);
     call("HPEXPIRE h 10 FIELDS 90 " + fields(90));
     server.stampMillis += 10;
@@ -182,7 +184,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aSampleThatMeetsOnlyWhatIsDueIsStillAnEstimate() {
+  void sizeIsEstimatedEvenIfAllSampledFieldsAreExpired() {
     for (int last = 1; last < 9; last++) {
       fill("h", 9);
       call("HPEXPIRE h 10 FIELDS 8 " + fields(9).replaceFirst("f" + last + " ?", ""));
@@ -193,7 +195,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void keysWithAnExpiryAreCountedApartFromHashesThatGoWithTheirFields() {
+  void expiringKeysAreCountedSeparatelyFromHashesWithExpiringFields() {
     call("SET s v PX 100");
     call("HSET h f v");
     call("HPEXPIRE h 50 FIELDS 1 f");
@@ -240,7 +242,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aSweepOfOneHashGoesOnWhereItsBudgetEnded() {
+  void hashSweepResumesWhereItsBudgetRanOut() {
     fill("h", 100);
     call("HPEXPIRE h 10 FIELDS 90 " + fields(90));
     server.stampMillis += 10;
@@ -255,7 +257,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void theFirstExpiryIsThatOfAFieldThatStillHasIt() {
+  void earliestExpiryIgnoresRemovedExpiries() {
     call("HSET h a 1 b 2 c 3");
     call("HPEXPIRE h 10 FIELDS 1 a");
     call("HPEXPIRE h 20 FIELDS 1 b");
@@ -271,7 +273,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aDirectoryRowWithoutExpiriesSaysSo() {
+  void metadataMarksAHashWithoutExpiries() {
     for (String command : List.of("HPERSIST h FIELDS 1 a", "HDEL h a", "SWEEP")) {
       call("DEL h");
       call("HSET h a 1 b 2");
@@ -290,7 +292,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aHashOfWhichAllIsDueIsSweptAsOneKey() {
+  void fullyExpiredHashIsSweptAsOneKey() {
     fill("h", 100);
     call("HPEXPIRE h 10 FIELDS 100 " + fields(100));
     server.stampMillis += 10;
@@ -307,7 +309,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void aSweptFieldIsAWriteBelowItsKey() {
+  void sweepingAFieldCountsAsAWriteToItsKey() {
     call("HSET h f v g w");
     call("HPEXPIRE h 10 FIELDS 1 f");
     server.stampMillis += 10;
@@ -319,7 +321,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void whatIsWrittenOverADeadHashLeavesNothingOfIt() {
+  void overwritingAnExpiredHashLeavesNoOldFields() {
     for (String write : List.of("SET h v", "HSET h other v", "HSETNX h f v", "RENAME o h")) {
       call("SET o v");
       call("HSET h f v g w");
@@ -338,7 +340,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void whatIsWrittenOverALivingHashHasNoExpiryOfItsFields() {
+  void overwritingALiveHashDropsItsFieldExpiries() {
     String longValue = "x".repeat(5000);
     for (String write :
         List.of("SET h v", "SET h " + longValue, "COPY o h REPLACE", "RENAME o h")) {
@@ -357,7 +359,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void whoDeletesTheLastFieldThatLivesDeletesTheKey() {
+  void deletingTheLastLiveFieldDeletesTheKey() {
     call("HSET h f v g w");
     call("HPEXPIRE h 10 FIELDS 1 f");
     server.stampMillis += 10;
@@ -404,7 +406,7 @@ class FieldExpiryTest {
   // What an answer depends on.
 
   @Test
-  void aReadTellsTheSoonestFieldExpiryThatItDependedOn() {
+  void readReportsTheEarliestFieldExpiryThatItDependsOn() {
     call("HSET h a 1 b 2 c 3");
     call("HPEXPIRE h 100 FIELDS 1 a");
     call("HPEXPIRE h 200 FIELDS 1 b");
@@ -438,7 +440,7 @@ class FieldExpiryTest {
   }
 
   @Test
-  void onlyRemainingTimesNeedARecentStamp() {
+  void onlyTtlQueriesNeedARecentTimestamp() {
     call("HSET h a 1 b 2");
     call("HPEXPIRE h 100 FIELDS 1 a");
 
@@ -453,7 +455,7 @@ class FieldExpiryTest {
   // The past.
 
   @Test
-  void thePastReadsAsItWas() {
+  void historicalReadsShowFieldsThatHaveExpiredSince() {
     RandomCommands commands = new RandomCommands(5);
     TreeMap<Integer, MapStore> states = new TreeMap<>();
     List<CommandContext> contexts = new ArrayList<>();

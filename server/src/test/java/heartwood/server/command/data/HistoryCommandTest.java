@@ -26,7 +26,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void theLastEventComesFirst() {
+  void newestEventComesFirst() {
     run("SET k a", "SET other x", "APPEND k bc", "DEL k");
 
     assertThat(call("HISTORY k").toString())
@@ -37,7 +37,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void optionsNarrowTurnAndShorten() {
+  void optionsFilterReverseAndLimitEvents() {
     run("SET k 1", "SET k 2", "SET k 3", "SET k 4");
 
     assertThat(history("k COUNT 2")).containsExactly("4 set \"4\"", "3 set \"3\"");
@@ -64,7 +64,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void anExpiryIsPartOfAVersionAndItsSweepAnEvent() {
+  void expiryChangesAndExpirationsAreEvents() {
     run("SET k v PX 10", "PEXPIRE k 100");
     server.stampMillis += 200;
     server.sweepExpired(10);
@@ -85,7 +85,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void longStringsAreShownAsTheyWere() {
+  void longStringsAreShownWithTheirOldValues() {
     String first = "a".repeat(5000);
     run("SET k " + first, "SETRANGE k 4999 bb", "SET k short");
 
@@ -108,7 +108,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void theOtherNameIsToldWhenItIsTooLongForARawKey() {
+  void renameEventReportsALongOtherName() {
     String name = "n".repeat(600);
     run("SET " + name + " 1", "RENAME " + name + " b");
 
@@ -133,7 +133,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void flushingIsAnEventOfEachKeyThatWasThere() {
+  void flushIsAnEventOfEachExistingKey() {
     run("SET k 1", "FLUSHDB", "SET k 2", "DEL k", "SET x 0", "FLUSHALL", "SET k 3");
 
     assertThat(history("k"))
@@ -156,7 +156,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void whatWasThereAtTheHorizonIsTheEarliestEvent() {
+  void valueAtTheHorizonIsTheEarliestEvent() {
     run("SET k 1", "SET gone 1", "SET k 2", "DEL gone", "SET other 0", "SET k 3");
     server.store.raiseHorizon(5);
 
@@ -187,7 +187,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aMemberThatStaysHasOneEventWhileManyOthersComeAndGo() {
+  void unchangedMemberHasOneEventDespiteChurn() {
     run("SADD s stays");
     for (int i = 0; i < 300; i++) {
       run("SADD s passing" + i, "SREM s passing" + i);
@@ -208,7 +208,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void valuesOfAFieldThatNoReplyCanHoldAreRefused() {
+  void fieldHistoryAboveTheReplyLimitIsRefused() {
     String set = "HSET h f " + "x".repeat(70_000);
     for (int i = 0; i < 1000; i++) {
       run(set);
@@ -222,7 +222,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aFieldThatWentWithItsKeysTimeIsToldToBeGoneWhereTheKeyIsMadeAnew() {
+  void fieldOfAnExpiredKeyIsReportedDeletedWhenTheKeyIsRecreated() {
     run("HSET h f 1", "PEXPIRE h 10");
     server.stampMillis += 10;
     run("HSET h g 1");
@@ -231,7 +231,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aFieldsHistoryMarksWhereTheKeyBecameSomethingElse() {
+  void fieldHistoryMarksATypeChangeOfItsKey() {
     run("HSET h f 1", "SET h x", "SET h y", "DEL h", "HSET h f 2", "DEL h", "HSET h g 1");
 
     assertThat(call("HISTORY h FIELD f").toString())
@@ -243,7 +243,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aFieldsHistoryFollowsTheKeyIntoAnotherObject() {
+  void fieldHistoryContinuesWhenItsHashIsReplaced() {
     run("HSET h f 1", "HSET i f 2 g 2", "HSET j g 3", "RENAME i h", "COPY j h REPLACE");
     run("HSET h f 4", "FLUSHDB");
 
@@ -255,7 +255,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aFieldThatWasThereAtTheHorizonIsToldOnce() {
+  void fieldThatExistedAtTheHorizonIsReportedOnce() {
     run("HSET h f 1", "HSET h g 1", "HSET h g 2", "HSET h f 2");
     server.store.raiseHorizon(2);
 
@@ -264,7 +264,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aRevisionOfTheEntryUnderWayHasTheTimeOfThatEntry() {
+  void revisionOfTheCurrentEntryHasThatEntrysTimestamp() {
     run("SET k 1");
     server.stampMillis += 50;
     server.revision++;
@@ -307,7 +307,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aViewOfThePastHasNoPastOfItsOwn() {
+  void historyIsRefusedOnAHistoricalView() {
     run("SET k 1", "SET k 2");
     Keyspace view = new Keyspace();
     view.load(server.store.past().at(1));
@@ -326,7 +326,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aVersionOfAHashHasTheFieldsThatWereThereAtItsTime() {
+  void hashVersionShowsTheFieldsLiveAtItsTime() {
     run("HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 1 a");
     server.stampMillis += 20;
     run("HSET h c 3");
@@ -336,7 +336,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aFieldTellsWhenItExpires() {
+  void fieldHistoryReportsExpiries() {
     run("HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 1 a");
 
     assertThat(call("HISTORY h FIELD a COUNT 1").toString())
@@ -348,7 +348,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void aFieldThatWasOverDoesNotComeAlongWithARename() {
+  void renameDoesNotCarryExpiredFields() {
     run("HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 1 a", "HSET other a 9");
     server.stampMillis += 20;
     run("RENAME h other");
@@ -358,7 +358,7 @@ class HistoryCommandTest {
   }
 
   @Test
-  void whatWasOverAtTheHorizonIsNotEarlier() {
+  void valueThatExpiredBeforeTheHorizonHasNoEvent() {
     run("HSET gone a 1", "HPEXPIRE gone 10 FIELDS 1 a", "HSET h a 1 b 2");
     run("HPEXPIRE h 10 FIELDS 1 a");
     server.stampMillis += 20;

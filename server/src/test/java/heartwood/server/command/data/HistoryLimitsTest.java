@@ -12,7 +12,7 @@ class HistoryLimitsTest extends SteppedServer {
   private static final String LONG = "long-".repeat(2000);
 
   @Test
-  void whatAnExcludedKeyWasIsRefusedAndLeavesTheDisk() {
+  void oldValuesOfAnExcludedKeyAreRefusedAndRemovedFromDisk() {
     long first = run("SET session:1 old", "HSET session:2 f old", "SET user:1 a");
     exclude("session:* cache:*");
     run("SET session:1 secret", "HSET session:2 f secret g secret", "SET cache:1 secret" + LONG);
@@ -35,7 +35,7 @@ class HistoryLimitsTest extends SteppedServer {
   }
 
   @Test
-  void walksOfThePastLeaveExcludedKeysOut() {
+  void historicalScansOmitExcludedKeys() {
     run("SET session:1 1", "SET other 1");
     long before = server.revision;
     exclude("session:*");
@@ -58,7 +58,7 @@ class HistoryLimitsTest extends SteppedServer {
   }
 
   @Test
-  void historyOfAnExcludedKeyIsItsPresentValue() {
+  void historyOfAnExcludedKeyHasOnlyItsCurrentValue() {
     run("SET session:1 1");
     exclude("session:*");
     long first = run("SET session:1 2");
@@ -76,7 +76,7 @@ class HistoryLimitsTest extends SteppedServer {
   }
 
   @Test
-  void aPatternThatIsTakenAwayIsThoughtOfUntilTheHorizonHasPassed() {
+  void removedPatternStillAppliesToOldRevisionsUntilTheHorizonPasses() {
     exclude("session:*");
     run("SET session:1 1", "SET session:1 2");
     long between = server.revision;
@@ -99,7 +99,7 @@ class HistoryLimitsTest extends SteppedServer {
 
   /** Its elements are another name's past. */
   @Test
-  void aValueThatIsRenamedToAnExcludedNameKeepsItsPast() {
+  void valueRenamedToAnExcludedNameKeepsItsHistory() {
     exclude("session:*");
     run("HSET user:1 f 1 g 1");
     long first = server.revision;
@@ -112,7 +112,7 @@ class HistoryLimitsTest extends SteppedServer {
   }
 
   @Test
-  void aValueThatIsRenamedFromAnExcludedNameIsRememberedFromThenOn() {
+  void valueRenamedFromAnExcludedNameGetsHistoryFromThenOn() {
     exclude("session:*");
     run("HSET session:1 f secret", "HSET session:1 f 1", "RENAME session:1 user:1");
     long renamed = server.revision;
@@ -126,7 +126,7 @@ class HistoryLimitsTest extends SteppedServer {
 
   /** Chunks of a long string, fields of a hash: they need not wait for the horizon. */
   @Test
-  void valuesThatAreNotRememberedGoAtOnce() {
+  void valuesWithoutHistoryAreFreedAtOnce() {
     exclude("session:*");
     run("SET session:1 " + LONG + "secret", "HSET session:2 f secret", "DEL session:1");
     run("SET session:2 new", "HSET session:3 f secret", "EXPIRE session:3 1");
@@ -158,7 +158,7 @@ class HistoryLimitsTest extends SteppedServer {
 
   /** A hash has a version for each command that wrote a field; a deletion counts as none. */
   @Test
-  void versionsCountOverFieldsAndDeletions() {
+  void versionLimitCountsFieldWritesAndDeletions() {
     run("TIMELINE SET history-max-versions-per-key 2");
     long first = server.revision + 1;
     run("HSET h f secret1 g 1", "HSET h f secret2", "DEL h", "SET h secret3 ", "DEL h", "SET h 4");
@@ -174,7 +174,7 @@ class HistoryLimitsTest extends SteppedServer {
   }
 
   @Test
-  void oneVersionIsThePresentOne() {
+  void versionLimitOfOneKeepsOnlyTheCurrentValue() {
     run("TIMELINE SET history-max-versions-per-key 1");
     run("SET k 1", "SET k 2");
 
@@ -184,7 +184,7 @@ class HistoryLimitsTest extends SteppedServer {
 
   /** What is in memory yet and what a checkpoint has dropped must not make nodes differ. */
   @Test
-  void aVersionThatIsNotKeptIsGoneBeforeTheCheckpointThatDropsIt() {
+  void versionBeyondTheLimitIsUnreadableBeforeTheNextCheckpoint() {
     exclude("tmp:*");
     run("SET tmp:a 1", "SET tmp:a 2", "SET tmp:a 3", "HSET tmp:h f 1", "DEL tmp:h", "SET tmp:h 2");
     exclude("");
@@ -195,7 +195,7 @@ class HistoryLimitsTest extends SteppedServer {
 
   /** Who looks back and when is chance; that many do is sure. */
   @Test
-  void moreVersionsAreKeptAboutAndTheFloorIsOneRow() {
+  void largeVersionLimitIsApproximateAndUsesOneFloorRow() {
     run("TIMELINE SET history-max-versions-per-key 80");
     for (int i = 0; i < 2000; i++) {
       run("INCR counter");
@@ -220,7 +220,7 @@ class HistoryLimitsTest extends SteppedServer {
 
   /** A purge that a trim goes beyond still is one: what it covered leaves the disk. */
   @Test
-  void aPurgeIsUrgentThoughTheFloorRoseSince() {
+  void purgeStaysUrgentAfterTheFloorRises() {
     run("SET k secret", "SET k 2");
     store.requestCheckpoint();
     quiet();
@@ -254,7 +254,7 @@ class HistoryLimitsTest extends SteppedServer {
   }
 
   @Test
-  void patternsCannotBeChangedForEver() {
+  void numberOfPatternChangesIsLimited() {
     for (int i = 0; i < 255; i++) {
       exclude("p" + i);
     }

@@ -22,7 +22,7 @@ class KeyspaceModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void everyReplyIsThatOfTheModel(long seed) {
+  void everyReplyMatchesTheModel(long seed) {
     RandomCommands commands = new RandomCommands(seed);
     DataServer ours = new DataServer();
     ModelServer model = new ModelServer();
@@ -68,7 +68,7 @@ class KeyspaceModelTest {
   }
 
   @Test
-  void whatIsNotReachableIsSweptAway() {
+  void unreachableRowsAreSwept() {
     RandomCommands commands = new RandomCommands(7);
     DataServer ours = new DataServer();
     for (int i = 0; i < 3_000; i++) {

@@ -49,7 +49,7 @@ class KeyspaceNotificationsTest {
 
   /** {@code -Dseed=…} replays a run. */
   @Test
-  void everyCommandTellsWhatItTellsInRedis() {
+  void everyCommandEmitsTheSameNotificationsAsRedis() {
     long seed = Long.getLong("seed", 1);
     RandomCommands commands = new RandomCommands(seed);
     List<Supplier<byte[][]>> families =
@@ -91,7 +91,7 @@ class KeyspaceNotificationsTest {
   }
 
   @Test
-  void popsFromASortedSetTellWhichEnd() {
+  void sortedSetPopsNotifyAsZpopminOrZpopmax() {
     eventsOf("ZADD z 1 a 2 b 3 c");
 
     assertThat(eventsOf("ZMPOP 1 z MAX")).containsExactly("0__:zpopmax z");
@@ -100,7 +100,7 @@ class KeyspaceNotificationsTest {
   }
 
   @Test
-  void consumersComeAndGo() {
+  void creatingAndDeletingConsumersNotifies() {
     eventsOf("XGROUP CREATE s g 0 MKSTREAM");
 
     assertThat(eventsOf("XREADGROUP GROUP g ann STREAMS s >"))
@@ -113,7 +113,7 @@ class KeyspaceNotificationsTest {
   }
 
   @Test
-  void keysAndFieldsExpire() {
+  void expiringKeysAndFieldsNotify() {
     eventsOf("SET k v PX 10");
     eventsOf("HSET h f 1 g 2");
     assertThat(eventsOf("HPEXPIRE h 10 FIELDS 1 f")).containsExactly("0__:hexpire h");
@@ -135,7 +135,7 @@ class KeyspaceNotificationsTest {
   }
 
   @Test
-  void aFailedCommandTellsNothing() {
+  void failedCommandEmitsNoNotification() {
     events.clear();
     server.callAndFail("SET".getBytes(StandardCharsets.US_ASCII), new byte[] {'k'}, new byte[0]);
 

@@ -24,7 +24,7 @@ class LargeCollectionsUpgradeTest {
   private int lastId;
 
   @Test
-  void sortedSets() {
+  void largeSortedSetsSurviveTheUpgrade() {
     compare(
         () ->
             switch (random.nextInt(10)) {
@@ -47,7 +47,7 @@ class LargeCollectionsUpgradeTest {
   }
 
   @Test
-  void lists() {
+  void largeListsSurviveTheUpgrade() {
     compare(
         () ->
             switch (random.nextInt(10)) {
@@ -70,7 +70,7 @@ class LargeCollectionsUpgradeTest {
   }
 
   @Test
-  void streams() {
+  void largeStreamsSurviveTheUpgrade() {
     compare(
         () ->
             switch (random.nextInt(12)) {

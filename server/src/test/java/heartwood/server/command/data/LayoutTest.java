@@ -23,7 +23,9 @@ class LayoutTest {
   private final DataServer server = new DataServer();
 
   @Test
-  void rowsStayAsTheyAre() { // a format on disk: this test may grow, its lines may not change
+  void
+      storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
+                                     // change
     call("SET s 12");
     call("SET e 12 PXAT 1700000000999");
     call("APPEND r x");
@@ -46,7 +48,7 @@ class LayoutTest {
   }
 
   @Test
-  void rowsOfSetsStayAsTheyAre() { // a format on disk, as above
+  void storedRowFormatOfSetsIsUnchanged() { // a format on disk, as above
     call("SADD s 1 a");
     call("ZADD z 1.5 b -2 a 1.5 c");
 
@@ -104,7 +106,7 @@ class LayoutTest {
   }
 
   @Test
-  void everyWriteBelowAKeyRewritesItsDirectoryRow() {
+  void everyElementWriteRewritesTheKeyMetadata() {
     call("HSET h f v");
     call("SET big " + "x".repeat(5000));
 
@@ -183,7 +185,7 @@ class LayoutTest {
   }
 
   @Test
-  void aScanMeetsEveryLastingKeyOnceWhileOthersComeAndGo() {
+  void scanReturnsEveryStableKeyOnceDespiteChurn() {
     for (int i = 0; i < 500; i++) {
       call("SET " + (i % 2 == 0 ? "{tag}" : "") + "lasting" + i + " v");
     }
@@ -206,7 +208,7 @@ class LayoutTest {
   }
 
   @Test
-  void anHscanMeetsEveryFieldOnce() {
+  void hscanReturnsEveryFieldOnce() {
     for (int i = 0; i < 300; i++) {
       call("HSET h f" + i + " v");
     }
@@ -238,7 +240,7 @@ class LayoutTest {
   }
 
   @Test
-  void randomFieldsAreDifferentOrRepeatedAsAskedInSmallAndLargeHashes() {
+  void randomFieldsAreDistinctOrRepeatedAsRequested() {
     for (int size : new int[] {20, 3000}) {
       call("DEL h");
       for (int i = 0; i < size; i++) {
@@ -254,7 +256,7 @@ class LayoutTest {
   }
 
   @Test
-  void aReadTellsTheSoonestExpiryThatItDependedOn() {
+  void readReportsTheEarliestExpiryThatItDependsOn() {
     call("SET a v PXAT 1700000000500");
     call("SET b v PXAT 1700000000400");
     call("SET c v");
@@ -288,7 +290,7 @@ class LayoutTest {
   }
 
   @Test
-  void severalCommandsOfARevisionSeeEachOtherAndGoTogether() {
+  void commandsOfOneRevisionSeeEachOtherAndAreAtomic() {
     Arguments hset = Arguments.of("hset", "h", "f", "v");
     Arguments hincrby = Arguments.of("hincrby", "h", "f", "1");
     TreeSink sink = new TreeSink();

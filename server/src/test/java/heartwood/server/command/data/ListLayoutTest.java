@@ -15,7 +15,9 @@ class ListLayoutTest {
   private final DataServer server = new DataServer();
 
   @Test
-  void rowsStayAsTheyAre() { // a format on disk: this test may grow, its lines may not change
+  void
+      storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
+                                     // change
     server.store.rules = 2;
     String large = "x".repeat(257);
     call("RPUSH l a b " + large + " c d");
@@ -67,7 +69,7 @@ class ListLayoutTest {
   }
 
   @Test
-  void aPushOrAPopWritesTheDirectoryRowAndAtTimesOneMore() {
+  void pushOrPopUsuallyWritesOnlyTheMetadataRow() {
     for (int i = 0; i < 2000; i++) {
       call("RPUSH queue job" + i);
     }
@@ -83,7 +85,7 @@ class ListLayoutTest {
 
   /** The row's old versions are kept, so each command on a stack would cost more than the last. */
   @Test
-  void theDirectoryRowOfAStackStaysShort() {
+  void metadataRowOfAStackStaysSmall() {
     String element = " " + "e".repeat(60);
     call("RPUSH l" + element.repeat(100));
     for (int i = 0; i < 1000; i++) {

@@ -14,7 +14,7 @@ class PurgeCommandTest extends SteppedServer {
   private static final String LONG = "long-".repeat(2000);
 
   @Test
-  void whatAKeyWasIsRefusedAndItsPresentValueStays() {
+  void purgeRemovesOldValuesAndKeepsTheCurrentOne() {
     long first = run("SET k 1");
     run("SET other 1", "SET k 2");
     long before = server.revision;
@@ -31,7 +31,7 @@ class PurgeCommandTest extends SteppedServer {
   }
 
   @Test
-  void theReplyIsTheFirstMomentThatIsLeft() {
+  void replyIsTheOldestRemainingMoment() {
     run("SET k 1");
     long middle = run("SET k 2");
     run("SET k 3");
@@ -46,7 +46,7 @@ class PurgeCommandTest extends SteppedServer {
   }
 
   @Test
-  void walksOfThePastLeaveTheKeyOut() {
+  void historicalScansOmitAPurgedKey() {
     run("SET k 1", "SET other 1", "HSET h f v");
     long before = server.revision;
     run("SET k 2", "SET other 2");
@@ -66,7 +66,7 @@ class PurgeCommandTest extends SteppedServer {
 
   /** Nothing wrote to it: that it went is told by its expiry alone. */
   @Test
-  void whatExpiredBeforeItsPurgeIsNoDifference() {
+  void diffOmitsAKeyThatExpiredBeforeItsPurge() {
     run("SET k 1 PX 5", "SET kept 1 PX 5");
     server.endEntry();
     long first = server.revision;
@@ -84,7 +84,7 @@ class PurgeCommandTest extends SteppedServer {
 
   /** A long name stands in the row alone, which a node may have removed already. */
   @Test
-  void whereAKeyCameFromIsNotToldOnceThatIsPurged() {
+  void purgedRenameSourceIsNotReported() {
     String longName = "name" + "x".repeat(600);
     run("SET " + longName + " 1", "RENAME " + longName + " k");
     assertThat(call("HISTORY k")).contains(longName);
@@ -109,7 +109,7 @@ class PurgeCommandTest extends SteppedServer {
   }
 
   @Test
-  void nothingIsRewoundToWhatWasPurged() {
+  void rewindToAPurgedVersionIsRefused() {
     long first = run("SET k 1");
     run("SET k 2", "SET l 1", "TIMELINE PURGE k");
 
@@ -122,7 +122,7 @@ class PurgeCommandTest extends SteppedServer {
 
   /** One object was both names': the other one cannot tell what it held any more. */
   @Test
-  void elementsThatAnotherNameHeldBeforeARenameArePurgedForBoth() {
+  void purgeAlsoCoversElementsUnderTheNameBeforeARename() {
     long first = run("HSET was f secret");
     run("SET string 1", "RENAME was is", "HSET is f 2", "TIMELINE PURGE is");
 
@@ -136,7 +136,7 @@ class PurgeCommandTest extends SteppedServer {
 
   /** And what lives on under another name is that one's. */
   @Test
-  void aKeyThatWasRenamedAwayTakesNothingFromItsPresentName() {
+  void purgingAnOldNameLeavesTheRenamedKeyIntact() {
     run("HSET was f 1");
     long renamed = run("RENAME was is");
 
@@ -164,7 +164,7 @@ class PurgeCommandTest extends SteppedServer {
   }
 
   @Test
-  void nothingOfItIsLeftInTheTables() {
+  void purgedValuesAreRemovedFromTheTables() {
     run("SET inline secret1", "SET inline secret2", "SET inline new");
     run("SET chunks " + LONG + "secret", "SETRANGE chunks 8000 secret", "DEL chunks");
     run("HSET h f secret g secret", "HDEL h f", "HSET h g new", "HSET gone f secret", "DEL gone");
@@ -185,7 +185,7 @@ class PurgeCommandTest extends SteppedServer {
   }
 
   @Test
-  void aKeyThatIsOverButNotSweptAwayIsPurgedToo() {
+  void expiredButUnsweptKeyIsPurgedToo() {
     run("SET k secret PX 5");
     server.stampMillis += 100;
 
@@ -196,7 +196,7 @@ class PurgeCommandTest extends SteppedServer {
   }
 
   @Test
-  void floorsGoWithTheHorizon() {
+  void floorsAreDroppedOnceTheHorizonPassesThem() {
     run("HSET k f 1", "HSET k f 2", "TIMELINE PURGE k");
     long floor = server.revision;
     run("TIMELINE PURGE k", "SET other 1");

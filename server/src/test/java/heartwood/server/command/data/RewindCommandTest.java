@@ -28,7 +28,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void whatWasMissingThenIsDeletedNow() {
+  void rewindDeletesAKeyThatDidNotExistThen() {
     run("SET other 1", "SET k 1");
 
     assertThat(call("REWIND k never TO @1").toString())
@@ -47,7 +47,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void anExpiryThatIsOverRestoresNothingAndSaysSo() {
+  void valueThatHasExpiredSinceIsReportedAndNotRestored() {
     run("SET k v PX 10", "SET k w");
     server.stampMillis += 100;
 
@@ -57,7 +57,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void whatHadExpiredByThenIsDeletedNow() {
+  void rewindDeletesAKeyThatHadExpiredByThen() {
     run("SET k v PX 10");
     server.stampMillis += 100;
     run("SET other 1", "SET k w");
@@ -66,7 +66,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void whatIsTheSameStaysUntouched() {
+  void unchangedKeyIsNotRewritten() {
     run("HSET k f 1", "SET s a", "SET s b", "SET s a");
     long before = server.revision;
 
@@ -120,7 +120,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void versionsBackAreThoseOfEachKey() {
+  void versionCountAppliesToEachKeySeparately() {
     run("SET a 1", "SET b 1", "SET a 2", "SET b 2", "SET b 3");
 
     assertThat(call("REWIND a b TO ~1").toString())
@@ -129,7 +129,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void undoingTheUndoneIsOneVersionBack() {
+  void rewindCanBeUndoneByGoingOneVersionBack() {
     run("SET k 1", "SET k 2", "DEL k", "REWIND k TO ~1");
 
     assertThat(call("GET k")).isEqualTo("\"2\"");
@@ -142,7 +142,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aVersionThatIsNotThereIsAnErrorAndNothingIsWritten() {
+  void missingVersionIsAnErrorAndWritesNothing() {
     run("SET a 1", "SET a 2", "SET b 1");
 
     assertThat(call("REWIND a b TO ~2").toString()).isEqualTo("-ERR 'b' has no version ~2");
@@ -165,7 +165,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aDryRunOnlySays() {
+  void dryRunReportsWithoutWriting() {
     run("SET a 1", "SET a 2", "SET b 1");
 
     assertThat(call("REWIND a b TO @1 DRYRUN").toString())
@@ -174,7 +174,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aTimeIsJudgedByTheStampOfTheEntry() {
+  void timesAreResolvedAgainstTheEntryTimestamp() {
     run("SET k 1", "SET k 2");
 
     assertThat(call("REWIND k TO " + server.stampMillis).toString()).startsWith("-FUTURE");
@@ -186,7 +186,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void wordsInTheWrongPlaceAreRefused() {
+  void misplacedArgumentsAreRefused() {
     assertThat(call("REWIND a b c")).isEqualTo("-ERR syntax error");
     assertThat(call("REWIND TO @1 DRYRUN")).isEqualTo("-ERR syntax error");
     assertThat(call("REWIND MATCH * TO @1 CONFIRM 1")).isEqualTo("-ERR syntax error");
@@ -198,7 +198,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void allThatMatchesIsRewoundInParts() {
+  void matchingKeysAreRewoundInPages() {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       lines.add("SET k" + i + " old");
@@ -223,7 +223,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aPartEndsWhenItHasManyElementsToCopy() {
+  void pageEndsAtTheElementLimit() {
     StringBuilder hash = new StringBuilder("HSET big");
     for (int i = 0; i < 6000; i++) {
       hash.append(" f").append(i).append(" v");
@@ -237,7 +237,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aDatabaseIsRewoundIfNothingHasChangedSinceItWasSeen() {
+  void confirmSucceedsIfTheDatabaseIsUnchanged() {
     run("SET a 1", "HSET h f 1", "FLUSHDB", "SET a 2", "SET b 1", "SELECT 1", "SET x 1");
     run("SELECT 0");
 
@@ -253,7 +253,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aFlushSinceItWasSeenIsAChange() {
+  void confirmFailsAfterAFlush() {
     run("SET a 1", "FLUSHDB");
 
     assertThat(call("REWIND DB TO @0 CONFIRM @1"))
@@ -261,7 +261,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void theNextPartOfADatabaseIsConfirmedWithTheRevisionOfTheLast() {
+  void nextPageIsConfirmedWithThePreviousPagesRevision() {
     run("MSET a 1 b 1 c 1", "SET a 2", "SET b 2", "SET c 2");
 
     assertThat(rewindInParts("DB TO @1 CONFIRM " + server.revision, 1)).isEqualTo(3);
@@ -269,7 +269,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void fieldsComeBackWithTheirExpiriesUnlessTheirTimeIsOver() {
+  void unexpiredFieldsAreRestoredWithTheirExpiries() {
     run("HSET h a 1 b 2 c 3", "HPEXPIRE h 10 FIELDS 1 a", "HPEXPIRE h 100 FIELDS 1 b", "DEL h");
     server.stampMillis += 20;
 
@@ -282,7 +282,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aHashOfWhichNothingWouldBeLeftIsExpired() {
+  void hashWhoseFieldsHaveAllExpiredIsReportedAsExpired() {
     run("HSET h a 1", "HPEXPIRE h 10 FIELDS 1 a", "SET h string");
     server.stampMillis += 20;
 
@@ -291,7 +291,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void aHashIsUnchangedIfWhatIsVisibleIsTheSameWithItsExpiries() {
+  void hashIsUnchangedIfItsLiveFieldsAndExpiriesMatch() {
     run("HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 1 a", "DEL h");
     server.stampMillis += 20;
     run("HSET h b 2", "HPEXPIRE h 10 FIELDS 1 b");
@@ -302,7 +302,7 @@ class RewindCommandTest {
   }
 
   @Test
-  void whatOneCommandMayCostIsBounded() {
+  void costOfOneRewindIsBounded() {
     StringBuilder line = new StringBuilder("HSET k");
     for (int i = 0; i < 1000; i++) {
       line.append(" f").append(i).append(" v");

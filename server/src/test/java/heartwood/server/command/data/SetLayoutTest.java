@@ -65,7 +65,7 @@ class SetLayoutTest {
   }
 
   @Test
-  void limitsOfLongMembersDoNotPileUpInOneRow() {
+  void separatorsOfLongMembersDoNotAccumulateInOneRow() {
     String common = "x".repeat(5000);
     for (int i = 0; i < 60; i++) {
       call("ZADD z 0 " + common + (100 + i));
@@ -78,7 +78,7 @@ class SetLayoutTest {
 
   /** Every node reads the number while it applies the entry. */
   @Test
-  void aLongTextThatIsNoScoreIsReadOnce() {
+  void longInvalidScoreIsParsedOnce() {
     assertThat(call("ZADD z " + "1".repeat(1_000_000) + "x m"))
         .isEqualTo("-ERR value is not a valid float");
   }

@@ -34,7 +34,7 @@ class StreamLayoutTest {
   }
 
   @Test
-  void whatACommandWritesDoesNotDependOnTheLength() {
+  void bytesWrittenDoNotDependOnTheStreamLength() {
     addMany();
     call("XGROUP CREATE s g 0");
     call("XREADGROUP GROUP g ann COUNT 100 STREAMS s >");
@@ -95,7 +95,7 @@ class StreamLayoutTest {
   }
 
   @Test
-  void trimmingByIdMovesToo() {
+  void trimmingByIdAlsoCopiesTheRemainder() {
     addMany();
 
     assertThat(writesOf("XTRIM s MINID 2991")).isLessThan(20);

@@ -50,7 +50,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void theHorizonIsServedAndWhatIsBeforeItIsCompacted() {
+  void horizonIsReadableAndEarlierMomentsAreCompacted() {
     run("SET k 1", "SET k 2", "SET k 3");
     server.store.raiseHorizon(2);
 
@@ -61,7 +61,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aTimeThatIsNotOverIsTheFutureAndIsWaitedFor() {
+  void readOfAFutureTimeWaitsForIt() {
     run("SET k 1");
 
     assertThat(call("TIMELINE RESOLVE " + server.stampMillis).toString()).startsWith("-FUTURE");
@@ -70,7 +70,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aTimeAgoWantsARecentStamp() {
+  void relativeTimeNeedsARecentTimestamp() {
     run("SET k 1");
 
     call("TIMELINE RESOLVE @1");
@@ -95,7 +95,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void infoTellsWhatIsRemembered() {
+  void infoReportsTheRetainedHistory() {
     run("SET k 1", "SET k 2", "TIMELINE PIN p @2", "TIMELINE SET history-retention 36h");
     server.store.raiseHorizon(1);
 
@@ -110,7 +110,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aDiffTellsWhatWasCreatedChangedAndDeleted() {
+  void diffReportsCreatedChangedAndDeletedKeys() {
     run("SET stays 1", "SET changes 1", "SET goes 1", "SET back 1");
     run("SET changes 2", "DEL goes", "SET comes 1", "SET brief 1", "DEL brief", "DEL back");
     run("SET back 2");
@@ -125,7 +125,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aDiffCanBeNarrowed() {
+  void diffCanBeFiltered() {
     run("SET a1 x", "HSET a2 f v", "SET b x");
 
     assertThat(diff("@0 now MATCH a*")).containsExactly("a1 created 0 1", "a2 created 0 2");
@@ -137,7 +137,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void whatExpiredIsDeletedWhetherOrNotItWasSweptAway() {
+  void diffReportsExpiredKeysAsDeletedBeforeAndAfterTheSweep() {
     run("SET swept v PX 5", "SET unswept v PX 30", "SET touched v PX 100");
     server.stampMillis += 10;
     server.sweepExpired(9);
@@ -151,7 +151,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void anExpiryIsJudgedByTheTimeThatIsAsked() {
+  void expiryIsEvaluatedAtTheRequestedTime() {
     run("SET k v PX 10");
     server.stampMillis += 100;
     run("SET other 1");
@@ -171,7 +171,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aDiffOverSwappedDatabasesIsOfTheNames() {
+  void diffAcrossSwapdbComparesByKeyName() {
     run("SET a 1", "SELECT 1", "SET b 1", "SET a 2", "SELECT 0", "SWAPDB 0 1");
 
     assertThat(diff("@3 now")).containsExactlyInAnyOrder("a changed 1 3", "b created 0 2");
@@ -180,7 +180,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void pagesMeetEachKeyOnceWhateverTheyAreMadeOf() {
+  void diffPagesReturnEachKeyOnce() {
     List<String> commands = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       commands.add("SET k" + i + " 1 PX " + (i % 5 == 0 ? 200 + i : 1_000_000));
@@ -226,7 +226,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aCursorNeedsFixedMomentsAndFitsItsDiff() {
+  void diffCursorNeedsFixedMomentsAndMustMatchItsDiff() {
     run("SET a 1", "SET b 1", "SET c 1");
 
     Object reply = call("TIMELINE DIFF @0 @3 COUNT 1");
@@ -276,7 +276,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aPinOfTimeIsJudgedByTheStampOfItsEntry() {
+  void pinTimeIsResolvedAgainstTheEntryTimestamp() {
     run("SET k 1", "SET k 2");
     server.stampMillis += 5;
 
@@ -288,7 +288,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void pinsAreReplacedTakenAwayAndBounded() {
+  void pinsCanBeReplacedAndRemovedAndAreLimited() {
     run("SET k 1", "SET k 2", "TIMELINE PIN p @1", "TIMELINE PIN p @2");
 
     assertThat((List<?>) call("TIMELINE PINS")).hasSize(1);
@@ -330,7 +330,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void theKeysOfARewindStandBeforeTo() {
+  void rewindKeysAreTheArgumentsBeforeTo() {
     assertThat(keysOf("rewind a TO b TO -5m DRYRUN")).containsExactly("a", "TO", "b");
     assertThat(keysOf("rewind a to ~1")).containsExactly("a");
     assertThat(keysOf("rewind MATCH p* TO -5m")).isEmpty();
@@ -339,7 +339,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aHashThatOnlyTimeHasChangedIsAChangeWithoutAWrite() {
+  void diffReportsAHashChangedOnlyByFieldExpiry() {
     run("HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 1 a", "SET other 1");
     server.stampMillis += 20;
     run("SET other 2");
@@ -362,7 +362,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aFieldThatWasOverBeforeTheFirstMomentChangesNothing() {
+  void diffIgnoresAFieldThatExpiredBeforeItsStart() {
     run("HSET h a 1 b 2 c 3", "HPEXPIRE h 10 FIELDS 1 a", "HPEXPIRE h 100 FIELDS 1 b");
     server.stampMillis += 20;
     run("SET other 1", "SET other 2");
@@ -374,7 +374,7 @@ class TimelineCommandsTest {
   }
 
   @Test
-  void aDifferenceToNowWaitsForTheNextExpiry() {
+  void diffToNowDependsOnTheNextExpiry() {
     run("HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 1 a");
     diff("@2 now");
     assertThat(server.keyspace.clock().soonestExpiryMet()).isEqualTo(START + 12);

@@ -22,14 +22,14 @@ class AtMetadataTest {
   }
 
   @Test
-  void commandInfoSaysThatItReadsAndThatItsKeysMove() {
+  void commandInfoMarksAtAsReadOnlyWithMovableKeys() {
     assertThat(call("COMMAND INFO AT"))
         .startsWith(
             "*1 *10 $2 at :-3 *2 +readonly +movablekeys :0 :0 :0 *3 +@read +@slow +@history");
   }
 
   @Test
-  void helpTellsHowATimeIsWritten() {
+  void helpExplainsTheTimeSyntax() {
     assertThat(call("AT HELP"))
         .contains("+AT time [WITHREV] [command [arg [arg ...]]]", "+A time is", "-1h30m", "+HELP")
         .isEqualTo(call("at help"));
@@ -38,7 +38,7 @@ class AtMetadataTest {
   }
 
   @Test
-  void getkeysLooksThrough() {
+  void getkeysFindsTheKeysOfTheInnerCommand() {
     assertThat(call("COMMAND GETKEYS AT -5m GET k")).isEqualTo("*1 $1 k");
     assertThat(call("COMMAND GETKEYS AT @7 WITHREV MGET a b")).isEqualTo("*2 $1 a $1 b");
     assertThat(call("COMMAND GETKEYSANDFLAGS AT -5m GET k")).isEqualTo("*1 *2 $1 k *2 +RO +access");
@@ -48,7 +48,7 @@ class AtMetadataTest {
   }
 
   @Test
-  void thereIsDocumentation() {
+  void commandDocsDescribeAt() {
     assertThat(call("COMMAND DOCS AT")).contains("$2 at", "past moment", "WITHREV");
     assertThat(call("CLIENT HELP")).contains("ASOF [time [SLIDE] | OFF]");
     assertThat(call("COMMAND LIST FILTERBY ACLCAT history")).contains("$2 at");

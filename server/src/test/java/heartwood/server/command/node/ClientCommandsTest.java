@@ -56,7 +56,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void killSparesTheKillerUnlessToldOtherwise() {
+  void killSkipsTheCallerByDefault() {
     assertThat(node.send(first, "CLIENT KILL TYPE normal")).isEqualTo(":1\r\n");
     assertThat(second.isClosed).isTrue();
     assertThat(first.closesAfterReply).isFalse();
@@ -78,7 +78,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void aSkippedReplyIsTheNextOneOnly() {
+  void replySkipAffectsOnlyTheNextCommand() {
     assertThat(node.send(first, "CLIENT REPLY SKIP")).isEmpty();
     assertThat(node.send(first, "PING")).isEmpty();
     assertThat(node.send(first, "PING")).isEqualTo("+PONG\r\n");
@@ -103,7 +103,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void helpListsTheSubcommandsThatThereAre() {
+  void helpListsAllSubcommands() {
     assertThat(node.send(first, "CLIENT HELP"))
         .startsWith("*")
         .contains("+CLIENT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:\r\n")

@@ -36,7 +36,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void slotsLeavesOutDeadFollowersAndTellsHostNames() {
+  void slotsOmitsDeadFollowersAndReportsHostNames() {
     node.topology = with(Health.FAILED, "db2");
 
     assertThat(node.send(client, "CLUSTER SLOTS"))
@@ -45,7 +45,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void aNodeWithoutAnAddressIsAtTheOneThatTheClientCameBy() {
+  void nodeWithoutAnAddressReportsTheOneTheClientConnectedTo() {
     ClusterMember self = FakeNode.member(1, ID1).withHost("");
     node.topology = new Topology(ID1, ID1, true, true, 7, List.of(self));
     for (String host : List.of("10.0.0.7", "0:0:0:0:0:0:0:1")) {
@@ -61,7 +61,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void shardsHasAllMembersWhetherTheyLiveOrNot() {
+  void shardsListsLiveAndDeadMembers() {
     node.topology = with(Health.FAILED, "");
     node.send(client, "HELLO 3");
 
@@ -89,7 +89,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void nodesTellsOfFailures() {
+  void nodesReportsFailedMembers() {
     node.topology = with(Health.SUSPECT, "db");
     assertThat(node.send(client, "CLUSTER NODES"))
         .contains("127.0.0.2:7002@7202,db2 slave,fail? ")
@@ -102,7 +102,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void replicasAreTheLeadersOnly() {
+  void onlyTheLeaderHasReplicas() {
     assertThat(node.send(client, "CLUSTER REPLICAS " + ID1))
         .startsWith("*2\r\n")
         .contains(ID2 + " 127.0.0.2:7002@7202 slave " + ID1)
@@ -113,7 +113,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void infoFailsOnlyWhenRequestsDo() {
+  void infoReportsFailOnlyWhenRequestsFail() {
     assertThat(payload(node.send(client, "CLUSTER INFO")))
         .endsWith("\r\n")
         .hasLineCount(12)
@@ -127,7 +127,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void beforeThereIsALeaderTheSlotsHaveAnOwnerToo() {
+  void slotsHaveAnOwnerBeforeTheFirstElection() {
     node.topology = new Topology(ID3, null, false, false, 0, node.topology.members());
 
     assertThat(node.send(client, "CLUSTER SLOTS"))
@@ -135,7 +135,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void idsAndSlotsAreTold() {
+  void nodeIdsAndKeySlotsAreReported() {
     assertThat(node.send(client, "CLUSTER MYID")).isEqualTo(lines("$40 " + ID1));
     assertThat(node.send(client, "CLUSTER MYSHARDID")).isEqualTo(lines("$40 " + FakeNode.SHARD));
     assertThat(node.send(client, "CLUSTER KEYSLOT foo")).isEqualTo(":12182\r\n");
@@ -145,7 +145,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void membershipIsNotChangedThisWay() {
+  void clusterCommandsCannotChangeMembership() {
     for (String line :
         List.of("MEET h 1", "FORGET x", "ADDSLOTS 1", "SETSLOT 1 STABLE", "RESET", "FAILOVER")) {
       assertThat(node.send(client, "CLUSTER " + line))
@@ -164,7 +164,7 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void aProxyKnowsNoCluster() {
+  void proxyPortHasClusterSupportDisabled() {
     FakeConnection proxy = node.connect(PortKind.PROXY);
     for (String line : List.of("CLUSTER SLOTS", "CLUSTER HELP", "READONLY", "ASKING")) {
       assertThat(node.send(proxy, line))

@@ -63,7 +63,7 @@ class ConnectionCommandsTest {
   }
 
   @Test
-  void selectIsAllowedInBothPersonalities() throws Exception {
+  void selectIsAllowedOnRedirectAndProxyPorts() throws Exception {
     FakeNode node = new FakeNode();
     int last = node.config.get(Directives.DATABASES) - 1; // What clients are told.
     for (PortKind portKind : List.of(PortKind.REDIRECT, PortKind.PROXY)) {
@@ -86,7 +86,7 @@ class ConnectionCommandsTest {
   }
 
   @Test
-  void resetForgetsAllButTheLibrary() throws Exception {
+  void resetClearsEverythingButTheLibraryInfo() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
     FakeConnection client = node.connect(PortKind.REDIRECT);
     node.send(client, "HELLO 3 AUTH default secret SETNAME me");
@@ -106,7 +106,7 @@ class ConnectionCommandsTest {
   }
 
   @Test
-  void aPasswordSetWhileRunningIsAskedOfNewConnections() throws Exception {
+  void passwordSetAtRuntimeIsRequiredOfNewConnections() throws Exception {
     FakeNode node = new FakeNode();
     FakeConnection old = node.connect(PortKind.REDIRECT);
 
@@ -117,7 +117,7 @@ class ConnectionCommandsTest {
   }
 
   @Test
-  void arityIsCheckedBeforeThePasswordAndThePasswordBeforeThePersonality() throws Exception {
+  void checksRunInTheOrderArityAuthenticationPortKind() throws Exception {
     FakeNode node = new FakeNode("--requirepass", "secret");
     FakeConnection client = node.connect(PortKind.PROXY);
 

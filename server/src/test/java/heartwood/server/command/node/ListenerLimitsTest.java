@@ -18,7 +18,7 @@ class ListenerLimitsTest {
   ListenerLimitsTest() throws ConfigException {}
 
   @Test
-  void subscriptionsAreRefusedWholeUntilOthersEnd() {
+  void subscribeAboveTheLimitIsRefusedUntilOthersUnsubscribe() {
     node.send(first, "SUBSCRIBE a" + LONG);
 
     assertThat(node.send(second, "PSUBSCRIBE small b" + LONG)).startsWith("-OOM");
@@ -30,7 +30,7 @@ class ListenerLimitsTest {
   }
 
   @Test
-  void prefixesAreRefusedUntilOthersEnd() {
+  void trackingPrefixesAboveTheLimitAreRefusedUntilOthersAreRemoved() {
     node.send(first, "CLIENT TRACKING ON BCAST PREFIX a" + LONG);
 
     assertThat(node.send(second, "CLIENT TRACKING ON BCAST PREFIX b" + LONG)).startsWith("-OOM");

@@ -64,7 +64,7 @@ class SentinelCommandsTest {
   }
 
   @Test
-  void theOthersAreReplicasAndSentinels() {
+  void otherMembersAreListedAsReplicasAndSentinels() {
     assertThat(node.send(client, "SENTINEL REPLICAS mymaster"))
         .startsWith("*2\r\n")
         .contains(lines("$4 name $14 127.0.0.2:7102 $2 ip $9 127.0.0.2 $4 port $4 7102"))
@@ -99,7 +99,7 @@ class SentinelCommandsTest {
   }
 
   @Test
-  void itIntroducesItselfAsASentinel() {
+  void portIdentifiesItselfAsASentinel() {
     assertThat(node.send(client, "PING")).isEqualTo("+PONG\r\n");
     assertThat(node.send(client, "ROLE")).isEqualTo(lines("*2 $8 sentinel *1 $8 mymaster"));
     assertThat(node.send(client, "HELLO 3"))
@@ -117,7 +117,7 @@ class SentinelCommandsTest {
   }
 
   @Test
-  void itHasNoData() {
+  void dataCommandsAreRefused() {
     assertThat(node.send(client, "GET k"))
         .isEqualTo("-ERR unknown command 'GET', with args beginning with: 'k' \r\n");
     assertThat(node.send(client, "SENTINEL FAILOVER mymaster"))
@@ -126,7 +126,7 @@ class SentinelCommandsTest {
   }
 
   @Test
-  void thePasswordIsAskedForHereToo() throws Exception {
+  void sentinelPortRequiresThePassword() throws Exception {
     FakeNode guarded = new FakeNode("--requirepass", "secret", "--sentinel-master-name", "orders");
     FakeConnection stranger = guarded.connect(PortKind.SENTINEL);
 
@@ -136,7 +136,7 @@ class SentinelCommandsTest {
   }
 
   @Test
-  void aNodeThatIsCutOffSendsClientsToAnotherSentinel() {
+  void isolatedNodeSendsClientsToAnotherSentinel() {
     node.isCutOff = true;
 
     assertThat(node.send(client, "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")).isEqualTo("*-1\r\n");

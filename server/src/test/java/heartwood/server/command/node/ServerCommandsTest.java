@@ -64,7 +64,7 @@ class ServerCommandsTest {
   }
 
   @Test
-  void whoLedLastIsNoMasterAnyMore() {
+  void formerLeaderIsNotReportedAsMaster() {
     node.topology = withoutLeader();
     node.raftRole = "candidate";
 
@@ -83,13 +83,13 @@ class ServerCommandsTest {
   }
 
   @Test
-  void waitTellsHowManyNodesHoldWhatWasWritten() {
+  void waitReturnsTheNumberOfAcknowledgingNodes() {
     assertThat(node.send(client, "WAIT 1 100")).isEqualTo(":2\r\n");
     assertThat(node.send(client, "WAITAOF 1 1 100")).isEqualTo("*2\r\n:1\r\n:2\r\n");
   }
 
   @Test
-  void waitAofRefusesWhatCannotBeWaitedFor() {
+  void waitAofRefusesInvalidArguments() {
     assertThat(node.send(client, "WAITAOF 2 1 100"))
         .isEqualTo("-ERR value is out of range, value must between 0 and 1\r\n");
     assertThat(node.send(client, "WAITAOF 1 -1 100"))
@@ -158,7 +158,7 @@ class ServerCommandsTest {
   }
 
   @Test
-  void infoTellsOfServerStatisticsAndConsensus() {
+  void infoReportsServerStatisticsAndRaft() {
     node.databases.add(new DatabaseStatistics(0, 12, 3, 4500));
     node.databases.add(new DatabaseStatistics(1, 0, 0, 0));
 
@@ -252,7 +252,7 @@ class ServerCommandsTest {
   }
 
   @Test
-  void configSetTellsTheNode() throws Exception {
+  void configSetChangesTheLiveConfiguration() throws Exception {
     assertThat(node.send(client, "CONFIG SET timeout 30 maxclients 5")).isEqualTo("+OK\r\n");
 
     assertThat(node.config.current().text(Directives.TIMEOUT)).isEqualTo("30");
@@ -265,7 +265,7 @@ class ServerCommandsTest {
   }
 
   @Test
-  void whatAllNodesShareIsSetThroughTheLogAndShownHere() throws Exception {
+  void clusterWideSettingsAreReplicatedAndShownByConfigGet() throws Exception {
     CommandSpec called =
         node.table.lookup(Arguments.of("config", "Set", "History-Retention", "1h"));
 

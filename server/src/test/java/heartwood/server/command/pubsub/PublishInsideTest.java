@@ -98,7 +98,7 @@ class PublishInsideTest {
   }
 
   @Test
-  void whatOnlyReadsCannotPublish() {
+  void readOnlyScriptCannotPublish() {
     server.executor.read(
         calling("PUBLISH news one"),
         Arguments.of(new byte[0]),

@@ -30,7 +30,7 @@ class LaterCommandsTest {
   }
 
   @Test
-  void readsOfThePastHaveTheCommandsOfThePresent() {
+  void historicalReadsUseTheCurrentClusterVersion() {
     server.call(words("LPUSH list a"));
     long then = server.revision;
     server.call(words("LPUSH list b"));

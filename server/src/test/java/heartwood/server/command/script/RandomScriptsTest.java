@@ -16,7 +16,7 @@ class RandomScriptsTest {
   private static final int SCRIPTS_A_KEYSPACE = 50;
 
   @Test
-  void everyReplyIsThatOfARealRedis() {
+  void randomScriptsReplyAsInRedis() {
     long seed = Long.getLong("seed", 1);
     int count = Integer.getInteger("scripts", 2_000);
     RandomScript scripts = new RandomScript(seed);

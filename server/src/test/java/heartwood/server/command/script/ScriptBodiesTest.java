@@ -27,7 +27,7 @@ class ScriptBodiesTest {
   }
 
   @Test
-  void ofScriptsThatWereOnlyRunTheLastOnesStay() {
+  void onlyTheMostRecentEvalScriptsAreKept() {
     call("EVAL \"return 'first'\" 0");
     runOthers(ScriptBodies.MAX_PASSING - 1);
     assertThat(call("EVALSHA " + sha1("return 'first'") + " 0")).isEqualTo("\"first\"");
@@ -76,7 +76,7 @@ class ScriptBodiesTest {
   }
 
   @Test
-  void aScriptThatEndsByItsBudgetIsNotKept() {
+  void scriptThatExceedsItsBudgetIsNotCached() {
     String hog = "local t = {} while true do t[#t + 1] = ('x'):rep(1e6) end";
 
     assertThat(call("EVAL \"" + hog + "\" 0").toString()).startsWith("-ERR script used up");
@@ -86,7 +86,7 @@ class ScriptBodiesTest {
   }
 
   @Test
-  void aTextThatIsTooLongIsRefused() {
+  void oversizedScriptIsRefused() {
     String longest = "return 1 --" + "x".repeat((1 << 20) - 11);
 
     assertThat(call("EVAL \"" + longest + "\" 0")).isEqualTo("1");

@@ -184,7 +184,7 @@ class ScriptBudgetTest {
   }
 
   @Test
-  void theReplyOfAReadCounts() {
+  void replyOfAReadOnlyScriptCountsAgainstTheBudget() {
     String script = "local s, t = ('x'):rep(1000), {} for i = 1, 1000 do t[i] = s end return t";
     setBudget(1 << 20);
 
@@ -220,7 +220,7 @@ class ScriptBudgetTest {
   }
 
   @Test
-  void aNodeWithTooSmallAHeapStopsInsteadOfDeciding() {
+  void nodeWithTooSmallAHeapStopsInsteadOfDiverging() {
     setBudget(8 << 20);
     server.keyspace.meter().afford(1 << 20);
 

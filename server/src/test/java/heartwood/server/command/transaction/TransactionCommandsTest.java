@@ -19,7 +19,7 @@ class TransactionCommandsTest {
 
   /** The other nodes may know the command, and would have another state. */
   @Test
-  void aNodeDoesNotGoOnWithoutACommandThatItDoesNotKnow() {
+  void unknownCommandInALoggedTransactionStopsTheNode() {
     CommandSpec set = Objects.requireNonNull(DataServer.TABLE.named("set"));
     Arguments request =
         TransactionRequest.of(

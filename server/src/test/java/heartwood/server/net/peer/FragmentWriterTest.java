@@ -29,7 +29,7 @@ class FragmentWriterTest {
   }
 
   @Test
-  void oneFragmentLeavesInATurnAndWhatFollowsKeepsItsPlace() {
+  void oneFragmentIsSentPerIterationAndLaterFramesKeepTheirOrder() {
     write(SMALL);
     write(appendOf((5 << 20) / 2));
     write(SMALL);
@@ -51,7 +51,7 @@ class FragmentWriterTest {
   }
 
   @Test
-  void theChannelTakesNoMoreWhileTooMuchWaitsBehindALongBody() {
+  void channelIsUnwritableWhileTooMuchIsQueuedAfterALargeFrame() {
     write(appendOf(60 << 20));
     assertThat(channel.isWritable()).as("whatever the first one takes").isTrue();
 

@@ -43,7 +43,7 @@ class PeerFrameDecoderTest {
 
   /** redisraft#25 to #27: a reply that had come half way was given to whoever asked next. */
   @Test
-  void aConnectionThatEndsAnywhereHasGivenWholeFramesOnly() {
+  void truncatedConnectionDeliversOnlyCompleteFrames() {
     byte[] bytes = bytesOf(BODIES);
     int first = bytesOf(BODIES.subList(0, 1)).length;
     int second = bytesOf(BODIES.subList(0, 2)).length;
@@ -59,7 +59,7 @@ class PeerFrameDecoderTest {
   }
 
   @Test
-  void aBodyInFragmentsIsHandedOnOnceItIsWhole() {
+  void fragmentedBodyIsDeliveredOnceComplete() {
     String body = "x".repeat(Frame.MAX_BODY_BYTES + 1000);
     byte[] bytes = bytesOf(List.of(body, "next"));
     EmbeddedChannel channel = open();
@@ -78,7 +78,7 @@ class PeerFrameDecoderTest {
   }
 
   @Test
-  void aConnectionThatEndsWhileItsFragmentsAreJoinedHandsNothingOn() {
+  void connectionClosedDuringReassemblyDeliversNothing() {
     String body = "x".repeat(Frame.MAX_BODY_BYTES + 1000);
     EmbeddedChannel channel = open();
     receive(channel, bytesOf(List.of(body, "next")));
@@ -92,7 +92,7 @@ class PeerFrameDecoderTest {
   }
 
   @Test
-  void nothingIsHeardBehindAFrameThatIsDamaged() {
+  void nothingIsDeliveredAfterADamagedFrame() {
     byte[] bytes = bytesOf(BODIES);
     bytes[Frame.HEADER_BYTES] ^= 1; // In the first body.
     EmbeddedChannel channel = open();

@@ -27,7 +27,7 @@ class PeerGossipTest {
           0);
 
   @Test
-  void newsComeBackAsTheyWere() {
+  void gossipIsDecodedAsItWasEncoded() {
     PeerGossip withoutPassword =
         new PeerGossip(7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0, 0);
     PeerGossip neverChanged = new PeerGossip(8, null, 0, null, 0, null, 0, 0);
@@ -56,7 +56,7 @@ class PeerGossipTest {
   }
 
   @Test
-  void factsOfALaterVersionAreSkipped() {
+  void fieldsOfALaterVersionAreSkipped() {
     ByteBuffer told = NEWS.encode();
     ByteBuffer more = ByteBuffer.allocate(told.remaining() + 7 + 4);
     more.putShort((short) 999).putShort((short) 3).put(new byte[] {1, 2, 3});
@@ -67,7 +67,7 @@ class PeerGossipTest {
   }
 
   @Test
-  void newsThatAreCutShortAreRefused() {
+  void truncatedGossipIsRefused() {
     byte[] whole = NEWS.encode().array();
     int withoutPassword = new PeerGossip(7, null, 0, null, 26_379, null, 1, 0).encode().remaining();
     int withoutSentinel = withoutPassword - 6;

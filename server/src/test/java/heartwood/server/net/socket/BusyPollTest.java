@@ -13,7 +13,7 @@ class BusyPollTest {
   private BusyPoll poll = pollFor(POLL_MICROS);
 
   @Test
-  void aBusyLoopLooksForTheGivenTimeAndThenSleeps() {
+  void busyLoopPollsForTheConfiguredTimeAndThenSleeps() {
     becomeBusy();
 
     assertThat(looksOfAWaitAfter(50)).isEqualTo(POLL_MICROS / absentMicros);
@@ -44,7 +44,7 @@ class BusyPollTest {
   }
 
   @Test
-  void theLoopPausesPollingWhenAnotherThreadNeedsTheProcessor() {
+  void pollingPausesWhenAnotherThreadNeedsTheCpu() {
     becomeBusy();
     absentMicros = 3000;
     assertThat(looksOfAWaitAfter(50)).isOne();

@@ -33,7 +33,7 @@ class SocketsTest {
   }
 
   @Test
-  void signsOfLifeAreAskedForUnlessTheTimeIsZero() {
+  void tcpKeepaliveIsEnabledUnlessTheIntervalIsZero() {
     ChannelConfig config = channel.config();
 
     sockets.keepAlive(channel, 30);
@@ -52,7 +52,7 @@ class SocketsTest {
   }
 
   @Test
-  void aSilentPeerIsGivenUpAfterThreeElectionTimeoutsButNotWithinASecond() {
+  void peerTimeoutIsThreeElectionTimeoutsAndAtLeastASecond() {
     assertThat(PeerNetwork.silenceMillis(500)).isEqualTo(1500);
     assertThat(PeerNetwork.silenceMillis(50)).isEqualTo(1000);
     assumeTrue(Epoll.isAvailable(), "this system has no epoll");

@@ -19,7 +19,7 @@ class MutationTest {
   private static final int SECONDS = 500;
 
   @Test
-  void everyBreakStillHasItsPlaceInTheSource() {
+  void everyMutantStillMatchesTheSource() {
     assertThat(Catalogue.ALL)
         .allSatisfy(
             mutant ->
@@ -32,7 +32,7 @@ class MutationTest {
   }
 
   @Test
-  void aBreakWhoseSourceHasChangedIsRefused() {
+  void mutantWhoseSourceHasChangedIsRefused() {
     Mutant mutant = new Mutant("x", "X.java", "a < b", "a > b", Mutant.Mode.CORE);
 
     assertThatThrownBy(() -> mutant.breakIn("a <= b"))
@@ -53,7 +53,7 @@ class MutationTest {
         "votes for a log that is behind",
         "expires by the local clock",
       })
-  void theSimulationNotices(String name) {
+  void simulationDetectsTheMutant(String name) {
     Mutant mutant =
         Catalogue.ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
 

@@ -39,7 +39,7 @@ class LongDoubleTest {
   }
 
   @Test
-  void numbersThatNoLongDoubleHoldsAreRefused() {
+  void numbersOutsideTheLongDoubleRangeAreRefused() {
     for (String text :
         new String[] {
           "",

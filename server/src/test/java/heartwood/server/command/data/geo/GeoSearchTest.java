@@ -42,7 +42,7 @@ class GeoSearchTest {
   }
 
   @Test
-  void aSearchForAnyPlacesEndsWithEnough() {
+  void searchWithAnyStopsAtCount() {
     assertThat(rowsOf("GEOSEARCH map FROMLONLAT 0 0 BYRADIUS 21000 km COUNT 5 ANY"))
         .isLessThan(200);
   }

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
-class PastSnapshotTest {
+class HistorySnapshotTest {
   private static final int WRITERS = 2;
   private static final int WRITES = Integer.getInteger("past.writes", 1000);
   private static final int MOMENTS = Integer.getInteger("past.moments", 12);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final String REPLAY =
-      "-Dtest=PastSnapshotTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
+      "-Dtest=HistorySnapshotTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 50));
 
   @RegisterExtension
@@ -46,7 +46,7 @@ class PastSnapshotTest {
   private final PastNotes notes = new PastNotes();
 
   @Test
-  void aNodeThatWasAwayForTooLongTellsThePastOfBeforeAndOfMeanwhile() throws IOException {
+  void nodeRestoredFromASnapshotServesTheFullHistory() throws IOException {
     try {
       int away = leaveAndOutgrowLog();
       comeBack(away);
@@ -60,7 +60,7 @@ class PastSnapshotTest {
   }
 
   @Test
-  void whatWasForgottenMeanwhileIsRefusedByANodeThatComesBackToo() throws IOException {
+  void nodeRestoredFromASnapshotRefusesCompactedHistory() throws IOException {
     ClusterRig rig = cluster.rig();
     try {
       int away = leaveAndOutgrowLog();

@@ -21,7 +21,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Programs that know nothing of the past, sent there by nothing but a user name. */
 @Tag("slow")
-class PastClientTest {
+class TimeTravelClientTest {
   private static ClusterRig rig;
   private static long revision;
 
@@ -58,7 +58,7 @@ class PastClientTest {
   }
 
   @Test
-  void jedisByItsUser() {
+  void jedisReadsHistoryThroughItsUserName() {
     for (int port : ports()) {
       try (Jedis jedis =
           new Jedis(
@@ -79,7 +79,7 @@ class PastClientTest {
   }
 
   @Test
-  void lettuceByItsUri() {
+  void lettuceReadsHistoryThroughItsUri() {
     for (int port : ports()) {
       RedisClient client =
           RedisClient.create(
@@ -99,7 +99,7 @@ class PastClientTest {
   }
 
   @Test
-  void redisCliByItsUri() {
+  void redisCliReadsHistoryThroughItsUri() {
     RedisTool cli = RedisTool.require("redis-cli");
     for (int port : ports()) {
       String uri = "redis://default~@" + revision + ":x@127.0.0.1:" + port;

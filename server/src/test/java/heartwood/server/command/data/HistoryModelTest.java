@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * HISTORY, TIMELINE DIFF and REWIND say is compared with the pictures. {@code -Dcommands=…} makes
  * it longer.
  */
-class PastModelTest {
+class HistoryModelTest {
   private static final int COMMANDS = Integer.getInteger("commands", 20_000) / 60;
   private static final String LONG_KEY = "long\0" + "k".repeat(500);
   private static final long OVERLAY_BYTES = 1 << 20;
@@ -50,14 +50,14 @@ class PastModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void thePastIsWhatThePicturesShow(long seed) {
+  void historicalReadsMatchTheModel(long seed) {
     run(seed, commands -> {});
   }
 
   /** The same where versions lie in layers: overlays, tables, and runs that are merged. */
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14, 15})
-  void theVersionedStoreShowsTheSamePast(long seed) {
+  void historicalReadsOfTheVersionedStoreMatchTheModel(long seed) {
     VersionedStore versioned =
         VersionedStore.openStepped(
             new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
@@ -370,7 +370,7 @@ class PastModelTest {
   }
 
   private static byte[][] words(String... words) {
-    return Arrays.stream(words).map(PastModelTest::bytes).toArray(byte[][]::new);
+    return Arrays.stream(words).map(HistoryModelTest::bytes).toArray(byte[][]::new);
   }
 
   private static byte[] bytes(String text) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The history of a sorted set that lost most of its members, and so moved to a new object. */
-class SortedSetPastTest extends SteppedServer {
+class SortedSetHistoryTest extends SteppedServer {
   private long filled;
 
   @BeforeEach
@@ -23,7 +23,7 @@ class SortedSetPastTest extends SteppedServer {
   }
 
   @Test
-  void thePastHasTheRemovedMembers() {
+  void historyKeepsRemovedMembers() {
     assertThat(at(filled, "ZRANGE z 700 701")).isEqualTo("[\"m700\", \"secret\"]");
     assertThat(call("ZRANGE z 0 -1")).isEqualTo("[\"m0\", \"m1\", \"m1498\", \"m1499\"]");
   }

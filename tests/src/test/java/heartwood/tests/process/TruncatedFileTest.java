@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
  * every start anew.
  */
 @Tag("slow")
-class CutShortFileTest {
+class TruncatedFileTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 500;
 
   @Test
-  void aStateThatWasCutShortIsReplacedByTheLeaders() throws IOException {
+  void truncatedStateIsReplacedFromTheLeader() throws IOException {
     try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
       int victim = rig.follower();
       write(rig, victim);
@@ -39,7 +39,7 @@ class CutShortFileTest {
   }
 
   @Test
-  void aLoneNodeSaysWhatIsWrongAndKeepsWhatIsLeft() throws IOException {
+  void singleNodeReportsATruncatedFileAndKeepsIt() throws IOException {
     try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
       write(rig, 1);
       rig.terminate(1);

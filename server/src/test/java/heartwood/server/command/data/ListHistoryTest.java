@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random commands on lists in a versioned store. Each reply of the past must be the one that was
  * given at that revision. {@code -Dcommands=…} makes it longer.
  */
-class ListPastTest {
+class ListHistoryTest {
   private static final int COMMANDS = Integer.getInteger("commands", 1_500);
   private static final long OVERLAY_BYTES = 1 << 20;
   private static final int KEPT_REVISIONS = 300;
@@ -35,7 +35,7 @@ class ListPastTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void eachMomentShowsTheListsThatItHad(long seed) {
+  void historicalReadsReturnEachVersionOfAList(long seed) {
     RandomLists commands = new RandomLists(seed);
     for (int i = 0; i < COMMANDS; i++) {
       byte[][] command = commands.next();

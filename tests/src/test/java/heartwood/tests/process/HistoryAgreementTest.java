@@ -27,14 +27,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * faults again.
  */
 @Tag("slow")
-class PastAgreementTest {
+class HistoryAgreementTest {
   private static final int WRITERS = 3;
   private static final int WRITES = Integer.getInteger("past.writes", 3000);
   private static final int KILLS = Integer.getInteger("past.kills", 2);
   private static final int MOMENTS = Integer.getInteger("past.moments", 8);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final String REPLAY =
-      "-Dtest=PastAgreementTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
+      "-Dtest=HistoryAgreementTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;
   private static final Duration BOUND = Duration.ofSeconds(Math.max(120, WRITES / 100));
 
   @RegisterExtension
@@ -45,7 +45,7 @@ class PastAgreementTest {
   private final PastNotes notes = new PastNotes();
 
   @Test
-  void allNodesTellTheSamePastAfterLeadersWereKilled() throws IOException {
+  void allNodesHaveTheSameHistoryAfterLeaderKills() throws IOException {
     try {
       ClusterRig rig = cluster.rig();
       writeWhileLeadersAreKilled();

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each command about the past, with each type. */
-class EveryTypePastTest extends SteppedServer {
+class EveryTypeHistoryTest extends SteppedServer {
   @ParameterizedTest
   @CsvSource({
     "string, SET k secret, set k other, GET k",
@@ -21,7 +21,7 @@ class EveryTypePastTest extends SteppedServer {
     "stream, XADD k 1 f v;XGROUP CREATE k g 0;XREADGROUP GROUP g secret STREAMS k >,"
         + " xgroup DELCONSUMER k g secret, XPENDING k g"
   })
-  void isReadComparedCopiedRestoredAndPurged(
+  void everyTypeSupportsHistoryReadDiffCopyRewindAndPurge(
       String type, String writes, String change, String read) {
     store.takeRules(VersionedStore.LAST_RULES);
     run(writes.split(";", -1));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a command costs does not grow with the elements that have come and gone. */
-class DeadKeysTest {
+class TombstonesTest {
   private static final int JOBS = 2000;
 
   private final DataServer server = new DataServer();
@@ -77,7 +77,7 @@ class DeadKeysTest {
   }
 
   @Test
-  void belowVersion3ClaimsSkipWhatWasAcknowledged() {
+  void belowVersion3ClaimsSkipAcknowledgedEntries() {
     server.store.rules = 2;
     deliverAll();
     forEachJob("XAUTOCLAIM s g bob 0 0 COUNT 1", "XACK s g #");
@@ -101,7 +101,7 @@ class DeadKeysTest {
   }
 
   @Test
-  void renewingTheExpiryOfAFieldSkipsItsEarlierOnes() {
+  void renewingAFieldExpirySkipsTombstonesOfEarlierExpiries() {
     call("HSET h f v");
     forEachJob("HEXPIRE h # FIELDS 1 f");
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * of the past, the same reads give the same replies, and REWIND makes them the present ones. {@code
  * -Dcommands=…} makes it longer.
  */
-class RecordedPastTest {
+class RecordedHistoryTest {
   private static final int COMMANDS = Integer.getInteger("commands", 20_000) / 5;
   private static final long OVERLAY_BYTES = 1 << 20;
 
@@ -63,7 +63,7 @@ class RecordedPastTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void thePastSaysWhatThePresentSaid(long seed) {
+  void historicalReadsMatchTheRepliesRecordedAtTheTime(long seed) {
     RandomCommands commands = new RandomCommands(seed);
     RandomLists lists = new RandomLists(seed);
     RandomSetCommands sets = new RandomSetCommands(commands);
