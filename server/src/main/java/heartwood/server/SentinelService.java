@@ -43,12 +43,29 @@ final class SentinelService {
   /** The master that subscribers currently know, or null until one is chosen. */
   private @Nullable Member told;
 
-  SentinelService(
-      LiveConfig config, MasterChoice choice, IsolationDetector isolation, NodeNetwork network) {
-    this.config = config;
-    this.choice = choice;
-    this.isolation = isolation;
-    this.network = network;
+  SentinelService(NodeCore core) {
+    config = core.config;
+    network = core.network;
+    int electionTimeoutMillis = config.get(Directives.ELECTION_TIMEOUT_MS);
+    choice =
+        new MasterChoice(
+            core.self.id(),
+            () -> new MasterChoice.Ports(core.network.sentinelPort(), core.network.replicaPort()),
+            core.engine.leadership(),
+            core.contacts,
+            electionTimeoutMillis);
+    // A node without a leader keeps its Sentinel clients until their commands have stopped waiting,
+    // and the other nodes have had time to name another master.
+    long choiceMillis = (long) MasterChoice.SILENT_TIMEOUTS * electionTimeoutMillis;
+    isolation =
+        new IsolationDetector(
+            core.self.id(),
+            () -> (core.engine.leaderWaitMillis() + choiceMillis) / NodeSettings.TICK_MILLIS);
+  }
+
+  /** The master that this node names in its gossip. */
+  @Nullable NamedMaster namedMaster() {
+    return choice.told();
   }
 
   ClientService clients() {
@@ -105,8 +122,8 @@ final class SentinelService {
   }
 
   /**
-   * Handles a peer's news. A leader that runs an earlier release names no master, so it is treated
-   * as the master itself.
+   * Handles a peer's gossip. A leader that runs an earlier release names no master, so it is
+   * treated as the master itself.
    */
   void heard(NodeId from, PeerGossip gossip) {
     NamedMaster master = gossip.master();

@@ -346,6 +346,11 @@ public final class CommandEngine {
     return leadership;
   }
 
+  /** How long a request may wait for a leader now. */
+  public long leaderWaitMillis() {
+    return settings.leaderWaitMillis().getAsLong();
+  }
+
   public LogClock logClock() {
     return logClock;
   }

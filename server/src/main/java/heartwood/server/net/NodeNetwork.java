@@ -27,7 +27,6 @@ import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestLinks;
 import heartwood.server.net.socket.Sockets;
-import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -50,13 +49,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All sockets of a node. ServerNode calls the constructor, {@link #prepare} and {@link #listen}, in
+ * All sockets of a node. The node calls the constructor, {@link #prepare} and {@link #listen}, in
  * this order. {@link #tick} and the transport belong to the raft loop.
  */
 public final class NodeNetwork {
@@ -74,6 +72,7 @@ public final class NodeNetwork {
   private final EventLoopGroup clientLoops;
   private final Executor apply;
   private final LiveConfig config;
+  private final TrafficCounters traffic = new TrafficCounters();
   private final PeerFaults faults = new PeerFaults();
   private final IdentityHashMap<EventExecutor, LoopContext> contexts = new IdentityHashMap<>();
   private final List<Channel> listeners = new ArrayList<>();
@@ -168,9 +167,7 @@ public final class NodeNetwork {
       CommandEngine engine,
       CommandTable table,
       ClientService sentinel,
-      LongSupplier leaderWaitMillis,
       Clock clock,
-      TrafficCounters traffic,
       Outboxes replies,
       Predicate<NodeId> isMember,
       Consumer<NodeId> onPart,
@@ -189,7 +186,7 @@ public final class NodeNetwork {
               loop,
               contexts.size(),
               engine.leadership(),
-              leaderWaitMillis,
+              engine::leaderWaitMillis,
               engine.state().waitOutcomes(),
               BlockedRetry.of(table));
       PendingBytes backlog = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
@@ -236,33 +233,6 @@ public final class NodeNetwork {
     if (links != null) {
       engine.exchange().attachTo(links.questions());
     }
-  }
-
-  /** Creates the dispatchers and servers for a node without a sentinel port. */
-  public void prepare(
-      CommandEngine engine,
-      CommandTable table,
-      LongSupplier leaderWaitMillis,
-      Clock clock,
-      TrafficCounters traffic,
-      Outboxes replies,
-      Predicate<NodeId> isMember,
-      Consumer<NodeId> onPart,
-      BiConsumer<NodeId, Message> onMessage,
-      BiConsumer<NodeId, PeerGossip> onGossip) {
-    ClientService none = new ClientService(CommandTable.ofSentinel(), new SubscriberRegistry());
-    prepare(
-        engine,
-        table,
-        none,
-        leaderWaitMillis,
-        clock,
-        traffic,
-        replies,
-        isMember,
-        onPart,
-        onMessage,
-        onGossip);
   }
 
   private LoopContext contextOf(EventExecutor loop) {
@@ -382,6 +352,10 @@ public final class NodeNetwork {
     return peerPort;
   }
 
+  public TrafficCounters traffic() {
+    return traffic;
+  }
+
   /** Has no effect without the directive dev. */
   public PeerFaults faults() {
     return faults;
@@ -468,7 +442,7 @@ public final class NodeNetwork {
     }
   }
 
-  /** Sends the peers the latest news at once. On the raft loop. */
+  /** Sends the peers the latest gossip at once. On the raft loop. */
   public void sendGossip() {
     NettyTransport links = transport;
     if (links != null) {

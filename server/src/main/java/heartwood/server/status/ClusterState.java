@@ -6,6 +6,8 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ReadCounters;
+import heartwood.server.config.Directives;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.replication.LogClock;
@@ -29,9 +31,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,43 +57,26 @@ public final class ClusterState implements ClusterView {
   private final LogClock logClock;
   private final long electionTimeoutNanos;
   private final int tickMillis;
-  private final LongSupplier leaderWaitMillis;
-  private final Supplier<RaftStatus.Reads> reads;
-  private final AtomicLong elections = new AtomicLong();
-  private final AtomicLong leaderChanges = new AtomicLong();
+  private final NodeParts parts;
 
   /** The failed members that a leader last reported; null before the first report. */
   private volatile @Nullable FailedMembers told;
 
-  public ClusterState(
-      long clusterId,
-      Member self,
-      OwnAddress ownAddress,
-      RaftNode node,
-      LogStore log,
-      ReplicatedKeyspace keyspace,
-      LeadershipView leadership,
-      PeerContacts contacts,
-      Clock clock,
-      LogClock logClock,
-      long electionTimeoutMillis,
-      int tickMillis,
-      LongSupplier leaderWaitMillis,
-      Supplier<RaftStatus.Reads> reads) {
+  public ClusterState(NodeParts parts, long clusterId, OwnAddress ownAddress, int tickMillis) {
+    this.parts = parts;
     this.clusterId = clusterId;
-    this.self = self;
     this.ownAddress = ownAddress;
-    this.node = node;
-    this.log = log;
-    this.keyspace = keyspace;
-    this.leadership = leadership;
-    this.contacts = contacts;
-    this.clock = clock;
-    this.logClock = logClock;
-    this.electionTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
     this.tickMillis = tickMillis;
-    this.leaderWaitMillis = leaderWaitMillis;
-    this.reads = reads;
+    self = parts.self();
+    node = parts.node();
+    log = parts.log();
+    keyspace = parts.engine().state();
+    leadership = parts.engine().leadership();
+    contacts = parts.contacts();
+    clock = parts.clock();
+    logClock = parts.engine().logClock();
+    electionTimeoutNanos =
+        TimeUnit.MILLISECONDS.toNanos(parts.config().get(Directives.ELECTION_TIMEOUT_MS));
   }
 
   /** The id of a member for clients: 40 hex digits, which never change. */
@@ -109,12 +91,14 @@ public final class ClusterState implements ClusterView {
     }
   }
 
-  public void onElection() {
-    elections.incrementAndGet();
-  }
-
-  public void onLeaderChange() {
-    leaderChanges.incrementAndGet();
+  private RaftStatus.Reads reads() {
+    ReadCounters reads = node.readCounters();
+    return new RaftStatus.Reads(
+        parts.config().get(Directives.READ_MODE),
+        reads.rounds(),
+        reads.leaseReads(),
+        reads.followerReads(),
+        parts.engine().refusedStaleReads());
   }
 
   /** Records which members the leader considers failed. */
@@ -167,7 +151,7 @@ public final class ClusterState implements ClusterView {
     }
     Member last = present.lastLeader();
     Member leader = last != null && configuration.isMember(last.id()) ? last : null;
-    long leaderWaitNanos = TimeUnit.MILLISECONDS.toNanos(leaderWaitMillis.getAsLong());
+    long leaderWaitNanos = TimeUnit.MILLISECONDS.toNanos(parts.engine().leaderWaitMillis());
     boolean isServing =
         present.isKnown() || System.nanoTime() - present.sinceNanos() < leaderWaitNanos;
     return new Topology(
@@ -297,14 +281,14 @@ public final class ClusterState implements ClusterView {
         state.durable().index(),
         log.sizeBytes(),
         status.lastIndex() - status.commitIndex(),
-        elections.get(),
-        leaderChanges.get(),
+        parts.probe().elections(),
+        parts.probe().leaderChanges(),
         stalledMillis(status),
         status.damagedEntries(),
         status.isStateLost(),
         state.rules(),
         keyspace.applied().budgetBytes(),
         logClock.offsetMillis(),
-        reads.get());
+        reads());
   }
 }

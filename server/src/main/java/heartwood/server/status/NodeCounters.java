@@ -1,11 +1,13 @@
 package heartwood.server.status;
 
-import heartwood.server.keyspace.HistorySettings;
+import heartwood.raft.node.RaftNode;
+import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.keyspace.KeyspaceSizes;
+import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.TrafficCounters;
 import heartwood.server.replication.HorizonPoint;
 import heartwood.server.replication.LongReads;
+import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.NodeStatistics;
 import heartwood.storage.history.HistoryStats;
@@ -19,9 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
-import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -35,22 +34,17 @@ public final class NodeCounters implements NodeStatistics {
   private static final Path PROC_STAT = Path.of("/proc/self/stat");
   private static final int PAGE_BYTES = 4096;
 
+  private final CommandEngine engine;
+  private final ReplicatedKeyspace state;
+  private final RaftNode node;
+  private final NodeNetwork network;
   private final TrafficCounters traffic;
-  private final Supplier<VersionedStore> store;
-  private final Supplier<List<KeyspaceSizes>> sizes;
-  private final IntToLongFunction averageTtlMillis;
-  private final Supplier<HorizonPoint> horizon;
-  private final Supplier<HistorySettings> historySettings;
   private final CommandMeter commands;
   private final KeyspaceCounters keyspace;
-  private final IntSupplier waiting;
-  private final Supplier<Listeners> listeners;
-  private final LongReads longReads;
   private final LongSupplier stateBytes;
   private final Supplier<Disk> disk;
-  private final boolean startedWithoutState;
   private final Supplier<Scrub> scrub;
-  private final BooleanSupplier isLoading;
+  private final boolean startedWithoutState;
   private final AtomicLong peakBytes = new AtomicLong();
 
   private volatile Rates rates = new Rates(0, 0, 0);
@@ -62,37 +56,23 @@ public final class NodeCounters implements NodeStatistics {
   private record Rates(long commands, double readKilobytes, double writtenKilobytes) {}
 
   public NodeCounters(
-      TrafficCounters traffic,
-      Supplier<VersionedStore> store,
-      Supplier<List<KeyspaceSizes>> sizes,
-      IntToLongFunction averageTtlMillis,
-      Supplier<HorizonPoint> horizon,
-      Supplier<HistorySettings> historySettings,
+      NodeParts parts,
+      NodeNetwork network,
       CommandMeter commands,
-      KeyspaceCounters keyspace,
-      IntSupplier waiting,
-      Supplier<Listeners> listeners,
-      LongReads longReads,
       LongSupplier stateBytes,
       Supplier<Disk> disk,
-      Supplier<Scrub> scrub,
-      BooleanSupplier isLoading) {
-    this.isLoading = isLoading;
-    this.disk = disk;
-    this.startedWithoutState = store.get().applied().isLost();
-    this.scrub = scrub;
-    this.longReads = longReads;
-    this.traffic = traffic;
-    this.store = store;
-    this.sizes = sizes;
-    this.averageTtlMillis = averageTtlMillis;
-    this.horizon = horizon;
-    this.historySettings = historySettings;
+      Supplier<Scrub> scrub) {
+    this.network = network;
     this.commands = commands;
-    this.keyspace = keyspace;
-    this.waiting = waiting;
-    this.listeners = listeners;
     this.stateBytes = stateBytes;
+    this.disk = disk;
+    this.scrub = scrub;
+    engine = parts.engine();
+    node = parts.node();
+    state = engine.state();
+    traffic = network.traffic();
+    keyspace = engine.counters();
+    startedWithoutState = state.store().applied().isLost();
   }
 
   /** Called by one thread, once a second. */
@@ -130,16 +110,17 @@ public final class NodeCounters implements NodeStatistics {
         keyspace.misses(),
         keyspace.expiredKeys(),
         keyspace.expiredFields(),
-        waiting.getAsInt());
+        engine.waitingCount());
   }
 
   @Override
   public Listeners listeners() {
-    return listeners.get();
+    return ListenerCounts.of(network.clients(), engine.exchange().hub(), engine.copies());
   }
 
   @Override
   public LongReadCounts longReads() {
+    LongReads longReads = engine.longReads();
     return new LongReadCounts(
         longReads.runningCount(), longReads.waitingCount(), longReads.begunCount());
   }
@@ -150,7 +131,12 @@ public final class NodeCounters implements NodeStatistics {
     long used = runtime.totalMemory() - runtime.freeMemory() + directBytes();
     long peak = peakBytes.accumulateAndGet(used, Math::max);
     return new Memory(
-        used, peak, residentBytes(), runtime.maxMemory(), store.get().overlayBytes(), totalBytes());
+        used,
+        peak,
+        residentBytes(),
+        runtime.maxMemory(),
+        state.store().overlayBytes(),
+        totalBytes());
   }
 
   private static long directBytes() {
@@ -178,9 +164,9 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public Storage storage() {
-    VersionedStore present = store.get();
+    VersionedStore present = state.store();
     return new Storage(
-        isLoading.getAsBoolean(),
+        node.status().isStateLost() && node.status().leader() == null,
         present.isCheckpointPending(),
         present.durable().stamp(),
         present.applied().revision() - present.durable().revision(),
@@ -202,8 +188,8 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public History history() {
-    HistoryStats stats = store.get().historyStats();
-    HorizonPoint point = horizon.get();
+    HistoryStats stats = state.store().historyStats();
+    HorizonPoint point = state.horizon();
     return new History(
         point.revision(),
         point.stampMillis(),
@@ -214,7 +200,7 @@ public final class NodeCounters implements NodeStatistics {
         point.writtenBytesSince(),
         keyspace.checkpointWaits(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos()),
-        historySettings.get(),
+        state.historySettings(),
         keyspace.busiestKeys().top());
   }
 
@@ -236,14 +222,14 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public List<DatabaseStatistics> databases() {
-    return sizes.get().stream()
+    return state.sizes().stream()
         .map(
             size ->
                 new DatabaseStatistics(
                     size.database(),
                     size.keys(),
                     size.expiring(),
-                    size.expiring() == 0 ? 0 : averageTtlMillis.applyAsLong(size.database())))
+                    size.expiring() == 0 ? 0 : state.averageTtlMillis(size.database())))
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package heartwood.server.status;
 
+import heartwood.raft.core.Role;
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
 import heartwood.raft.log.LogStore;
@@ -16,6 +17,7 @@ import heartwood.server.report.DurationMeter;
 import heartwood.server.report.NodeReport;
 import java.time.Clock;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * watches the dashboard.
  */
 public final class NodeProbe {
+  private final AtomicLong elections = new AtomicLong();
+  private final AtomicLong leaderChanges = new AtomicLong();
   private final NodeId self;
   private final DurationMeter syncs = new DurationMeter();
   private final DurationMeter applies = new DurationMeter();
@@ -40,6 +44,20 @@ public final class NodeProbe {
     this.self = self;
     this.messages = new MessageSampler(clock);
     this.entries = new EntryTracer(clock);
+  }
+
+  /** Counts this node's elections, and the changes of the leader. */
+  public void onRoleChanged(Role role, boolean hasNewLeader) {
+    elections.addAndGet(role == Role.CANDIDATE ? 1 : 0);
+    leaderChanges.addAndGet(hasNewLeader ? 1 : 0);
+  }
+
+  long elections() {
+    return elections.get();
+  }
+
+  long leaderChanges() {
+    return leaderChanges.get();
   }
 
   /** The durations of synced writes to the log. */

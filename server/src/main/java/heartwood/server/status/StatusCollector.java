@@ -6,6 +6,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.config.Directives;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.fault.Faults;
@@ -71,39 +72,31 @@ public final class StatusCollector implements NodeReporter {
   private volatile long sampledNanos = System.nanoTime();
 
   public StatusCollector(
-      String cluster,
+      NodeParts parts,
       String version,
-      NodeId self,
-      RaftNode node,
-      LogStore log,
       ClusterView view,
       NodeStatistics statistics,
-      LeadershipView leadership,
-      PeerContacts contacts,
-      NodeProbe probe,
       Faults faults,
       SlowLog slowLog,
       IntSupplier clientCount,
-      IntSupplier ownAdminPort,
-      long electionTimeoutMillis,
-      Clock clock) {
-    this.cluster = cluster;
+      IntSupplier ownAdminPort) {
     this.version = version;
-    this.self = self;
-    this.node = node;
-    this.log = log;
     this.view = view;
     this.statistics = statistics;
-    this.leadership = leadership;
-    this.contacts = contacts;
-    this.probe = probe;
     this.faults = faults;
-    this.events = new RecentEvents(self, slowLog, clock);
     this.clientCount = clientCount;
     this.ownAdminPort = ownAdminPort;
-    this.electionTimeoutMillis = electionTimeoutMillis;
-    this.clock = clock;
-    this.startMillis = clock.millis();
+    cluster = parts.config().get(Directives.CLUSTER_ID);
+    electionTimeoutMillis = parts.config().get(Directives.ELECTION_TIMEOUT_MS);
+    self = parts.self().id();
+    node = parts.node();
+    log = parts.log();
+    leadership = parts.engine().leadership();
+    contacts = parts.contacts();
+    probe = parts.probe();
+    clock = parts.clock();
+    events = new RecentEvents(self, slowLog, clock);
+    startMillis = clock.millis();
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
   }

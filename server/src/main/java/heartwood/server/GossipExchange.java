@@ -1,0 +1,41 @@
+package heartwood.server;
+
+import heartwood.raft.message.NodeId;
+import heartwood.server.auth.PasswordSharing;
+import heartwood.server.config.Directives;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.status.ClusterState;
+
+/**
+ * Makes the gossip that this node sends, and passes on the gossip that it receives. Confined to the
+ * raft loop.
+ */
+record GossipExchange(
+    NodeCore core, PasswordSharing password, SentinelService sentinel, ClusterState clusterState) {
+  PeerGossip make() {
+    ServerConfig config = core.config.current();
+    return new PeerGossip(
+        core.clock.millis(),
+        password.told(),
+        config.get(Directives.CLUSTER_VERSION_MAX),
+        clusterState.failedMembers(),
+        core.network.sentinelPort(),
+        sentinel.namedMaster(),
+        NodeSettings.maxBudgetBytes(config),
+        core.network.replicaPort());
+  }
+
+  void receive(NodeId from, PeerGossip gossip) {
+    core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
+    sentinel.heard(from, gossip);
+    if (gossip.failed() != null) {
+      clusterState.heard(gossip.failed());
+    }
+    PasswordChange change = gossip.password();
+    if (change != null) {
+      password.heard(from, change);
+    }
+  }
+}

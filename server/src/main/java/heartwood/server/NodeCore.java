@@ -1,0 +1,389 @@
+package heartwood.server;
+
+import heartwood.raft.core.Role;
+import heartwood.raft.message.Configuration;
+import heartwood.raft.message.Member;
+import heartwood.raft.message.Message;
+import heartwood.raft.message.NodeId;
+import heartwood.raft.node.NodeClock;
+import heartwood.raft.node.NodeExecutors;
+import heartwood.raft.node.NodeListener;
+import heartwood.raft.node.RaftNode;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.DataCommands;
+import heartwood.server.command.pubsub.PubSubCommands;
+import heartwood.server.command.tracking.TrackingCommands;
+import heartwood.server.config.ClusterVersion;
+import heartwood.server.config.Directives;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.directory.DiskSpace;
+import heartwood.server.directory.NodeData;
+import heartwood.server.directory.StateScrub;
+import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.dispatch.EngineThreads;
+import heartwood.server.dispatch.FreeSpace;
+import heartwood.server.net.ClientService;
+import heartwood.server.net.NodeNetwork;
+import heartwood.server.net.Outboxes;
+import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.net.socket.Sockets;
+import heartwood.server.report.CommandMeter;
+import heartwood.server.report.SlowLog;
+import heartwood.server.status.NodeParts;
+import heartwood.server.status.NodeProbe;
+import heartwood.server.status.PeerContacts;
+import java.time.Clock;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a node that replicate and run commands: threads, Raft, the command engine, the
+ * network and the checks of the disk. The owner starts and stops it on one thread.
+ */
+final class NodeCore {
+  private static final int TICK_MILLIS = NodeSettings.TICK_MILLIS;
+
+  /** The additional time that requests wait for a leader after a start, in election timeouts. */
+  private static final long START_ELECTION_TIMEOUTS = 3;
+
+  private static final int MAX_UPGRADE_TICKS = 500;
+
+  final LiveConfig config;
+  final Clock clock;
+  final NodeData data;
+  final Member self;
+  final Sockets sockets;
+  final NodeThreads threads;
+  final Executor raftLoop;
+  final CommandTable table = new CommandTable();
+  final SlowLog slowLog;
+  final CommandMeter meter;
+  final DiskSpace diskSpace;
+  final StateScrub scrub;
+  final CommandEngine engine;
+  final NodeNetwork network;
+  final RaftNode node;
+  final PeerContacts contacts;
+  final NodeProbe probe;
+  final LeadershipTransfer transfer;
+
+  private final Outboxes replies;
+  private final NotificationFeed notifications;
+  private final Consumer<Throwable> onFailure;
+  private volatile boolean hasFailed;
+
+  /** The monotonic time of the last tick. Confined to the raft loop. */
+  private long lastTickNanos = System.nanoTime();
+
+  /**
+   * @param gossip makes the facts that this node sends to its peers; called on the raft loop
+   * @param onFailure called on the raft loop when the node cannot go on
+   */
+  NodeCore(
+      LiveConfig config,
+      Clock clock,
+      NodeData data,
+      Supplier<PeerGossip> gossip,
+      Consumer<Throwable> onFailure) {
+    this.config = config;
+    this.clock = clock;
+    this.data = data;
+    this.onFailure = onFailure;
+    self = data.self(config.current());
+    String name = self.id().toString();
+    sockets = Sockets.ofThisMachine(NodeSettings.pollTime(config.current()));
+    threads =
+        NodeThreads.start(
+            name, sockets, NodeSettings.clientLoops(config.current()), this::onStateFailure);
+    Executor loop = threads.raftLoop();
+    raftLoop = task -> loop.execute(() -> runOrFail(task));
+    contacts = new PeerContacts(self.id(), data.configuration());
+    probe = new NodeProbe(self.id(), clock);
+    slowLog = new SlowLog(config, clock);
+    meter = new CommandMeter(slowLog);
+    replies = new Outboxes(threads.applying());
+    diskSpace = newDiskSpace(name);
+    scrub = newScrub(name);
+    DataCommands.register(table);
+    NodeClock nodeClock = NodeClock.of(System::nanoTime, clock::millis);
+    long seed = System.nanoTime() ^ data.identity().incarnation();
+    engine = newEngine(nodeClock, seed);
+    data.log().keepInJournal(() -> engine.state().applied().clusterVersion() >= 2);
+    network = newNetwork();
+    node = newRaftNode(nodeClock, seed, gossip);
+    engine.attachTo(node);
+    transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
+    notifications = new NotificationFeed(engine, node, config);
+  }
+
+  private DiskSpace newDiskSpace(String name) {
+    return new DiskSpace(
+        name,
+        data.directory(),
+        () -> config.get(Directives.DISK_MIN_FREE),
+        data.files()::room,
+        data::logRoom,
+        () -> engine.state().store().overlayBytes(),
+        this::onDiskSpaceChange,
+        () -> engine.state().requestDurable());
+  }
+
+  private StateScrub newScrub(String name) {
+    return new StateScrub(
+        name,
+        data.files(),
+        data.wasInterrupted(),
+        () -> config.get(Directives.SCRUB_INTERVAL),
+        clock::millis,
+        this::onStateFailure);
+  }
+
+  private CommandEngine newEngine(NodeClock nodeClock, long seed) {
+    return new CommandEngine(
+        self.id(),
+        table,
+        data.store(),
+        replies,
+        meter,
+        nodeClock,
+        new EngineThreads(raftLoop, threads.apply(), threads.readers()),
+        NodeSettings.dispatch(config, this::leaderWaitMillis),
+        new FreeSpace(diskSpace::refusal, diskSpace::isTight),
+        seed,
+        this::onStateFailure);
+  }
+
+  private NodeNetwork newNetwork() {
+    return new NodeNetwork(
+        data.identity(),
+        self,
+        data.log(),
+        sockets,
+        threads.raft(),
+        threads.clients(),
+        threads.apply(),
+        config,
+        engine::clusterVersion);
+  }
+
+  private RaftNode newRaftNode(NodeClock nodeClock, long seed, Supplier<PeerGossip> gossip) {
+    return new RaftNode(
+        self.id(),
+        NodeSettings.raft(config.current()),
+        seed,
+        probe.log(data.log()),
+        data.snapshots(engine.state(), this::onStateFailure),
+        probe.state(engine.state()),
+        data.configuration(),
+        probe.transport(network.transport(peer -> node.unreachable(peer), gossip)),
+        new NodeExecutors(
+            raftLoop, threads.log(), threads.apply(), threads.snapshot(), threads.logReads()),
+        new Listener(),
+        NodeSettings.lease(config, nodeClock));
+  }
+
+  /** Creates the servers for clients and peers. No port listens yet. */
+  void prepareNetwork(ClientService sentinel, BiConsumer<NodeId, PeerGossip> onGossip) {
+    network.prepare(
+        engine,
+        table,
+        sentinel,
+        clock,
+        replies,
+        peer -> node.core().configuration().isMember(peer),
+        node::receivePart,
+        this::onMessage,
+        onGossip);
+    PubSubCommands.register(table, engine.exchange().hub());
+    TrackingCommands.register(table, engine.copies(), network.clients());
+  }
+
+  /** The parts that reports read. */
+  NodeParts parts() {
+    return new NodeParts(self, node, data.log(), engine, contacts, probe, config, clock);
+  }
+
+  /** Starts Raft, applies the entries that are known to be committed, and opens the ports. */
+  void start() {
+    await(threads.apply(), notifications::open);
+    await(threads.raft(), () -> follow(node.core().configuration()));
+    await(threads.raft(), node::start);
+    await(threads.apply(), engine.state()::sample);
+    data.noteServing();
+    await(threads.raft(), engine::beginLeaderWait);
+    diskSpace.start();
+    scrub.start();
+    awaitVersionIfAlone();
+    network.listen(self, config.current());
+  }
+
+  /**
+   * Lets the only member of a cluster raise the cluster version before clients can connect.
+   * Otherwise the first client of a new server would be told that MULTI needs an upgrade.
+   */
+  private void awaitVersionIfAlone() {
+    int wanted = Math.min(config.get(Directives.CLUSTER_VERSION_MAX), ClusterVersion.LATEST);
+    boolean isAlone =
+        node.status().configuration().isVoter(data.identity().nodeId()) && otherMembers().isEmpty();
+    for (int i = 0; isAlone && i < MAX_UPGRADE_TICKS; i++) {
+      if (hasFailed || engine.state().applied().clusterVersion() >= wanted) {
+        return;
+      }
+      await(threads.raft(), () -> runOrFail(this::tick));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+    }
+  }
+
+  private static void await(ExecutorService executor, Runnable task) {
+    try {
+      executor.submit(task).get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Called on the raft loop, once a tick. */
+  void tick() {
+    long now = System.nanoTime();
+    long missed = TimeUnit.NANOSECONDS.toMillis(now - lastTickNanos) / TICK_MILLIS - 1;
+    lastTickNanos = now;
+    if (missed > 0) {
+      node.ticksMissed((int) Math.min(missed, Short.MAX_VALUE));
+    }
+    node.tick();
+    engine.tick();
+    notifications.tick();
+    network.tick();
+    contacts.look(network::isConnected);
+    transfer.giveWay(diskSpace.isLow());
+  }
+
+  /**
+   * How long requests wait for a leader. After a start they may have to wait longer, because voters
+   * do not vote for one election timeout, and the election takes up to two.
+   */
+  private long leaderWaitMillis() {
+    long usual = config.get(Directives.LEADER_WAIT_MS);
+    boolean isFirst = engine.leadership().present().lastLeader() == null && usual > 0;
+    return isFirst
+        ? usual + START_ELECTION_TIMEOUTS * config.get(Directives.ELECTION_TIMEOUT_MS)
+        : usual;
+  }
+
+  Set<NodeId> otherMembers() {
+    Set<NodeId> others = new TreeSet<>();
+    node.status().configuration().members().forEach(member -> others.add(member.id()));
+    others.remove(data.identity().nodeId());
+    return others;
+  }
+
+  private void follow(Configuration configuration) {
+    network.follow(configuration);
+    contacts.follow(configuration);
+  }
+
+  private void onMessage(NodeId from, Message message) {
+    contacts.heard(from);
+    probe.received(from, message);
+    node.receive(from, message);
+    engine.onPeerHeard();
+  }
+
+  /**
+   * Runs a task on the raft loop, and stops the node if it fails. Otherwise a leader that only half
+   * works could stay in office, because its heartbeats would continue.
+   */
+  void runOrFail(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error failure) {
+      node.fail(failure);
+    }
+  }
+
+  private void onDiskSpaceChange() {
+    boolean isLow = diskSpace.isLow();
+    raftLoop.execute(
+        () -> {
+          node.setDiskLow(isLow);
+          transfer.giveWay(isLow);
+        });
+    data.log().setDiskLow(isLow);
+  }
+
+  /** Stops the node, because its state cannot be read any longer. Any thread. */
+  void onStateFailure(Throwable failure) {
+    raftLoop.execute(() -> node.fail(failure));
+  }
+
+  /**
+   * Starts an election on this node, as if the leader had transferred leadership to it. Does
+   * nothing on a leader.
+   */
+  void askForVotes() {
+    raftLoop.execute(
+        () -> {
+          NodeId leader = node.core().leader();
+          NodeId sender = leader == null ? data.identity().nodeId() : leader;
+          if (!node.isLeader()) {
+            node.receive(sender, new Message.TimeoutNow(node.core().currentTerm()));
+          }
+        });
+  }
+
+  /** Stops the sockets and threads. Only the data stays open. */
+  void stop() {
+    diskSpace.close();
+    scrub.close();
+    network.close();
+    threads.close();
+    engine.state().endLongReads();
+    threads.closeReaders();
+  }
+
+  /** Called on the raft loop. */
+  private final class Listener implements NodeListener {
+    @Override
+    public void onRoleChanged(Role role, long term, @Nullable NodeId leaderId) {
+      Member leader = leaderId == null ? null : node.core().configuration().member(leaderId);
+      boolean isNew = leader != null && !leader.equals(engine.leadership().present().lastLeader());
+      probe.onRoleChanged(role, isNew);
+      engine.onRoleChanged(role, term, leaderId);
+    }
+
+    @Override
+    public void onConfigurationChanged(Configuration configuration) {
+      follow(configuration);
+      engine.onConfigurationChanged(configuration);
+    }
+
+    @Override
+    public void onProposalSlot() {
+      engine.onProposalSlot();
+    }
+
+    @Override
+    public void onTimeRequest() {
+      engine.onTimeRequest();
+    }
+
+    @Override
+    public void onFailure(Throwable failure) {
+      hasFailed = true;
+      engine.onFailure();
+      onFailure.accept(failure);
+    }
+  }
+}

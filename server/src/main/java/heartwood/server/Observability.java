@@ -1,0 +1,95 @@
+package heartwood.server;
+
+import heartwood.server.admin.AdminServer;
+import heartwood.server.command.node.NodeIdentity;
+import heartwood.server.command.node.NodeServices;
+import heartwood.server.command.node.SharedPassword;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.fault.Faults;
+import heartwood.server.net.NodeNetwork;
+import heartwood.server.net.ProxyCaller;
+import heartwood.server.status.ClusterState;
+import heartwood.server.status.NodeCounters;
+import heartwood.server.status.NodeParts;
+import heartwood.server.status.OwnAddress;
+import heartwood.server.status.StatusCollector;
+import java.util.UUID;
+
+/**
+ * What a node reports about itself: INFO and its relatives, metrics, the dashboard. Thread-safe.
+ */
+final class Observability {
+  final ClusterState clusterState;
+  final Faults faults;
+  final AdminServer admin;
+
+  private final NodeCore core;
+  private final NodeCounters counters;
+
+  /** The network of {@code core} must be prepared. */
+  Observability(NodeCore core) {
+    this.core = core;
+    ServerConfig config = core.config.current();
+    NodeNetwork network = core.network;
+    NodeParts parts = core.parts();
+    String name = core.self.id().toString();
+    OwnAddress address = new OwnAddress(config, network::redirectPort, network::proxyPort);
+    clusterState =
+        new ClusterState(
+            parts, core.data.identity().clusterId(), address, NodeSettings.TICK_MILLIS);
+    counters =
+        new NodeCounters(
+            parts,
+            network,
+            core.meter,
+            core.data::stateBytes,
+            core.diskSpace::disk,
+            core.scrub::present);
+    faults = new Faults(config.get(Directives.DEV), name, network.faults(), core::askForVotes);
+    StatusCollector status =
+        new StatusCollector(
+            parts,
+            BuildInfo.CURRENT.version(),
+            clusterState,
+            counters,
+            faults,
+            core.slowLog,
+            network.clients()::count,
+            this::adminPort);
+    ProxyCaller caller = new ProxyCaller(core.sockets, config, network::plainPort);
+    admin =
+        new AdminServer(name, config, core.sockets, status, clusterState, counters, faults, caller);
+  }
+
+  private int adminPort() {
+    return admin.port();
+  }
+
+  /** What the commands about this node need. */
+  NodeServices services(SharedPassword password) {
+    long clusterId = core.data.identity().clusterId();
+    NodeIdentity identity =
+        new NodeIdentity(
+            ClusterState.redisId(clusterId, core.self.id().toString()),
+            ClusterState.redisId(clusterId, "shard"),
+            UUID.randomUUID().toString().replace("-", "") + "00000000",
+            BuildInfo.CURRENT.version(),
+            core.clock.millis());
+    return new NodeServices(
+        identity,
+        clusterState,
+        counters,
+        core.network.clients(),
+        core.config,
+        core.slowLog,
+        password,
+        core.clock);
+  }
+
+  /** Called by one thread, once a second. */
+  void sample() {
+    counters.sample();
+    core.engine.sample();
+  }
+}
