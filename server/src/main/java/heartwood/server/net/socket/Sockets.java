@@ -7,9 +7,12 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -29,6 +32,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** Chooses the kind of sockets for this machine: epoll if it has that, otherwise NIO. Immutable. */
 public record Sockets(
@@ -137,6 +141,30 @@ public record Sockets(
 
   public EventLoopGroup group(String name, int threadCount) {
     return new MultiThreadIoEventLoopGroup(
-        threadCount, new DefaultThreadFactory(name, true), handlers);
+        threadCount, new DefaultThreadFactory(name, true), handlers) {
+      @Override
+      protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... args) {
+        return new ClosingLoop(this, executor, factory);
+      }
+    };
+  }
+
+  /**
+   * An event loop that always closes its sockets when it stops. Netty closes them only if the
+   * shutdown began before the loop's last tasks ran. Otherwise a port would stay bound.
+   */
+  private static final class ClosingLoop extends SingleThreadIoEventLoop {
+    ClosingLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory factory) {
+      super(group, executor, factory);
+    }
+
+    @Override
+    protected boolean confirmShutdown() {
+      if (!isShuttingDown()) {
+        return false;
+      }
+      ioHandler().prepareToDestroy();
+      return super.confirmShutdown();
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -71,5 +72,17 @@ class SocketsTest {
     assertThat(channel.config().getOption(ChannelOption.SO_KEEPALIVE)).isTrue();
     assertThat(channel.config().getOption(EpollChannelOption.TCP_KEEPIDLE)).isEqualTo(1);
     assertThat(channel.config().getOption(EpollChannelOption.TCP_USER_TIMEOUT)).isEqualTo(1500);
+  }
+
+  @Test
+  void aLoopThatStopsBetweenTwoPollsClosesItsSockets() {
+    EventLoopGroup stopping = sockets.group("stopping", 1);
+    Channel listener = sockets.serverChannels().newChannel();
+    stopping.register(listener).syncUninterruptibly();
+
+    stopping.execute(() -> stopping.shutdownGracefully(0, 1, TimeUnit.SECONDS));
+    stopping.terminationFuture().syncUninterruptibly();
+
+    assertThat(listener.isOpen()).isFalse();
   }
 }
