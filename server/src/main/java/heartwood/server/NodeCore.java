@@ -217,7 +217,7 @@ final class NodeCore {
     await(threads.apply(), notifications::open);
     await(threads.raft(), () -> follow(node.core().configuration()));
     await(threads.raft(), node::start);
-    await(threads.apply(), engine.state()::sample);
+    await(threads.apply(), engine.state().statistics()::sample);
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
     diskSpace.start();

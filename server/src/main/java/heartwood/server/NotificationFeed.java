@@ -39,7 +39,10 @@ final class NotificationFeed {
 
   /** Called on the apply thread, before the node applies any entry. */
   void open() {
-    engine.state().onKeyEventFlags(config.get(Directives.NOTIFY_KEYSPACE_EVENTS), this::take);
+    engine
+        .state()
+        .listeners()
+        .onNotificationFlags(config.get(Directives.NOTIFY_KEYSPACE_EVENTS), this::take);
   }
 
   /** Apply thread. */
@@ -62,7 +65,7 @@ final class NotificationFeed {
         new ReadRequest() {
           @Override
           public void ready() {
-            engine.state().tellTo(events);
+            engine.state().listeners().onEvents(events);
           }
 
           @Override

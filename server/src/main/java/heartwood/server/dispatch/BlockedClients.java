@@ -182,7 +182,7 @@ final class BlockedClients {
         () -> {
           BitSet isReady = new BitSet(batch.size());
           for (int i = 0; i < batch.size(); i++) {
-            isReady.set(i, state.isReady(batch.get(i).batch(), isFirst.get(i)));
+            isReady.set(i, state.blocking().isReady(batch.get(i).batch(), isFirst.get(i)));
           }
           raftLoop.execute(
               () -> {
@@ -312,7 +312,7 @@ final class BlockedClients {
       raftLoop.execute(() -> wakeUp.unsure().forEach(this::checkNext)); // Runs after proposing.
     }
     if (wakeUp.mayAddAnywhere()) {
-      state.writtenKeys().beginWatch();
+      state.listeners().writtenKeys().beginWatch();
       raftLoop.execute(() -> writes.afterOpenEntries(this::endWatch)); // Runs after proposing.
     }
     return tries;
@@ -320,7 +320,7 @@ final class BlockedClients {
 
   /** On the apply thread. */
   private void endWatch() {
-    Set<ByteBuffer> names = state.writtenKeys().endWatch();
+    Set<ByteBuffer> names = state.listeners().writtenKeys().endWatch();
     if (names == null || !names.isEmpty()) {
       raftLoop.execute(() -> onWritten(names));
     }

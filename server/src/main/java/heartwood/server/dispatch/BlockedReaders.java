@@ -133,7 +133,7 @@ final class BlockedReaders {
 
   /** On the apply thread. */
   private void read(Reader reader, boolean isFirst) {
-    CommandBatch rest = state.readBlocked(reader.batch, isFirst);
+    CommandBatch rest = state.blocking().readBlocked(reader.batch, isFirst);
     raftLoop.execute(() -> onRead(reader, rest));
   }
 

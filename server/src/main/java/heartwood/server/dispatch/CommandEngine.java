@@ -117,7 +117,7 @@ public final class CommandEngine {
     exchange = new MessageExchange(this::leaderTerm);
     state.attachTo(exchange, ErrorReplies.NOT_EXECUTED);
     copies = new TrackingTable(settings.maxTrackedKeys());
-    state.attachTo(copies);
+    state.listeners().onChangedKeys(copies);
     leadership.onChange(this::maybeForgetCopies);
     logClock.reached(state.stampMillis());
     state.applied().onProgress(() -> logClock.reached(state.applied().present().stampMillis()));
@@ -215,7 +215,7 @@ public final class CommandEngine {
     routes.waits().check();
     routes.blocked().tick();
     writes.maybePropose();
-    boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.isSweepUnfinished();
+    boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.sweeper().isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {
       asksForSweep = true;
       threads.apply().execute(this::maybeSweep);
@@ -239,7 +239,7 @@ public final class CommandEngine {
   /** To be called about once a second, on any thread. */
   public void sample() {
     logClock.look();
-    threads.apply().execute(state::sample);
+    threads.apply().execute(state.statistics()::sample);
   }
 
   // ---- What Raft reports ----

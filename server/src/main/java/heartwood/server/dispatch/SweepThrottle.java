@@ -33,7 +33,7 @@ final class SweepThrottle {
       state.requestDurable();
       return false;
     }
-    hasSwept = state.wantsSweep();
+    hasSwept = state.sweeper().wantsSweep();
     return hasSwept;
   }
 }

@@ -1,6 +1,5 @@
 package heartwood.server.replication;
 
-import static java.util.Objects.requireNonNull;
 
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.message.EntryKind;
@@ -12,38 +11,20 @@ import heartwood.raft.node.StateMachine;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
-import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.KeyspaceCommand;
-import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.ExpirySweep;
-import heartwood.server.keyspace.HistorySettings;
-import heartwood.server.keyspace.Jobs;
-import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceChanges;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.keyspace.KeyspaceEvent;
-import heartwood.server.keyspace.KeyspaceEvents;
-import heartwood.server.keyspace.KeyspaceSizes;
-import heartwood.server.keyspace.TtlSampler;
-import heartwood.server.keyspace.WrittenKeys;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.report.CommandMeter;
 import heartwood.storage.Applied;
-import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,26 +42,20 @@ import org.slf4j.LoggerFactory;
 public final class ReplicatedKeyspace implements StateMachine {
   private static final Logger logger = LoggerFactory.getLogger(ReplicatedKeyspace.class);
 
-  /** The most rows of deleted values that an entry removes. */
-  private static final int SWEEP_ROWS = 256;
-
-  /** The most rows of deleted values that a sweep entry removes. */
-  private static final int SWEEP_ENTRY_ROWS = 2048;
-
-  /** The most expired keys and fields that an entry removes. */
-  private static final int SWEEP_ITEMS = 1000;
-
   private static final long ROOM_CHECK_NANOS = 1_000_000;
   private static final int SECRET_BYTES = 16;
 
   private final CommandTable table;
   private final BatchReplies replies;
-  private final LongSupplier clockMillis;
   private final KeyspaceCounters counters;
   private final LongReads longReads;
   private final CurrentState state;
   private final BatchReads reads;
   private final WaitingReads waitingReads;
+  private final Sweeper sweeper;
+  private final KeyspaceStatistics statistics;
+  private final BlockedExecution blocking;
+  private final CommitListeners listeners;
   private final Arguments arguments = new Arguments();
   private final ReplySink nobody = new SilentSink();
   private final DigestRing digests = new DigestRing();
@@ -88,7 +63,6 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private final BlockedRetry retry;
   private final WaitOutcomes waitOutcomes = new WaitOutcomes();
-  private final WrittenKeys writtenKeys = new WrittenKeys();
 
   /** How many writes of clients the present entry has applied. */
   private int writeCount;
@@ -96,27 +70,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** The blocked clients that the present entry has answered. */
   private final Set<ScheduledRetry> served = new HashSet<>();
 
-  private Retention retention;
   private byte[] configuration;
-
-  /** The listener for events of committed revisions; null until this node has caught up. */
-  private KeyspaceEvent.@Nullable Listener events;
-
-  /** Tells clients which of their cached keys have changed; null until it is attached. */
-  private KeyspaceChanges.@Nullable Listener copies;
-
-  private KeyEventFlags flags = KeyEventFlags.NONE;
-  private Consumer<KeyEventFlags> onFlags = shared -> {};
-
-  private volatile List<KeyspaceSizes> sizes = List.of();
-
-  private final TtlSampler ttlSampler = new TtlSampler();
-  private volatile Map<Integer, Long> averageTtls = Map.of();
-
-  private volatile HorizonPoint horizon = HorizonPoint.BEGINNING;
-  private volatile HistorySettings historySettings = HistorySettings.DEFAULT;
-
-  private volatile boolean isSweepUnfinished;
 
   /**
    * @param timeIsWanted requests an entry with this stamp or a later one; called on the apply
@@ -135,13 +89,15 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.table = table;
     this.retry = new BlockedRetry(table);
     this.replies = new BatchReplies(replies, meter);
-    this.clockMillis = clockMillis;
     this.counters = counters;
     this.longReads = longReads;
     this.state = new CurrentState(store);
     this.reads = new BatchReads(state, this.replies, counters, longReads, clockMillis);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
-    this.retention = new Retention(store);
+    this.sweeper = new Sweeper(state, clockMillis);
+    this.statistics = new KeyspaceStatistics(state, clockMillis);
+    this.blocking = new BlockedExecution(state, reads, this.replies);
+    this.listeners = new CommitListeners(state);
     this.configuration = new byte[0];
     load(store);
   }
@@ -150,16 +106,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   public void load(VersionedStore newStore) {
     Applied stored = state.load(newStore);
     state.keyspace().writer().countIn(counters.busiestKeys());
-    state.keyspace().events().listener(events);
-    state.keyspace().changes().listener(copies);
-    state.keyspace().changes().recordIn(writtenKeys);
-    if (copies != null) {
-      copies.onAllChanged(); // A snapshot does not say what has changed.
-    }
-    followFlags();
-    retention = new Retention(newStore);
-    historySettings = retention.settings();
-    isSweepUnfinished = false;
+    listeners.onLoaded();
+    sweeper.onLoaded();
     configuration = stored.configuration();
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
@@ -170,7 +118,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.set(stored.revision(), stored.stamp());
     reads.onLoaded();
     waitOutcomes.onSnapshot();
-    countKeys();
+    statistics.countKeys();
   }
 
   /**
@@ -182,49 +130,6 @@ public final class ReplicatedKeyspace implements StateMachine {
     reads.attachTo(new PubSubRequests(state, replies, exchange, notLeading));
     applied.onProgress(() -> exchange.advanceTo(state.revision()));
     exchange.advanceTo(state.revision());
-  }
-
-  /**
-   * Sets the listener for changed keys. Must be called before any entry is applied.
-   *
-   * @param listener stays when the state is replaced by a snapshot
-   */
-  public void attachTo(KeyspaceChanges.Listener listener) {
-    copies = listener;
-    state.keyspace().changes().listener(listener);
-  }
-
-  /**
-   * Sets the listener for events of revisions that are committed from now on. Called on the apply
-   * thread.
-   *
-   * @param listener stays when the state is replaced by a snapshot
-   */
-  public void tellTo(KeyspaceEvent.Listener listener) {
-    events = listener;
-    state.keyspace().events().listener(listener);
-  }
-
-  /**
-   * Sets which key events are collected. Apply thread.
-   *
-   * @param initial the flags to use until CONFIG SET has set a value for all nodes
-   * @param listener gets the value that all nodes share, now and whenever it changes
-   */
-  public void onKeyEventFlags(KeyEventFlags initial, Consumer<KeyEventFlags> listener) {
-    flags = initial;
-    onFlags = listener;
-    followFlags();
-  }
-
-  private void followFlags() {
-    KeyspaceEvents present = state.keyspace().events();
-    KeyEventFlags shared = present.shared();
-    if (shared != null && !shared.equals(flags)) {
-      flags = shared;
-      onFlags.accept(shared);
-    }
-    present.want(flags.published());
   }
 
   /** Ends the reads on other threads, before the store is closed. */
@@ -261,6 +166,22 @@ public final class ReplicatedKeyspace implements StateMachine {
     return state.store();
   }
 
+  public Sweeper sweeper() {
+    return sweeper;
+  }
+
+  public KeyspaceStatistics statistics() {
+    return statistics;
+  }
+
+  public BlockedExecution blocking() {
+    return blocking;
+  }
+
+  public CommitListeners listeners() {
+    return listeners;
+  }
+
   public long digest() {
     return state.store().digest();
   }
@@ -283,21 +204,6 @@ public final class ReplicatedKeyspace implements StateMachine {
     return waitOutcomes;
   }
 
-  /** The keys that entries write, for waking blocked clients. Any thread. */
-  public WrittenKeys writtenKeys() {
-    return writtenKeys;
-  }
-
-  /** The number of keys in each database after the last entry. Any thread. */
-  public List<KeyspaceSizes> sizes() {
-    return sizes;
-  }
-
-  /** The estimated average remaining time of the expiring keys of a database. Any thread. */
-  public long averageTtlMillis(int database) {
-    return averageTtls.getOrDefault(database, 0L);
-  }
-
   @Override
   public void apply(LogEntry entry, @Nullable Proposal proposal) {
     awaitRoom();
@@ -317,7 +223,8 @@ public final class ReplicatedKeyspace implements StateMachine {
             configuration));
     digests.put(entry.index(), store.digest());
     reads.forgetPast();
-    countKeys(); // Count before the replies are sent, so INFO shows a client its own writes.
+    statistics
+        .countKeys(); // Count before the replies are sent, so INFO shows a client its own writes.
     applied.set(state.revision(), state.stampMillis());
     waitingReads.onApplied();
     waitOutcomes.onApplied(entry.term());
@@ -326,68 +233,6 @@ public final class ReplicatedKeyspace implements StateMachine {
       ((EntryProposal) proposal).blocked().forEach(each -> each.tried(served.contains(each)));
       ((EntryProposal) proposal).followUps().forEach(Runnable::run);
     }
-  }
-
-  /**
-   * Whether the blocking command in a batch would do something now.
-   *
-   * @param isFirst whether its client has just sent it
-   */
-  public boolean isReady(CommandBatch blocked, boolean isFirst) {
-    if (!state.isInitialized()) {
-      return false;
-    }
-    boolean[] isReady = {false};
-    lookAt(
-        blocked,
-        (args, keyspace, reply) ->
-            isReady[0] =
-                BlockedRetry.isReady(
-                    blocked.spec(0), args, keyspace.databases().selected(), keyspace, isFirst));
-    return isReady[0];
-  }
-
-  /** Runs something on the present state with the arguments of a blocking command. */
-  private void lookAt(CommandBatch blocked, KeyspaceCommand look) {
-    byte[] bytes = blocked.commandBytesOf(0);
-    int offset = blocked.sideOffset(0);
-    arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
-    state
-        .executor()
-        .read(
-            look,
-            arguments,
-            EntryFormat.database(bytes, offset),
-            state.store().read(),
-            new CommandContext(state.stampMillis(), 0, state.revision()),
-            nobody);
-  }
-
-  /**
-   * Answers a blocking read if a reply is available now, and returns null. Otherwise returns the
-   * batch with which the client keeps waiting.
-   *
-   * @param isFirst whether its client has just sent it
-   */
-  public @Nullable CommandBatch readBlocked(CommandBatch blocked, boolean isFirst) {
-    if (isReady(blocked, isFirst)) {
-      reads.read(blocked, 0, false);
-      replies.flush();
-      return null;
-    }
-    if (!isFirst || !state.isInitialized()) {
-      return blocked;
-    }
-    CommandBatch[] begun = {blocked};
-    lookAt(
-        blocked,
-        (args, keyspace, reply) -> {
-          BlockingRequest asked = requireNonNull(blocked.spec(0).blocking()).read(args);
-          if (asked != null && asked.beginning() != null) {
-            begun[0] = blocked.withRead(asked.beginning().resolve(args, keyspace));
-          }
-        });
-    return begun[0];
   }
 
   @Override
@@ -412,46 +257,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     counters.onCheckpointWait(System.nanoTime() - began);
   }
 
-  /** The oldest moment that could be read at the last {@link #sample}. Any thread. */
-  public HorizonPoint horizon() {
-    return horizon;
-  }
-
-  /** The history settings after the last entry. Any thread. */
-  public HistorySettings historySettings() {
-    return historySettings;
-  }
-
-  private void countKeys() {
-    sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
-  }
-
-  /** Updates {@link #averageTtlMillis} and {@link #horizon}. Called regularly. */
-  public void sample() {
-    VersionedStore store = state.store();
-    store.refresh();
-    Past past = store.past();
-    horizon =
-        new HorizonPoint(
-            past.horizon(),
-            past.stampOf(past.horizon()),
-            past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon()));
-    if (!state.isInitialized()) {
-      return;
-    }
-    Keyspace keyspace = state.reading();
-    long nowMillis = Math.max(state.stampMillis(), clockMillis.getAsLong());
-    Map<Integer, Long> averages = new HashMap<>();
-    for (KeyspaceSizes each : sizes) {
-      averages.put(each.database(), ttlSampler.sample(keyspace, each.database(), nowMillis));
-    }
-    averageTtls = Map.copyOf(averages);
-  }
-
   private void applyCommands(LogEntry entry, @Nullable EntryProposal proposal) {
     byte[] payload = entry.payload();
     EntryFormat.requireIntact(payload);
-    long stampMillis = state.moveTo(EntryFormat.stampMillis(payload));
+    state.moveTo(EntryFormat.stampMillis(payload));
     long seed = EntryFormat.seed(payload);
     raiseVersion(EntryFormat.version(payload));
     if (!state.isInitialized()) {
@@ -485,30 +294,10 @@ public final class ReplicatedKeyspace implements StateMachine {
       throw new MalformedException(
           "entry " + entry + ": commands end at " + offset + " (expected: " + payload.length + ")");
     }
-    boolean isSweep = EntryFormat.isSweep(payload);
-    boolean usedAllItems = isSweep && sweepExpired(seed) == SWEEP_ITEMS;
+    sweeper.endEntry(EntryFormat.isSweep(payload), seed);
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
         keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
-    historySettings = retention.settings();
-    boolean isForgetful = historySettings.isOff();
-    if (isSweep || isForgetful) {
-      retention.apply(stampMillis);
-    }
-    // Counts and cleaning at the end of an entry get a revision of their own.
-    WriteTxn txn = state.store().write(state.nextRevision());
-    if (isSweep) {
-      Jobs.sweep(txn, stampMillis);
-    }
-    keyspace.endEntry(txn, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS, forgotten());
-    txn.commit();
-    txn.close();
-    if (isForgetful) {
-      retention.apply(stampMillis);
-    }
-    if (isSweep) {
-      isSweepUnfinished = usedAllItems || hasDead();
-    }
   }
 
   private void setBudget(long bytes) {
@@ -555,45 +344,6 @@ public final class ReplicatedKeyspace implements StateMachine {
     txn.close();
     state.loadKeyspace();
     applied.setIncarnation(state.keyspace().incarnation());
-  }
-
-  private int sweepExpired(long seed) {
-    long revision = state.nextRevision();
-    Keyspace keyspace = state.keyspace();
-    keyspace.begin(
-        state.store().write(revision, RevisionCauses.EXPIRED),
-        new CommandContext(state.stampMillis(), seed, revision));
-    int swept = new ExpirySweep(keyspace).run(SWEEP_ITEMS);
-    keyspace.commit();
-    return swept;
-  }
-
-  /**
-   * Whether an entry would have something to sweep: rows of deleted values that the horizon has
-   * passed, keys or fields that have expired by the clock, abandoned jobs, or versions that are
-   * older than the retention.
-   */
-  public boolean wantsSweep() {
-    long now = clockMillis.getAsLong();
-    return state.isInitialized()
-        && (hasDead()
-            || state.reading().databases().nextExpiry() <= now
-            || Jobs.hasAbandoned(state.store().read(), now)
-            || retention.wantsEntry(now));
-  }
-
-  private boolean hasDead() {
-    return state.reading().hasDead(forgotten());
-  }
-
-  /** No readable moment contains a value that was deleted before this revision. */
-  private long forgotten() {
-    return state.store().past().horizon() + 1;
-  }
-
-  /** Whether the last sweep has left work for another one. Any thread. */
-  public boolean isSweepUnfinished() {
-    return isSweepUnfinished;
   }
 
   private int applyBatch(
@@ -662,7 +412,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (isRetry) {
       waitOutcomes.onTried(arguments, retry.isDone(), sink);
     }
-    followFlags();
+    listeners.followFlags();
     reads.forgetPast();
     return end;
   }

@@ -189,7 +189,7 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public History history() {
     HistoryStats stats = state.store().historyStats();
-    HorizonPoint point = state.horizon();
+    HorizonPoint point = state.statistics().horizon();
     return new History(
         point.revision(),
         point.stampMillis(),
@@ -200,7 +200,7 @@ public final class NodeCounters implements NodeStatistics {
         point.writtenBytesSince(),
         keyspace.checkpointWaits(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos()),
-        state.historySettings(),
+        state.sweeper().historySettings(),
         keyspace.busiestKeys().top());
   }
 
@@ -222,14 +222,16 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public List<DatabaseStatistics> databases() {
-    return state.sizes().stream()
+    return state.statistics().sizes().stream()
         .map(
             size ->
                 new DatabaseStatistics(
                     size.database(),
                     size.keys(),
                     size.expiring(),
-                    size.expiring() == 0 ? 0 : state.averageTtlMillis(size.database())))
+                    size.expiring() == 0
+                        ? 0
+                        : state.statistics().averageTtlMillis(size.database())))
         .toList();
   }
 

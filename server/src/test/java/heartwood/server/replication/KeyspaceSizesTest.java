@@ -22,13 +22,13 @@ class KeyspaceSizesTest {
     replica.client("b").database = 3;
     replica.write(NOON, "a SET k 1", "a SET l 1 EX 10", "b SET m 1");
 
-    assertThat(replica.state.sizes())
+    assertThat(replica.state.statistics().sizes())
         .isEqualTo(List.of(new KeyspaceSizes(0, 2, 1), new KeyspaceSizes(3, 1, 0)));
 
     replica.write(NOON, "b FLUSHDB");
-    assertThat(replica.state.sizes()).isEqualTo(List.of(new KeyspaceSizes(0, 2, 1)));
+    assertThat(replica.state.statistics().sizes()).isEqualTo(List.of(new KeyspaceSizes(0, 2, 1)));
     replica.write(NOON, "a SWAPDB 0 5");
-    assertThat(replica.state.sizes()).isEqualTo(List.of(new KeyspaceSizes(5, 2, 1)));
+    assertThat(replica.state.statistics().sizes()).isEqualTo(List.of(new KeyspaceSizes(5, 2, 1)));
   }
 
   @Test
@@ -36,17 +36,17 @@ class KeyspaceSizesTest {
     replica.clockMillis = NOON;
     replica.client("b").database = 3;
     replica.write(NOON, "a SET j 1 PX 1000", "a SET k 1 PX 3000", "a SET l 1", "b SET k 1");
-    replica.state.sample();
-    assertThat(replica.state.averageTtlMillis(0)).isEqualTo(2000);
-    assertThat(replica.state.averageTtlMillis(3)).isZero();
+    replica.state.statistics().sample();
+    assertThat(replica.state.statistics().averageTtlMillis(0)).isEqualTo(2000);
+    assertThat(replica.state.statistics().averageTtlMillis(3)).isZero();
 
     String[] writes = new String[1000];
     Arrays.setAll(writes, i -> "b SET " + i + (i % 2 == 0 ? " 1" : " 1 PX " + (100_000 + i * 100)));
     replica.write(NOON, writes);
     for (int i = 0; i < 100; i++) {
-      replica.state.sample();
+      replica.state.statistics().sample();
     }
 
-    assertThat(replica.state.averageTtlMillis(3)).isBetween(140_000L, 160_000L);
+    assertThat(replica.state.statistics().averageTtlMillis(3)).isBetween(140_000L, 160_000L);
   }
 }

@@ -28,16 +28,16 @@ class SweepTest {
     EntryProposal writes = entry(NOON, replica.batch("a SET k 1 PX 100", "a SET l 1"));
     replica.lead(writes);
     follower.follow(writes);
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     replica.clockMillis = NOON + 100;
-    assertThat(replica.state.wantsSweep()).isTrue();
+    assertThat(replica.state.sweeper().wantsSweep()).isTrue();
 
     replica.lead(sweep(NOON + 100));
     follower.follow(sweep(NOON + 100));
 
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
-    assertThat(follower.state.sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
+    assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
   }
 
   @Test
@@ -52,16 +52,16 @@ class SweepTest {
                 "a HSETEX gone PX 100 FIELDS 2 f 1 g 2"));
     replica.lead(writes);
     follower.follow(writes);
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     replica.clockMillis = NOON + 100;
-    assertThat(replica.state.wantsSweep()).isTrue();
+    assertThat(replica.state.sweeper().wantsSweep()).isTrue();
 
     replica.lead(sweep(NOON + 100));
     follower.follow(sweep(NOON + 100));
 
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
-    assertThat(follower.state.sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
+    assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
     assertThat(replica.counters.expiredKeys()).isZero();
     assertThat(replica.counters.expiredFields()).isEqualTo(3);
   }
@@ -73,7 +73,7 @@ class SweepTest {
 
     replica.lead(entry(NOON + 100));
 
-    assertThat(replica.state.wantsSweep()).isTrue();
+    assertThat(replica.state.sweeper().wantsSweep()).isTrue();
   }
 
   @Test
@@ -83,24 +83,25 @@ class SweepTest {
     replica.lead(writes);
     follower.follow(writes);
     replica.clockMillis = NOON + DAY - 1;
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     replica.clockMillis = NOON + DAY;
     follower.clockMillis = NOON + DAY;
-    assertThat(replica.state.wantsSweep()).isTrue();
+    assertThat(replica.state.sweeper().wantsSweep()).isTrue();
 
     int sweeps = 0;
-    while (replica.state.wantsSweep() && sweeps < 100) {
+    while (replica.state.sweeper().wantsSweep() && sweeps < 100) {
       replica.store.checkpoint(); // There is no thread to make room.
       follower.store.checkpoint();
       replica.lead(sweep(NOON + DAY));
       follower.follow(sweep(NOON + DAY));
       sweeps++;
-      assertThat(replica.state.isSweepUnfinished()).isEqualTo(replica.state.wantsSweep());
+      assertThat(replica.state.sweeper().isSweepUnfinished())
+          .isEqualTo(replica.state.sweeper().wantsSweep());
     }
 
     assertThat(sweeps).isEqualTo(2);
     assertThat(rowCount(replica)).isEqualTo(rowCount(emptied()));
-    assertThat(follower.state.wantsSweep()).isFalse();
+    assertThat(follower.state.sweeper().wantsSweep()).isFalse();
     assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
   }
 
@@ -128,11 +129,11 @@ class SweepTest {
     replica.lead(sweep(NOON + DAY));
 
     replica.clockMillis = NOON + DAY + 10;
-    assertThat(replica.state.wantsSweep()).as("right after a sweep").isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).as("right after a sweep").isFalse();
     replica.clockMillis = NOON + DAY + HOUR;
-    assertThat(replica.state.wantsSweep()).isTrue();
+    assertThat(replica.state.sweeper().wantsSweep()).isTrue();
     replica.lead(sweep(replica.clockMillis));
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
   }
 
   @Test
@@ -143,7 +144,7 @@ class SweepTest {
 
     replica.clockMillis = NOON + 9 * DAY;
 
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
   }
 
   @Test
@@ -154,13 +155,13 @@ class SweepTest {
       replica.write(NOON + i, "a SET k " + value);
     }
     replica.clockMillis = NOON + 20;
-    assertThat(replica.state.wantsSweep()).isTrue();
+    assertThat(replica.state.sweeper().wantsSweep()).isTrue();
 
     replica.lead(sweep(NOON + 20));
 
     Past past = replica.store.past();
     assertThat(past.horizon()).isBetween(past.revisionAt(NOON + 9), past.revisionAt(NOON + 12));
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
   }
 
   @Test
@@ -196,7 +197,7 @@ class SweepTest {
     replica.store.checkpoint();
 
     assertThat(replica.store.historyStats().versionCount()).isZero();
-    assertThat(replica.state.wantsSweep()).isFalse();
+    assertThat(replica.state.sweeper().wantsSweep()).isFalse();
   }
 
   @Test
@@ -206,11 +207,11 @@ class SweepTest {
     replica.write(NOON, writes);
 
     replica.lead(sweep(NOON + 100));
-    assertThat(replica.state.isSweepUnfinished()).isTrue();
+    assertThat(replica.state.sweeper().isSweepUnfinished()).isTrue();
     replica.lead(sweep(NOON + 100));
 
-    assertThat(replica.state.isSweepUnfinished()).isFalse();
-    assertThat(replica.state.sizes()).isEmpty();
+    assertThat(replica.state.sweeper().isSweepUnfinished()).isFalse();
+    assertThat(replica.state.statistics().sizes()).isEmpty();
   }
 
   private static String hashOf(int fieldCount) {

@@ -43,7 +43,7 @@ final class NodeMutants {
             "state.store().write(revision, spec.id()),\n"
                 + "            new CommandContext(state.stampMillis(), seed, revision),",
             "state.store().write(revision, spec.id()),\n            new CommandContext("
-                + "Math.max(state.stampMillis(), clockMillis.getAsLong()), seed, revision),"));
+                + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision),"));
     all.add(
         node(
             "reads do not wait for time",

@@ -1,0 +1,91 @@
+package heartwood.server.replication;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.keyspace.CommandContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks blocking commands against the current state, without a log entry. Confined to the apply
+ * thread.
+ */
+public final class BlockedExecution {
+  private final CurrentState state;
+  private final BatchReads reads;
+  private final BatchReplies replies;
+  private final Arguments arguments = new Arguments();
+  private final ReplySink nobody = new SilentSink();
+
+  BlockedExecution(CurrentState state, BatchReads reads, BatchReplies replies) {
+    this.state = state;
+    this.reads = reads;
+    this.replies = replies;
+  }
+
+  /**
+   * Whether the blocking command in a batch would do something now.
+   *
+   * @param isFirst whether its client has just sent it
+   */
+  public boolean isReady(CommandBatch blocked, boolean isFirst) {
+    if (!state.isInitialized()) {
+      return false;
+    }
+    boolean[] isReady = {false};
+    lookAt(
+        blocked,
+        (args, keyspace, reply) ->
+            isReady[0] =
+                BlockedRetry.isReady(
+                    blocked.spec(0), args, keyspace.databases().selected(), keyspace, isFirst));
+    return isReady[0];
+  }
+
+  /** Runs something on the current state with the arguments of a blocking command. */
+  private void lookAt(CommandBatch blocked, KeyspaceCommand look) {
+    byte[] bytes = blocked.commandBytesOf(0);
+    int offset = blocked.sideOffset(0);
+    arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
+    state
+        .executor()
+        .read(
+            look,
+            arguments,
+            EntryFormat.database(bytes, offset),
+            state.store().read(),
+            new CommandContext(state.stampMillis(), 0, state.revision()),
+            nobody);
+  }
+
+  /**
+   * Answers a blocking read if a reply is available now, and returns null. Otherwise returns the
+   * batch with which the client keeps waiting.
+   *
+   * @param isFirst whether its client has just sent it
+   */
+  public @Nullable CommandBatch readBlocked(CommandBatch blocked, boolean isFirst) {
+    if (isReady(blocked, isFirst)) {
+      reads.read(blocked, 0, false);
+      replies.flush();
+      return null;
+    }
+    if (!isFirst || !state.isInitialized()) {
+      return blocked;
+    }
+    CommandBatch[] begun = {blocked};
+    lookAt(
+        blocked,
+        (args, keyspace, reply) -> {
+          BlockingRequest asked = requireNonNull(blocked.spec(0).blocking()).read(args);
+          if (asked != null && asked.beginning() != null) {
+            begun[0] = blocked.withRead(asked.beginning().resolve(args, keyspace));
+          }
+        });
+    return begun[0];
+  }
+}

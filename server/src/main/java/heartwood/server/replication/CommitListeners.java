@@ -1,0 +1,77 @@
+package heartwood.server.replication;
+
+
+import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.keyspace.KeyspaceEvent;
+import heartwood.server.keyspace.KeyspaceEvents;
+import heartwood.server.keyspace.WrittenKeys;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The listeners of committed revisions. They stay when a snapshot replaces the state. Confined to
+ * the apply thread.
+ */
+public final class CommitListeners {
+  private final CurrentState state;
+  private final WrittenKeys writtenKeys = new WrittenKeys();
+  private KeyspaceEvent.@Nullable Listener events;
+  private KeyspaceChanges.@Nullable Listener changes;
+  private KeyEventFlags flags = KeyEventFlags.NONE;
+  private Consumer<KeyEventFlags> onFlags = shared -> {};
+
+  CommitListeners(CurrentState state) {
+    this.state = state;
+  }
+
+  void onLoaded() {
+    state.keyspace().events().listener(events);
+    state.keyspace().changes().listener(changes);
+    state.keyspace().changes().recordIn(writtenKeys);
+    if (changes != null) {
+      changes.onAllChanged(); // A snapshot does not say what has changed.
+    }
+    followFlags();
+  }
+
+  /** The keys that entries write, for waking blocked clients. Any thread. */
+  public WrittenKeys writtenKeys() {
+    return writtenKeys;
+  }
+
+  /** Sets the listener for changed keys. Must be called before any entry is applied. */
+  public void onChangedKeys(KeyspaceChanges.Listener listener) {
+    changes = listener;
+    state.keyspace().changes().listener(listener);
+  }
+
+  /** Sets the listener for the events of revisions that are committed from now on. */
+  public void onEvents(KeyspaceEvent.Listener listener) {
+    events = listener;
+    state.keyspace().events().listener(listener);
+  }
+
+  /**
+   * Sets which keyspace notifications are collected.
+   *
+   * @param initial the flags to use until CONFIG SET has set a value for all nodes
+   * @param listener gets the value that all nodes share, now and whenever it changes
+   */
+  public void onNotificationFlags(KeyEventFlags initial, Consumer<KeyEventFlags> listener) {
+    flags = initial;
+    onFlags = listener;
+    followFlags();
+  }
+
+  /** Called after each write, which may have changed the flags. */
+  void followFlags() {
+    KeyspaceEvents current = state.keyspace().events();
+    KeyEventFlags shared = current.shared();
+    if (shared != null && !shared.equals(flags)) {
+      flags = shared;
+      onFlags.accept(shared);
+    }
+    current.want(flags.published());
+  }
+}
