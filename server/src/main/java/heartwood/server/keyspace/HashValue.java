@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A field whose expiry is at or before the stamp does not exist for commands. Its row stays until a
  * write replaces it or a sweep deletes it.
  */
-public final class HashValue {
+public final class HashValue implements Value {
   /** What {@link #expiry} returns for a field that does not exist. */
   public static final long NO_FIELD = -1;
 
@@ -201,7 +201,17 @@ public final class HashValue {
     scan().randomRepeated(count, size(), each(visitor));
   }
 
-  /** The encoding that Redis would use for this hash. */
+  @Override
+  public long estimatedBytes(long samples) {
+    SizeSample sample = new SizeSample(SizeSample.ENTRY_BYTES);
+    page(
+        0,
+        Math.min(samples, size()),
+        (field, value) -> sample.add(field.length + value.remaining()));
+    return sample.scaledTo(size());
+  }
+
+  @Override
   public String encoding() {
     if (entry.isLarge()) {
       return "hashtable";

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -363,6 +365,18 @@ public final class Keyspace {
   /** The string under a key, or an empty handle; throws WRONGTYPE. */
   public StringValue string(byte[] key) {
     return string(find(key));
+  }
+
+  /** Opens the value of a key that exists. */
+  public Value value(KeyEntry entry) {
+    return switch (requireNonNull(entry.type())) {
+      case STRING -> string(entry);
+      case HASH -> hash(entry);
+      case LIST -> list(entry);
+      case SET -> set(entry);
+      case SORTED_SET -> sortedSet(entry);
+      case STREAM -> stream(entry);
+    };
   }
 
   public StringValue string(KeyEntry entry) {

@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
  * about every 128 bytes. Reading, replacing and inserting at an index takes a number of rows that
  * grows with the logarithm of the size.
  */
-public final class ListValue {
+public final class ListValue implements Value {
   /** Redis keeps a list of up to this many bytes in one listpack: list-max-listpack-size -2. */
   private static final int MAX_LISTPACK_BYTES = 8192;
 
@@ -148,7 +148,14 @@ public final class ListValue {
     return new ListWalk(tree);
   }
 
-  /** The encoding that Redis would use for a list of this size. */
+  @Override
+  public long estimatedBytes(long samples) {
+    SizeSample sample = new SizeSample(2);
+    forEach(0, Math.min(samples, size()), element -> sample.add(element.remaining()));
+    return sample.scaledTo(size());
+  }
+
+  @Override
   public String encoding() {
     long[] bytes = {LISTPACK_HEAD_BYTES + size() * LISTPACK_ELEMENT_BYTES};
     if (bytes[0] <= MAX_LISTPACK_BYTES) {

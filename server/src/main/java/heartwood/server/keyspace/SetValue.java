@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * the set avoids tombstones itself, and replayed entries must do the same: a set that has lost many
  * more members than it still holds is rewritten under a new object id.
  */
-public final class SetValue {
+public final class SetValue implements Value {
   private static final int FORMAT = 1 << 4;
   private static final int HAS_FULL_MEMBER = 2;
   private static final int DETAILS_BYTES = 5;
@@ -250,7 +250,14 @@ public final class SetValue {
     scan().randomRepeated(count, size(), each(visitor));
   }
 
-  /** The encoding that Redis would use for this set. */
+  @Override
+  public long estimatedBytes(long samples) {
+    SizeSample sample = new SizeSample(SizeSample.ENTRY_BYTES);
+    page(0, Math.min(samples, size()), member -> sample.add(member.length));
+    return sample.scaledTo(size());
+  }
+
+  @Override
   public String encoding() {
     if (entry.isLarge()) {
       return "hashtable";

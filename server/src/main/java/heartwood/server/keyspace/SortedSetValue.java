@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A score is never NaN, and -0 is stored as 0.
  */
-public final class SortedSetValue {
+public final class SortedSetValue implements Value {
   private static final int FORMAT = 1 << 4;
   private static final int HAS_FULL_MEMBER = 2;
   private static final int HEAD_BYTES = 9;
@@ -253,7 +253,14 @@ public final class SortedSetValue {
     scan().randomRepeated(count, size(), each(visitor));
   }
 
-  /** The encoding that Redis would use for this sorted set. */
+  @Override
+  public long estimatedBytes(long samples) {
+    SizeSample sample = new SizeSample(2 * SizeSample.ENTRY_BYTES);
+    page(0, Math.min(samples, size()), each -> sample.add(each.member().length));
+    return sample.scaledTo(size());
+  }
+
+  @Override
   public String encoding() {
     return entry.isLarge() ? "skiplist" : "listpack";
   }

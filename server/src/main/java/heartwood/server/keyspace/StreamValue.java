@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * found by its id, and removing old entries takes time proportional to their number. Unlike other
  * values, a stream may be empty.
  */
-public final class StreamValue {
+public final class StreamValue implements Value {
   /** Means that the number of entries is unknown. */
   public static final long UNKNOWN = -1;
 
@@ -46,6 +46,18 @@ public final class StreamValue {
   /** The number of entries. */
   public long size() {
     return entry.size();
+  }
+
+  @Override
+  public long estimatedBytes(long samples) {
+    SizeSample sample = new SizeSample(8);
+    forEach(StreamId.ZERO, StreamId.MAX, false, each -> sample.add(each.byteCount()) < samples);
+    return sample.scaledTo(size());
+  }
+
+  @Override
+  public String encoding() {
+    return "stream";
   }
 
   /** The highest id that the stream ever had. */

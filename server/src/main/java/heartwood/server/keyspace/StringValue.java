@@ -20,7 +20,7 @@ import java.util.Arrays;
  * only one chunk. 4032 leaves 63 bytes of a 4096-byte page to the store. Once a string is stored in
  * chunks, it stays in chunks until SET replaces it.
  */
-public final class StringValue {
+public final class StringValue implements Value {
   /** The greatest length of a string, as Redis' proto-max-bulk-len. */
   public static final long MAX_BYTES = 512L << 20;
 
@@ -192,7 +192,12 @@ public final class StringValue {
     return row;
   }
 
-  /** The encoding that Redis would use for this string. */
+  @Override
+  public long estimatedBytes(long samples) {
+    return entry.size();
+  }
+
+  @Override
   public String encoding() {
     if (entry.isLarge() || entry.size() > MAX_EMBSTR_BYTES) {
       return "raw";

@@ -1,6 +1,5 @@
 package heartwood.server.replication;
 
-
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.KeyspaceChanges;
 import heartwood.server.keyspace.KeyspaceEvent;

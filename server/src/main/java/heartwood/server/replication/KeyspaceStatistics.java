@@ -1,6 +1,5 @@
 package heartwood.server.replication;
 
-
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceSizes;
 import heartwood.server.keyspace.TtlSampler;

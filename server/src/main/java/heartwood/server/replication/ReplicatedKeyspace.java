@@ -1,6 +1,5 @@
 package heartwood.server.replication;
 
-
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;

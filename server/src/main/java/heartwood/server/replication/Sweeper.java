@@ -1,6 +1,5 @@
 package heartwood.server.replication;
 
-
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;

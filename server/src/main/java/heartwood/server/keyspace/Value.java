@@ -1,0 +1,11 @@
+package heartwood.server.keyspace;
+
+/** The value of a key, of any type. {@link Keyspace#value} opens it. Valid within one command. */
+public sealed interface Value
+    permits StringValue, HashValue, ListValue, SetValue, SortedSetValue, StreamValue {
+  /** The encoding that Redis would use for this value. */
+  String encoding();
+
+  /** Estimates the memory that Redis would need, from the sizes of at most so many elements. */
+  long estimatedBytes(long samples);
+}
