@@ -8,12 +8,6 @@ import org.jspecify.annotations.Nullable;
  * after one member, which need not exist. Immutable.
  */
 public final class ScorePoint {
-  /** Before the first member of any sorted set. */
-  public static final ScorePoint FIRST = ofScore(Double.NEGATIVE_INFINITY, false);
-
-  /** After the last member of any sorted set. */
-  public static final ScorePoint LAST = ofScore(Double.POSITIVE_INFINITY, true);
-
   private final double score;
   private final byte @Nullable [] member;
   private final boolean isAfter;

@@ -6,9 +6,11 @@ import heartwood.server.keyspace.ScoreNode.Child;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -303,6 +305,48 @@ final class ScoreTree {
       row = row(nodeKey(id));
     }
     return rank + ScoreNode.decode(id, row, null).membersBefore(point);
+  }
+
+  /**
+   * The number of members whose names pass a test, if those members come first. The limits of the
+   * children do not say where a name is once the scores differ. So each level takes a binary search
+   * among the first members of its children.
+   */
+  long rankByName(Predicate<byte[]> isBefore) {
+    long rank = 0;
+    long id = ROOT;
+    ByteBuffer row = row(nodeKey(id));
+    while (ScoreNode.isInner(row)) {
+      long[] children = ScoreNode.childIds(row);
+      int at = lastThatBeginsBefore(children, isBefore);
+      rank += Arrays.stream(counts(id), 0, at).sum();
+      id = children[at];
+      row = row(nodeKey(id));
+    }
+    List<ScoredMember> members = ScoreNode.decode(id, row, null).entries;
+    return rank + members.stream().map(ScoredMember::member).takeWhile(isBefore).count();
+  }
+
+  /** The last child whose first member passes the test, or else the first child. */
+  private int lastThatBeginsBefore(long[] children, Predicate<byte[]> isBefore) {
+    int low = 0;
+    int high = children.length - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (isBefore.test(firstName(children[middle]))) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  private byte[] firstName(long id) {
+    ByteBuffer row = row(nodeKey(id));
+    return ScoreNode.isInner(row)
+        ? firstName(ScoreNode.childIds(row)[0])
+        : ScoreNode.decode(id, row, null).entries.get(0).member();
   }
 
   /** Skips {@code passed} members from one end, then visits up to {@code count} members. */

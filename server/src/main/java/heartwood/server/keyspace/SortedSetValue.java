@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,10 +199,32 @@ public final class SortedSetValue implements Value {
 
   // The order.
 
-  /** The lowest score. The set must exist. */
-  public double lowestScore() {
+  /** Finds the place of a name among the members. */
+  @FunctionalInterface
+  public interface NameRanks {
+    /** The number of members before a name, or up to and including it. */
+    long of(byte[] name, boolean isIncluded);
+  }
+
+  /**
+   * The ranks of names, which must rise with the scores. Below cluster version 3, only the members
+   * with the lowest score are searched. The set must exist, and must not be written meanwhile.
+   */
+  public NameRanks nameRanks() {
+    double lowest = scoreAtEnd(false);
+    if (keyspace.rules() < 3 || lowest == scoreAtEnd(true)) {
+      return (name, isIncluded) -> order.rank(ScorePoint.ofMember(lowest, name, isIncluded));
+    }
+    return (name, isIncluded) -> order.rankByName(before(name, isIncluded));
+  }
+
+  private static Predicate<byte[]> before(byte[] name, boolean isIncluded) {
+    return member -> Arrays.compareUnsigned(member, name) < (isIncluded ? 1 : 0);
+  }
+
+  private double scoreAtEnd(boolean isHighest) {
     double[] score = new double[1];
-    order.forEach(0, 1, false, first -> score[0] = first.score());
+    order.forEach(0, 1, isHighest, first -> score[0] = first.score());
     return score[0];
   }
 

@@ -62,7 +62,7 @@ sealed interface MemberRange {
   }
 
   /**
-   * Members by their bytes, in a set where all have the same score: {@code [a} includes the end,
+   * Members by their bytes, in a set where those rise with the scores: {@code [a} includes the end,
    * {@code (a} does not, {@code -} and {@code +} are the ends of the set.
    */
   record ByBytes(byte[] min, byte[] max) implements MemberRange {
@@ -86,19 +86,19 @@ sealed interface MemberRange {
 
     @Override
     public Ranks ranks(SortedSetValue set) {
-      return new Ranks(set.rank(point(set, min, '(')), set.rank(point(set, max, '[')));
+      SortedSetValue.NameRanks names = set.nameRanks();
+      return new Ranks(rank(set, names, min, '('), rank(set, names, max, '['));
     }
 
     /**
-     * @param after the prefix character that puts the point after the member
+     * @param after the prefix character that puts the bound after the member
      */
-    private static ScorePoint point(SortedSetValue set, byte[] end, char after) {
+    private static long rank(
+        SortedSetValue set, SortedSetValue.NameRanks names, byte[] end, char after) {
       return switch (end[0]) {
-        case '-' -> ScorePoint.FIRST;
-        case '+' -> ScorePoint.LAST;
-        default ->
-            ScorePoint.ofMember(
-                set.lowestScore(), Arrays.copyOfRange(end, 1, end.length), end[0] == after);
+        case '-' -> 0;
+        case '+' -> set.size();
+        default -> names.of(Arrays.copyOfRange(end, 1, end.length), end[0] == after);
       };
     }
   }
