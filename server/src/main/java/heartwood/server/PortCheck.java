@@ -4,6 +4,7 @@ import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.net.BindException;
@@ -13,6 +14,8 @@ import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,7 @@ final class PortCheck {
         }
       }
     }
+    requireFreeUnixSocket(config);
     int given = config.get(Directives.CLUSTER_PORT);
     for (MemberAddress member : config.get(Directives.CLUSTER_MEMBERS)) {
       if (member.id() == config.get(Directives.NODE_ID)) {
@@ -54,6 +58,17 @@ final class PortCheck {
             member.host(),
             given == 0 ? member.peerPort() : given);
       }
+    }
+  }
+
+  private static void requireFreeUnixSocket(ServerConfig config) {
+    String path = config.get(Directives.UNIXSOCKET);
+    try {
+      if (!path.isEmpty()) {
+        new UnixSocketFile(path).requireFree(Path.of(config.get(Directives.DIR)));
+      }
+    } catch (IOException | InvalidPathException e) {
+      throw new StartException("unixsocket " + path + " cannot be bound: " + FileFault.told(e), e);
     }
   }
 

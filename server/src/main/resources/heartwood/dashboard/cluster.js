@@ -7,6 +7,12 @@ import { Stream } from './stream.js';
 const PACE_SECONDS = 4;
 const MAX_FOLLOWED = 200;
 
+/** Relative, so that the page works under any path of a proxy. */
+const HOME_EVENTS = 'v1/events';
+
+/** A browser opens six HTTP/1.1 connections to a host. The home node's events and commands need two. */
+const MAX_RELAYS = 4;
+
 /**
  * What the page knows from one node.
  *
@@ -50,6 +56,17 @@ export function originOf({ host, adminPort }) {
   return `http://${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
 }
 
+/** The address at which the node that sent the page relays a member's events. */
+const relayOf = name => `${HOME_EVENTS}?node=${name}`;
+
+const isLoopback = host => /^(localhost|127(\.\d+){3}|\[?::1\]?)$/.test(host);
+
+/** Whether the page came straight from this member's admin port, not through a proxy or a tunnel. */
+function isServedDirectlyBy({ host, adminPort }) {
+  return location.protocol === 'http:' && Number(location.port || 80) === adminPort
+    && new URL('.', location.href).pathname === '/' && (isLoopback(host) || !isLoopback(location.hostname));
+}
+
 /** Listens to every member, and keeps what each says. */
 export class Cluster {
   /** The node that sent the page; null until it has answered. */
@@ -60,6 +77,8 @@ export class Cluster {
   followed = new Map();
 
   #streams = new Map();
+  /** Whether the page connects to the other members itself; null until it knows the members. */
+  #isDirect = null;
   #listener;
   #token;
 
@@ -73,7 +92,7 @@ export class Cluster {
   }
 
   open() {
-    this.#listen('', null);
+    this.#listen(HOME_EVENTS, null);
   }
 
   /** Lets go of all connections. What was heard stays, and is told to be old. */
@@ -83,13 +102,13 @@ export class Cluster {
     this.views.forEach(view => this.#lose(view));
   }
 
-  #listen(origin, expectedName) {
+  #listen(url, expectedName) {
     let name = expectedName;
-    this.#streams.set(origin, new Stream(origin, {
+    this.#streams.set(url, new Stream(url, {
       onEvent: (type, data) => {
         name = data.node ?? name;
-        if (!origin) {
-          this.home = name;
+        if (url === HOME_EVENTS && this.home !== name) {
+          this.#changeHome(name);
         }
         this.#take(name, type, data);
       },
@@ -101,6 +120,13 @@ export class Cluster {
       },
       onTokenNeeded: this.#listener.onTokenNeeded
     }, this.#token));
+  }
+
+  /** Behind a load balancer, another node may answer when the page connects again. */
+  #changeHome(name) {
+    this.home = name;
+    this.#streams.get(relayOf(name))?.close();
+    this.#streams.delete(relayOf(name));
   }
 
   view(name) {
@@ -144,13 +170,22 @@ export class Cluster {
   }
 
   #listenToMembers(report) {
+    const home = report.members.find(member => member.node === this.home);
     for (const member of report.members) {
       this.view(member.node);
-      const origin = originOf(member);
-      const isReachable = member.host && member.adminPort && member.node !== this.home;
-      if (isReachable && this.home && !this.#streams.has(origin)) {
-        this.#listen(origin, member.node);
+      if (member.host && member.adminPort && member.node !== this.home && this.home) {
+        this.#listenTo(member, home);
       }
+    }
+  }
+
+  /** The content policy cannot name an IPv6 address, so such a member is relayed too. */
+  #listenTo(member, home) {
+    this.#isDirect ??= home && isServedDirectlyBy(home);
+    const isRelayed = !this.#isDirect || member.host.includes(':');
+    const url = isRelayed ? relayOf(member.node) : `${originOf(member)}/v1/events`;
+    if (!this.#streams.has(url) && !(isRelayed && this.#streams.size > MAX_RELAYS)) {
+      this.#listen(url, member.node);
     }
   }
 

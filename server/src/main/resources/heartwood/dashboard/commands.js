@@ -89,7 +89,7 @@ async function send(words, fields) {
   if (token) {
     headers.set('Authorization', `Bearer ${token}`);
   }
-  const response = await fetch('/v1/command', { method: 'POST', body: form.join('&'), headers });
+  const response = await fetch('v1/command', { method: 'POST', body: form.join('&'), headers });
   if (!response.ok) {
     throw new Error(await response.text() || `The node answered ${response.status} ${response.statusText}.`);
   }

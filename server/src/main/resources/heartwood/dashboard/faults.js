@@ -127,7 +127,7 @@ export class Faults {
     if (!asked) {
       throw new Error(`No node offers to ${fault} ${name}.`);
     }
-    const origin = asked.name === this.#cluster.home ? '' : originOf(asked.member);
+    const origin = asked.name === this.#cluster.home ? '.' : originOf(asked.member);
     const token = sessionStorage.getItem('heartwood-admin-token');
     const response = await fetch(`${origin}/v1/fault`, {
       method: 'POST',

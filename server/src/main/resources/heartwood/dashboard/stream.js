@@ -13,7 +13,7 @@ const LAST_RETRY_MILLIS = 2000;
  * slow.
  */
 export class Stream {
-  #origin;
+  #url;
   #listener;
   #token;
   #abort = new AbortController();
@@ -23,12 +23,12 @@ export class Stream {
   #isClosed = false;
 
   /**
-   * @param origin such as "http://127.0.0.1:7301"; empty: the node that sent the page
+   * @param url the address of the events; it may be relative to the page
    * @param listener onEvent(type, data), onLost(), onTokenNeeded()
    * @param token gives the admin-token, or null
    */
-  constructor(origin, listener, token) {
-    this.#origin = origin;
+  constructor(url, listener, token) {
+    this.#url = url;
     this.#listener = listener;
     this.#token = token;
     this.#run();
@@ -57,7 +57,7 @@ export class Stream {
   async #read() {
     this.#abort = new AbortController();
     this.#expectBytes(CONNECT_MILLIS);
-    const response = await fetch(this.#origin + '/v1/events', {
+    const response = await fetch(this.#url, {
       headers: this.#headers(), signal: this.#abort.signal, cache: 'no-store'
     });
     if (response.status === 401) {

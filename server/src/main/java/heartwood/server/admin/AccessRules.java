@@ -2,6 +2,7 @@ package heartwood.server.admin;
 
 import heartwood.server.config.Directives;
 import heartwood.server.config.PasswordHash;
+import heartwood.server.config.PublicHost;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.report.NodeReport.Member;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -24,19 +25,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A page of another web site can run in the browser of a person who can reach this port, and it
  * must not read anything here. So a browser's request is only answered if it uses an address or a
  * configured name of this node, and comes from a page of this cluster. Other names are refused,
- * because an attacker can make a name point to this node (DNS rebinding).
+ * because an attacker can make a name point to this node (DNS rebinding). The names in {@code
+ * admin-hosts} count as this node's. {@code X-Forwarded-Host} is ignored, because a page can set
+ * it.
  */
 final class AccessRules {
   private static final String LOOPBACK = "loopback";
 
   private final byte @Nullable [] tokenHash;
   private final List<String> boundHosts;
+  private final List<PublicHost> publicHosts;
   private final Supplier<List<Member>> members;
 
   AccessRules(ServerConfig config, Supplier<List<Member>> members) {
     String token = config.get(Directives.ADMIN_TOKEN);
     this.tokenHash = token.isEmpty() ? null : PasswordHash.of(token);
     this.boundHosts = config.get(Directives.ADMIN_BIND);
+    this.publicHosts = config.get(Directives.ADMIN_HOSTS);
     this.members = members;
   }
 
@@ -57,6 +62,7 @@ final class AccessRules {
     return name.startsWith("[")
         || NetUtil.isValidIpV4Address(name)
         || name.equalsIgnoreCase("localhost")
+        || publicHosts.stream().map(PublicHost::name).anyMatch(name::equalsIgnoreCase)
         || Stream.concat(
                 boundHosts.stream().map(bound -> bound.replaceFirst("^-", "")),
                 members.get().stream().map(Member::host))
@@ -76,6 +82,7 @@ final class AccessRules {
     URI asked = parse("http://" + headers.get(HttpHeaderNames.HOST));
     String place = place(page.getHost(), page.getPort());
     return (asked != null && place.equals(place(asked.getHost(), asked.getPort())))
+        || publicHosts.stream().anyMatch(host -> host.isOriginOf(page))
         || members.get().stream()
             .filter(member -> member.adminPort() != 0)
             .anyMatch(member -> place.equals(place(member.host(), member.adminPort())));
@@ -137,14 +144,13 @@ final class AccessRules {
 
   /**
    * The content policy of this node's pages. They may only use this node and the other members'
-   * admin ports.
+   * admin ports. A policy cannot name an IPv6 address, so a page uses {@link EventRelay} for those.
    */
   String contentPolicy() {
     StringBuilder policy = new StringBuilder("default-src 'self'; connect-src 'self'");
     for (Member member : members.get()) {
-      if (member.adminPort() != 0 && !member.host().isEmpty()) {
-        String host = member.host().indexOf(':') < 0 ? member.host() : "[" + member.host() + "]";
-        policy.append(" http://").append(host).append(':').append(member.adminPort());
+      if (member.adminPort() != 0 && !member.host().isEmpty() && !member.host().contains(":")) {
+        policy.append(" http://").append(member.host()).append(':').append(member.adminPort());
       }
     }
     return policy

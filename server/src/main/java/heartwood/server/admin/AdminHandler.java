@@ -2,6 +2,7 @@ package heartwood.server.admin;
 
 import heartwood.resp.Reply;
 import heartwood.server.report.HealthCheck;
+import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReporter;
 import heartwood.storage.FileFault;
 import io.netty.buffer.Unpooled;
@@ -53,11 +54,13 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** When this many requests are waiting, the connection stops reading until they are answered. */
   private static final int MAX_WAITING = 16;
 
-  private static final String LAST_EVENT_ID = "last-event-id";
+  static final String EVENTS = "/v1/events";
+  static final String LAST_EVENT_ID = "last-event-id";
 
   private final AccessRules rules;
   private final NodeReporter reporter;
   private final EventStream events;
+  private final EventRelay relay;
   private final Metrics metrics;
   private final Function<CommandRequest, CompletableFuture<Reply>> commands;
   private final FaultRequests faults;
@@ -72,12 +75,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       AccessRules rules,
       NodeReporter reporter,
       EventStream events,
+      EventRelay relay,
       Metrics metrics,
       Function<CommandRequest, CompletableFuture<Reply>> commands,
       FaultRequests faults) {
     this.rules = rules;
     this.reporter = reporter;
     this.events = events;
+    this.relay = relay;
     this.metrics = metrics;
     this.commands = commands;
     this.faults = faults;
@@ -125,14 +130,15 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           context,
           request,
           HttpResponseStatus.MISDIRECTED_REQUEST,
-          "Unknown host name. Use an address of this node, localhost, or a name in cluster-members"
-              + " or admin-bind.\n");
+          "Unknown host name. Use an address of this node, localhost, or a name in admin-hosts,"
+              + " cluster-members or admin-bind.\n");
     } else if (!rules.isFromThisCluster(request.headers())) {
       answer(
           context,
           request,
           HttpResponseStatus.FORBIDDEN,
-          "Requests from pages of other web sites are not allowed.\n");
+          "Requests from pages of other web sites are not allowed. Behind a proxy, add the page's"
+              + " host name and port to admin-hosts.\n");
     } else if (request.method().equals(HttpMethod.OPTIONS)) {
       allow(context, request);
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMAND)) {
@@ -180,7 +186,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         case "/v1/status" ->
             answer(context, request, ok(JSON, JsonText.of(reporter.report()) + "\n"));
         case "/v1/past" -> answer(context, request, ok(JSON, JsonText.of(reporter.past()) + "\n"));
-        case "/v1/events" -> stream(context, request);
+        case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
         case "/metrics" -> answer(context, request, ok(MetricsText.TYPE, metrics.text()));
         default -> answer(context, request, HttpResponseStatus.NOT_FOUND, "Not found.\n");
       }
@@ -253,12 +259,13 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         result.text());
   }
 
-  private void stream(ChannelHandlerContext context, FullHttpRequest request) {
+  /** Streams the events of this node, or those of the member that the parameter node names. */
+  private void stream(ChannelHandlerContext context, FullHttpRequest request, List<String> node) {
     if (request.method().equals(HttpMethod.HEAD)) {
       answer(context, request, ok("text/event-stream", ""));
       return;
     }
-    if (events.isFull()) {
+    if (node.isEmpty() ? events.isFull() : relay.isFull()) {
       answer(
           context,
           request,
@@ -266,12 +273,41 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           "Too many clients are reading the events.\n");
       return;
     }
+    if (node.isEmpty()) {
+      beginStream(context, request);
+      events.subscribe(context.channel(), request.headers().get(LAST_EVENT_ID));
+    } else {
+      relay(context, request, node.get(0));
+    }
+  }
+
+  private void relay(ChannelHandlerContext context, FullHttpRequest request, String node) {
+    for (Member member : reporter.members()) {
+      if (member.node().equals(node) && member.adminPort() != 0) {
+        relay.open(
+            member,
+            request.headers(),
+            context.channel(),
+            status -> {
+              if (status.equals(HttpResponseStatus.OK)) {
+                beginStream(context, request);
+              } else {
+                answer(context, request, status, "Cannot read the events of " + node + ".\n");
+              }
+            });
+        return;
+      }
+    }
+    answer(context, request, HttpResponseStatus.NOT_FOUND, "No such member has an admin port.\n");
+  }
+
+  private void beginStream(ChannelHandlerContext context, FullHttpRequest request) {
     HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream");
+    response.headers().set("x-accel-buffering", "no"); // Otherwise nginx holds events back.
     setCommonHeaders(request.headers(), response.headers());
     HttpUtil.setKeepAlive(response, false); // Closing ends the stream, so no chunks are needed.
     context.write(response);
-    events.subscribe(context.channel(), request.headers().get(LAST_EVENT_ID));
   }
 
   /**

@@ -5,6 +5,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.fault.Faults;
 import heartwood.server.net.ProxyCaller;
+import heartwood.server.net.peer.HostResolver;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeReporter;
@@ -53,9 +54,9 @@ public final class AdminServer implements AutoCloseable {
   private final Faults faults;
   private final ProxyCaller proxy;
 
-  /** Runs faults, which may block until a process has stopped or started. */
-  private final ExecutorService faultThreads =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("faults", true));
+  /** Runs what may block: faults, which wait for a process, and look-ups of host names. */
+  private final ExecutorService blockingThreads =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("admin-tasks", true));
 
   private @Nullable EventLoopGroup loops;
   private volatile int port;
@@ -120,6 +121,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private ServerBootstrap bootstrap(EventLoopGroup group, EventStream events) {
+    EventRelay relay = new EventRelay(sockets, new HostResolver(blockingThreads));
     ChannelGroup connections = new DefaultChannelGroup(group.next());
     return new ServerBootstrap()
         .group(group)
@@ -145,9 +147,10 @@ public final class AdminServer implements AutoCloseable {
                             rules,
                             reporter,
                             events,
+                            relay,
                             metrics,
                             wanted -> proxy.call(group, wanted.commands()),
-                            new FaultRequests(faults, faultThreads)));
+                            new FaultRequests(faults, blockingThreads)));
               }
             });
   }
@@ -160,7 +163,7 @@ public final class AdminServer implements AutoCloseable {
   /** Closes every connection. */
   @Override
   public void close() {
-    faultThreads.shutdown();
+    blockingThreads.shutdown();
     if (loops != null) {
       loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   GET /v1/status   ─┐                 ┌─ StatusText ── NodeReporter (server.status)
- *   GET /v1/events   ─┤  AdminHandler   ├─ EventStream
+ *   GET /v1/events   ─┤  AdminHandler   ├─ EventStream, EventRelay
  *   GET /metrics     ─┼─►  AccessRules ─┼─ Metrics ───── NodeStatistics, ClusterView
  *   GET /livez       ─┤                 ├─ HealthChecks
  *   GET /            ─┘                 └─ Page

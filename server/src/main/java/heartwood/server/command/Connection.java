@@ -29,6 +29,13 @@ public interface Connection extends Caller {
   /** Any thread. */
   boolean isTls();
 
+  /**
+   * Whether the client uses the Unix socket. Both addresses are {@code path:0} then. Any thread.
+   */
+  default boolean isUnixSocket() {
+    return false;
+  }
+
   /** When the connection was opened, on the node's clock. Any thread. */
   long createdMillis();
 

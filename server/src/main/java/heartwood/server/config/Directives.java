@@ -86,6 +86,22 @@ public final class Directives {
           NODE,
           "Addresses to listen on. * means all IPv4 addresses, and ::* all IPv6 addresses. An"
               + " address with a leading minus is skipped if it does not exist.");
+  public static final Directive<String> UNIXSOCKET =
+      add(
+          "unixsocket",
+          text("PATH"),
+          "",
+          AT_START,
+          NODE,
+          "Unix socket for plain Redis clients, which works like proxy-port; empty: none.");
+  public static final Directive<Integer> UNIXSOCKETPERM =
+      add(
+          "unixsocketperm",
+          ValueType.permissions(),
+          "0",
+          AT_START,
+          NODE,
+          "Permissions of the Unix socket, such as 770; 0: as the umask allows.");
   public static final Directive<Integer> TCP_BACKLOG =
       add(
           "tcp-backlog",
@@ -137,6 +153,15 @@ public final class Directives {
           NODE,
           "Addresses for the admin port. An address with a leading minus is skipped if it does"
               + " not exist. Addresses other than loopback need an admin-token.");
+  public static final Directive<List<PublicHost>> ADMIN_HOSTS =
+      add(
+          "admin-hosts",
+          ValueType.publicHosts(),
+          "",
+          AT_START,
+          NODE,
+          "Further host names under which the admin port is reached, through a proxy or a"
+              + " Kubernetes Service. They need an admin-token.");
   public static final Directive<String> ADMIN_TOKEN =
       add(
           "admin-token",
@@ -536,6 +561,26 @@ public final class Directives {
           AT_START,
           NODE,
           "Milliseconds that a write to the log may take before the leader hands over leadership.");
+
+  // The process.
+
+  public static final Directive<String> PIDFILE =
+      add(
+          "pidfile",
+          text("PATH"),
+          "",
+          AT_START,
+          NODE,
+          "File that holds the process id while heartwood server runs; empty: none.");
+  public static final Directive<String> SUPERVISED =
+      add(
+          "supervised",
+          ValueType.choice("no", "systemd", "auto", "upstart"),
+          "no",
+          AT_START,
+          NODE,
+          "Whether heartwood server notifies systemd when it is ready and when it stops; auto: if"
+              + " NOTIFY_SOCKET is set. upstart is ignored.");
 
   // Logging.
 

@@ -104,6 +104,15 @@ public final class NetworkRules {
                 + " loopback.");
       }
     }
+    if (!config.get(Directives.ADMIN_HOSTS).isEmpty()) {
+      if (config.get(Directives.ADMIN_TOKEN).isEmpty()) {
+        reasons.add(
+            "admin-hosts: others can reach the admin port, so an admin-token must be given.");
+      }
+      if (config.get(Directives.DEV)) {
+        reasons.add("dev: others could cause failures through admin-hosts; remove one of the two.");
+      }
+    }
     if (config.get(Directives.ELECTION_TIMEOUT_MS) < 2 * config.get(Directives.HEARTBEAT_MS)) {
       reasons.add("election-timeout-ms: must be at least twice heartbeat-ms.");
     }

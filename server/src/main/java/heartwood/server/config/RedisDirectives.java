@@ -43,7 +43,7 @@ final class RedisDirectives {
           list-max-ziplist-size list-max-ziplist-value locale-collate lua-time-limit masterauth
           masteruser max-new-connections-per-cycle max-new-tls-connections-per-cycle
           maxmemory-clients maxmemory-eviction-tenacity maxmemory-samples min-replicas-max-lag
-          min-slaves-max-lag no-appendfsync-on-rewrite oom-score-adj oom-score-adj-values pidfile
+          min-slaves-max-lag no-appendfsync-on-rewrite oom-score-adj oom-score-adj-values
           proc-title-template propagation-error-behavior rdb-del-sync-files
           rdb-save-incremental-fsync rdbchecksum rdbcompression repl-backlog-size
           repl-backlog-ttl repl-disable-tcp-nodelay repl-diskless-load repl-diskless-sync
@@ -55,12 +55,12 @@ final class RedisDirectives {
           set-max-listpack-entries set-max-listpack-value set-proc-title shutdown-on-sigint
           shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port
           slave-ignore-maxmemory slave-lazy-flush slave-priority slave-read-only socket-mark-id
-          stop-writes-on-bgsave-error stream-node-max-bytes stream-node-max-entries supervised
+          stop-writes-on-bgsave-error stream-node-max-bytes stream-node-max-entries
           syslog-enabled syslog-facility syslog-ident tls-auth-clients tls-ca-cert-dir
           tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites tls-client-cert-file
           tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-key-file
           tls-key-file-pass tls-prefer-server-ciphers tls-protocols tls-session-cache-size
-          tls-session-cache-timeout tls-session-caching unixsocketperm
+          tls-session-cache-timeout tls-session-caching
           zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries
           zset-max-ziplist-value
           """);
@@ -72,8 +72,6 @@ final class RedisDirectives {
   private static final Map<String, String> REMARKS =
       Map.of(
           "daemonize", "the node runs in the foreground",
-          "supervised", "the node does not notify systemd: use Type=exec in its unit",
-          "pidfile", "no such file is written",
           "syslog-enabled", "messages go to the logfile or to standard output",
           "dbfilename", "Redis data files are not read",
           "masterauth", "peers need no password",
@@ -106,7 +104,6 @@ final class RedisDirectives {
           Map.entry("tls-port", "there is no TLS here"),
           Map.entry("tls-replication", "there is no TLS here"),
           Map.entry("tls-cluster", "there is no TLS here"),
-          Map.entry("unixsocket", "there are no Unix sockets here, clients use port"),
           Map.entry("cluster-announce-tls-port", "there is no TLS here"),
           Map.entry("cluster-announce-bus-port", "cluster-members has the peer ports"),
           Map.entry(

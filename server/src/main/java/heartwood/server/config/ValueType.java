@@ -184,6 +184,44 @@ abstract class ValueType<T> {
     };
   }
 
+  static ValueType<List<PublicHost>> publicHosts() {
+    return new ValueType<>("NAME[:PORT] …") {
+      @Override
+      List<PublicHost> parse(List<String> words) throws ConfigException {
+        List<PublicHost> hosts = new ArrayList<>();
+        for (String word : words) {
+          if (!word.isEmpty()) {
+            hosts.add(PublicHost.parse(word));
+          }
+        }
+        return List.copyOf(hosts);
+      }
+
+      @Override
+      String format(List<PublicHost> value) {
+        return String.join(" ", value.stream().map(PublicHost::toString).toList());
+      }
+    };
+  }
+
+  /** The permission bits of a file, in octal. */
+  static ValueType<Integer> permissions() {
+    return new OneWord<>("OCTAL") {
+      @Override
+      Integer parse(String word) throws ConfigException {
+        if (!word.matches("0*[0-7]{1,3}")) {
+          throw new ConfigException("argument must be an octal number between 0 and 777");
+        }
+        return Integer.parseInt(word, 8);
+      }
+
+      @Override
+      String format(Integer value) {
+        return Integer.toOctalString(value);
+      }
+    };
+  }
+
   /** Members of the cluster, on one line or on several. */
   static ValueType<List<MemberAddress>> members() {
     return new ValueType<>("ID@HOST:REDIRECT:PROXY:PEER:ADMIN …") {

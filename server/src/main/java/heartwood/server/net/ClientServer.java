@@ -24,6 +24,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Set;
@@ -117,15 +118,22 @@ final class ClientServer implements ClientRegistry {
 
   /** Binds and returns the listening channel, or throws what the socket throws. */
   Channel listen(InetSocketAddress address, PortKind portKind) throws InterruptedException {
-    return sockets.bind(bootstrap(portKind), address).sync().channel();
+    ServerBootstrap tcp =
+        bootstrap(portKind)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true);
+    return sockets.bind(tcp, address).sync().channel();
+  }
+
+  /** The same for a Unix socket. Its clients cannot follow a redirect, so it works as a proxy. */
+  Channel listen(Path socket) throws InterruptedException {
+    return sockets.bind(bootstrap(PortKind.PROXY), socket).sync().channel();
   }
 
   private ServerBootstrap bootstrap(PortKind portKind) {
     return new ServerBootstrap()
         .group(loops)
-        .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, config.get(Directives.TCP_BACKLOG))
-        .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
         .childHandler(

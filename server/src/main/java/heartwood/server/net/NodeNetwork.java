@@ -27,6 +27,7 @@ import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestLinks;
 import heartwood.server.net.socket.Sockets;
+import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -267,12 +268,28 @@ public final class NodeNetwork {
         }
       }
     }
+    if (!initial.get(Directives.UNIXSOCKET).isEmpty()) {
+      listenOnUnixSocket(initial);
+    }
     if (self.peerPort() != 0 && NetworkRules.choosesReplicaPort(initial, self.host())) {
       replicaPort = listenOnChosenReplicaPort(new BindAddress(self.host(), false));
     }
     NettyTransport links = transport;
     if (links != null) {
       raftLoop.execute(links::open);
+    }
+  }
+
+  private void listenOnUnixSocket(ServerConfig initial) {
+    UnixSocketFile file = new UnixSocketFile(initial.get(Directives.UNIXSOCKET));
+    try {
+      file.deleteIfStale();
+      listen(() -> clients.listen(file.path()));
+      file.setPermissions(initial.get(Directives.UNIXSOCKETPERM));
+    } catch (IOException | UncheckedIOException e) {
+      throw new UncheckedIOException(
+          new IOException(
+              "unixsocket " + file.path() + " cannot be bound: " + FileFault.told(e), e));
     }
   }
 

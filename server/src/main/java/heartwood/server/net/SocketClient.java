@@ -22,6 +22,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ final class SocketClient extends NettyClient implements Connection {
   private final HeldInvalidations invalidations = new HeldInvalidations(this, this::tell);
   private final String address;
   private final String localAddress;
+  private final boolean isUnixSocket;
   private final long createdMillis;
   private final ClientHandler handler;
   private final TrafficCounters statistics;
@@ -103,8 +105,10 @@ final class SocketClient extends NettyClient implements Connection {
     this.state = new ClientState(isAuthenticated);
     this.hub = hub;
     this.copies = copies;
-    this.address = text(channel.remoteAddress());
-    this.localAddress = text(channel.localAddress());
+    SocketAddress listener = channel.parent().localAddress();
+    this.isUnixSocket = !(listener instanceof InetSocketAddress);
+    this.address = isUnixSocket ? listener + ":0" : text(channel.remoteAddress());
+    this.localAddress = isUnixSocket ? address : text(channel.localAddress());
     this.createdMillis = nowMillis;
     this.lastRequestMillis = nowMillis;
     this.handler = handler;
@@ -474,6 +478,11 @@ final class SocketClient extends NettyClient implements Connection {
   @Override
   public PortKind portKind() {
     return portKind;
+  }
+
+  @Override
+  public boolean isUnixSocket() {
+    return isUnixSocket;
   }
 
   @Override

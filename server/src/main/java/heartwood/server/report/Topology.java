@@ -38,7 +38,8 @@ public record Topology(
       return this;
     }
     String address = client.localAddress();
-    String host = address.substring(0, address.lastIndexOf(':'));
+    String host =
+        client.isUnixSocket() ? "127.0.0.1" : address.substring(0, address.lastIndexOf(':'));
     List<ClusterMember> told =
         members.stream().map(member -> isSelf(member) ? member.withHost(host) : member).toList();
     return new Topology(self, leader, isLed, isServing, term, told);

@@ -1,9 +1,12 @@
 package heartwood.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.NetworkRules;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.report.NodeReport.Member;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -55,6 +58,57 @@ class AccessRulesTest {
             "http://db2.example.org")) {
       assertThat(rules.isFromThisCluster(asked(origin))).as(origin).isFalse();
     }
+  }
+
+  @Test
+  void namesOfAdminHostsAreAnswered() throws Exception {
+    AccessRules rules = rules("--admin-hosts", "ops.example", "tools.example:8443");
+
+    assertThat(rules.isForThisNode(headers("host", "OPS.example"))).isTrue();
+    assertThat(rules.isForThisNode(headers("host", "tools.example"))).isTrue();
+    assertThat(rules.isForThisNode(headers("host", "sub.ops.example"))).isFalse();
+    assertThat(rules.isForThisNode(headers("host", "a.example", "x-forwarded-host", "ops.example")))
+        .isFalse();
+  }
+
+  @Test
+  void pagesOfAdminHostsMayAskThroughAProxyThatReplacesTheHostHeader() throws Exception {
+    AccessRules rules =
+        rules("--admin-hosts", "ops.example", "tools.example:8443", "b.example:443");
+
+    for (String origin :
+        List.of("https://ops.example", "https://tools.example:8443", "https://b.example")) {
+      assertThat(rules.isFromThisCluster(asked(origin))).as(origin).isTrue();
+    }
+    for (String origin :
+        List.of("https://ops.example:8443", "https://tools.example", "http://b.example")) {
+      assertThat(rules.isFromThisCluster(asked(origin))).as(origin).isFalse();
+    }
+  }
+
+  @Test
+  void adminHostsTakesNoUrlAndNoWildcard() {
+    for (String word : List.of("https://ops.example", "ops.example/hw", "*", "ops.example:0")) {
+      assertThatThrownBy(() -> rules("--admin-hosts", word)).isInstanceOf(ConfigException.class);
+    }
+  }
+
+  @Test
+  void adminHostsNeedATokenAndExcludeDev() throws Exception {
+    List<String> flags = List.of("--admin-hosts", "ops.example", "--dev", "yes");
+
+    assertThat(NetworkRules.reasonsNotToStart(ConfigReader.read(flags)))
+        .satisfiesExactly(
+            reason -> assertThat(reason).contains("an admin-token must be given"),
+            reason -> assertThat(reason).startsWith("dev:"));
+  }
+
+  @Test
+  void contentPolicyOmitsIpv6AddressesWhichBrowsersReject() {
+    AccessRules rules =
+        new AccessRules(ServerConfig.defaults(), () -> List.of(member("n1", "::1", 7301)));
+
+    assertThat(rules.contentPolicy()).contains("connect-src 'self';");
   }
 
   private static HttpHeaders asked(String origin) {

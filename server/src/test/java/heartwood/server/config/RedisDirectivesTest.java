@@ -115,7 +115,6 @@ class RedisDirectivesTest {
     assertRefused("user default off");
     assertRefused("tls-port 6380");
     assertRefused("tls-replication yes");
-    assertRefused("unixsocket /run/redis.sock");
     assertRefused("loadmodule /usr/lib/search.so");
     assertRefused("replicaof 10.0.0.1 6379");
     assertRefused("maxmemory 100mb\nmaxmemory-policy allkeys-lru");

@@ -30,7 +30,16 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public static LocalCluster of(int nodeCount, String... moreFlags) {
-    LocalCluster cluster = laidOut(nodeCount, moreFlags);
+    return started(laidOut(nodeCount, moreFlags), nodeCount);
+  }
+
+  public static LocalCluster withAdminPorts(int nodeCount, String... moreFlags) {
+    return started(
+        new LocalCluster(ClusterLayout.withAdminPorts(nodeCount, SteadyFlags.with(moreFlags))),
+        nodeCount);
+  }
+
+  private static LocalCluster started(LocalCluster cluster, int nodeCount) {
     try {
       for (int node = 1; node <= nodeCount; node++) {
         cluster.clocks.add(new SteppedClock());
@@ -56,12 +65,14 @@ public final class LocalCluster implements AutoCloseable {
     return new LocalCluster(ClusterLayout.create(nodeCount, SteadyFlags.with(moreFlags)));
   }
 
-  public void start(int node) {
+  /**
+   * @param ownFlags flags for this node and this start only
+   */
+  public void start(int node, String... ownFlags) {
+    List<String> flags = new ArrayList<>(layout.flags(address(node)));
+    flags.addAll(List.of(ownFlags));
     try {
-      nodes.put(
-          node,
-          ServerNode.start(
-              ConfigReader.read(layout.flags(address(node))), null, clocks.get(node - 1)));
+      nodes.put(node, ServerNode.start(ConfigReader.read(flags), null, clocks.get(node - 1)));
     } catch (ConfigException e) {
       throw new IllegalStateException(e);
     }

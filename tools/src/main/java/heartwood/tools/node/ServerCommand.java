@@ -4,6 +4,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
@@ -55,7 +56,13 @@ public final class ServerCommand implements Callable<Integer> {
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "shutdown"));
+    PidFile pidFile = new PidFile(config.get(Directives.PIDFILE));
+    SystemdNotifier systemd =
+        SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
+    Runtime.getRuntime()
+        .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd), "shutdown"));
+    pidFile.write(); // Only now: a second start that fails must not replace the first one's id.
+    systemd.ready();
     node.awaitEnd();
     return node.hasFailed() ? ExitCode.FAILED : ExitCode.OK;
   }
@@ -86,9 +93,11 @@ public final class ServerCommand implements Callable<Integer> {
   /**
    * Stops the node. An orderly stop after a signal exits with 0, where the JVM would exit with 143.
    */
-  private static void stop(ServerNode node) {
+  private static void stop(ServerNode node, PidFile pidFile, SystemdNotifier systemd) {
     boolean wasFailing = node.hasFailed();
+    systemd.stopping();
     node.close();
+    pidFile.delete();
     if (!wasFailing) {
       Runtime.getRuntime().halt(ExitCode.OK);
     }

@@ -76,6 +76,7 @@ final class ClientLine {
       flags.append(state.tracking().isRedirectBroken() ? "R" : "");
       flags.append(tracking.mode() == TrackingOptions.Mode.BROADCAST ? "B" : "");
     }
+    flags.append(client.isUnixSocket() ? "U" : "");
     flags.append(state.isReadonly() ? "r" : "");
     flags.append(state.isNoEvict() ? "e" : "");
     flags.append(state.isNoTouch() ? "T" : "");

@@ -53,8 +53,9 @@ final class NodeSections {
     // With cluster-enabled no, a node can have two proxy ports.
     ClusterMember own = node.cluster().topology(connection).own();
     boolean isSecond =
-        !node.config().get(Directives.CLUSTER_ENABLED)
-            && local != node.config().get(Directives.PROXY_PORT);
+        connection.isUnixSocket()
+            || (!node.config().get(Directives.CLUSTER_ENABLED)
+                && local != node.config().get(Directives.PROXY_PORT));
     return isSecond ? own.redirectPort() : own.port(connection.portKind());
   }
 

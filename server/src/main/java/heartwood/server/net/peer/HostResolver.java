@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * address is used, and a cluster survives an outage of DNS. That is safe because the handshake
  * checks which node answers.
  */
-final class HostResolver {
+public final class HostResolver {
   private static final Logger logger = LoggerFactory.getLogger(HostResolver.class);
 
   /** After this time, callers get the last address while the look-up continues. */
@@ -55,8 +55,13 @@ final class HostResolver {
     this.threads = threads;
   }
 
+  /** Uses the system's resolver. */
+  public HostResolver(Executor threads) {
+    this(InetAddress::getByName, threads);
+  }
+
   /** The address of a host. The result is complete at once for an IP address. */
-  CompletableFuture<InetAddress> resolve(String name) {
+  public CompletableFuture<InetAddress> resolve(String name) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(name);
     return literal != null ? CompletableFuture.completedFuture(literal) : lookUpSoon(name);
   }

@@ -15,12 +15,15 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -28,8 +31,10 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.spi.SelectorProvider;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -113,6 +118,24 @@ public record Sockets(
       bound.option(IPV6_ONLY, 1);
     }
     return bound.bind(address);
+  }
+
+  /**
+   * Listens on a Unix socket. Closing the channel deletes the file.
+   *
+   * @param server has no channel factory; it is not changed
+   */
+  public ChannelFuture bind(ServerBootstrap server, Path path) {
+    return Epoll.isAvailable()
+        ? server
+            .clone()
+            .channel(EpollServerDomainSocketChannel.class)
+            .bind(new DomainSocketAddress(path.toString()))
+        : server
+            .clone()
+            .channel(NioServerDomainSocketChannel.class)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, null) // Netty would warn: NIO lacks it.
+            .bind(UnixDomainSocketAddress.of(path));
   }
 
   /**
