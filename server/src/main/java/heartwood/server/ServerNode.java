@@ -1,5 +1,7 @@
 package heartwood.server;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.DivergenceException;
@@ -24,8 +26,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -165,19 +167,17 @@ public final class ServerNode implements AutoCloseable {
   private void open() {
     core.start();
     observability.admin.open();
+    ScheduledExecutorService raftLoop = core.threads.raft();
+    ScheduledExecutorService clientLoops = core.threads.clients();
     // A fixed delay: after a pause of the process, the missed ticks must not follow at once,
     // because the promises of voters are counted in ticks.
     int tick = NodeSettings.TICK_MILLIS;
     timers.add(
-        core.threads
-            .raft()
-            .scheduleWithFixedDelay(
-                () -> core.runOrFail(this::tick), tick, tick, TimeUnit.MILLISECONDS));
+        raftLoop.scheduleWithFixedDelay(
+            () -> core.runOrFail(this::tick), tick, tick, MILLISECONDS));
     timers.add(
-        core.threads
-            .clients()
-            .scheduleAtFixedRate(
-                observability::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, TimeUnit.MILLISECONDS));
+        clientLoops.scheduleAtFixedRate(
+            observability::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, MILLISECONDS));
     logger.info(
         "{} listens on {} redirect={} proxy={} peer={} applied={}",
         core.self.id(),
