@@ -56,6 +56,19 @@ public final class Arguments implements Request {
     return position;
   }
 
+  /** The request itself if it has this format, otherwise a copy. */
+  public static Arguments from(Request request) {
+    return request instanceof Arguments decoded ? decoded : copyOf(request);
+  }
+
+  public static Arguments copyOf(Request request) {
+    byte[] bytes = new byte[Math.toIntExact(encodedBytes(request))];
+    encode(request, bytes, 0);
+    Arguments copy = new Arguments();
+    copy.decode(bytes, 0);
+    return copy;
+  }
+
   /** Arguments that the node itself creates. */
   public static Arguments of(byte[]... arguments) {
     int size = MAX_VARINT_BYTES * (arguments.length + 1);

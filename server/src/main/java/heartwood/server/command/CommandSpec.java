@@ -29,7 +29,6 @@ public final class CommandSpec {
   private final CommandDescription facts;
   private final CommandAction action;
   private final int onlyKey;
-  private final boolean isOfCluster;
   private final boolean isAudited;
   private final boolean isQuick;
   private final @Nullable CarriedCommands carried;
@@ -63,7 +62,6 @@ public final class CommandSpec {
     this.onlyKey = facts.keySpecs().size() == 1 ? facts.keySpecs().get(0).onlyKey() : -1;
     this.isQuick =
         action instanceof OnKeyspace && (isWrite ? has(CommandTrait.QUICK) : has(CommandFlag.FAST));
-    this.isOfCluster = facts.group().equals("cluster");
     this.isAudited =
         action instanceof ChangeMembers
             || (action instanceof Write
@@ -160,29 +158,6 @@ public final class CommandSpec {
     return "ERR wrong number of arguments for '" + name() + "' command";
   }
 
-  /**
-   * Checks whether a connection may run this command with this many arguments. Returns the error,
-   * or null if it may. The reasons are checked in Redis' order.
-   */
-  public @Nullable String refusal(int argumentCount, Connection connection) {
-    if (!accepts(argumentCount)) {
-      return wrongArgumentCount();
-    }
-    if (!connection.state().isAuthenticated() && !has(CommandFlag.NO_AUTH)) {
-      return "NOAUTH Authentication required.";
-    }
-    if (isOfCluster && connection.portKind().isProxied()) {
-      return "ERR This instance has cluster support disabled";
-    }
-    if (connection.state().isOnlyListening() && !has(CommandTrait.WHILE_SUBSCRIBED)) {
-      return "ERR Can't execute '"
-          + name()
-          + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
-          + " context";
-    }
-    return null;
-  }
-
   /** Whether a short request of this command is quick enough to run on the raft loop. */
   public boolean isQuick() {
     return isQuick;
@@ -237,7 +212,7 @@ public final class CommandSpec {
 
   /**
    * Runs a command about the connection, in order with the connection's other commands. The caller
-   * has checked {@link #refusal}.
+   * has admitted it.
    */
   public void run(Arguments args, Connection connection, ReplySink reply) {
     if (!(action instanceof OnConnection onConnection)) {

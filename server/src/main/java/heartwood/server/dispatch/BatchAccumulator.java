@@ -1,6 +1,6 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.ReadReplyOrder;
 

@@ -1,14 +1,11 @@
 package heartwood.server.dispatch;
 
-import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
-import heartwood.raft.node.ReadRequest;
-import heartwood.resp.ReplySink;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.dispatch.BlockedClient.Ending;
+import heartwood.server.dispatch.Waiter.Ending;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal.Tries;
@@ -17,15 +14,11 @@ import heartwood.server.replication.WaitTicket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,12 +51,10 @@ import org.jspecify.annotations.Nullable;
  *       try a client. The client's node relies on both: see {@code WaitOutcomes}.
  * </ol>
  */
-final class BlockedClients {
+final class BlockedClients extends Waiters<BlockedClient> {
   /** How often to check that a consumer group still exists, because its key may expire. */
   private static final long GROUP_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final RaftNode node;
-  private final NodeClock clock;
   private final Executor raftLoop;
   private final Executor apply;
   private final BatchCompletion ends;
@@ -72,10 +63,6 @@ final class BlockedClients {
   private final CommandSpec retrySpec;
   private final BlockedReaders readers;
   private final AddedElements added = new AddedElements();
-
-  /** In the order in which they began to wait. */
-  private final Map<DispatchedClient, BlockedClient> clients =
-      Collections.synchronizedMap(new LinkedHashMap<>());
 
   private final WaitQueues lines = new WaitQueues();
 
@@ -95,22 +82,20 @@ final class BlockedClients {
 
   BlockedClients(
       RaftNode node,
-      NodeClock clock,
       Executor raftLoop,
       Executor apply,
       BatchCompletion ends,
       WritePath writes,
       ReplicatedKeyspace state,
       CommandTable table) {
-    this.node = node;
-    this.clock = clock;
+    super(node, apply, ends);
     this.raftLoop = raftLoop;
     this.apply = apply;
     this.ends = ends;
     this.writes = writes;
     this.state = state;
     this.retrySpec = BlockedRetry.of(table);
-    this.readers = new BlockedReaders(node, clock, raftLoop, apply, ends, writes, state);
+    this.readers = new BlockedReaders(node, raftLoop, apply, ends, writes, state);
   }
 
   /** The command that tries a client's command again. */
@@ -120,7 +105,7 @@ final class BlockedClients {
 
   /** How many clients wait. Any thread. */
   int count() {
-    return clients.size() + readers.count();
+    return clients.size() + readers.clients.size();
   }
 
   /**
@@ -132,7 +117,7 @@ final class BlockedClients {
   void add(CommandBatch batch, BlockingRequest asked, WaitTicket ticket, long beginNanos) {
     long untilNanos =
         asked.timeoutMillis() == 0
-            ? BlockedClient.FOR_EVER
+            ? Waiter.FOR_EVER
             : beginNanos + TimeUnit.MILLISECONDS.toNanos(asked.timeoutMillis());
     if (!batch.isWrite(0)) {
       readers.add(batch, asked, untilNanos);
@@ -148,14 +133,7 @@ final class BlockedClients {
 
   /** Begins or resumes a client's wait, unless the wait has to end. */
   private void goOn(BlockedClient blocked) {
-    Ending ending = blocked.ending;
-    if (!node.isLeader() || node.core().currentTerm() != blocked.batch().term()) {
-      giveBack(blocked);
-    } else if (blocked.client().isGone()) {
-      drop(blocked);
-    } else if (ending != null) {
-      end(List.of(blocked), ending);
-    } else {
+    if (!tryEnd(blocked)) {
       check(blocked);
     }
   }
@@ -241,11 +219,13 @@ final class BlockedClients {
   }
 
   /** Whether a client is in an entry, will be in the next one, or was never checked. */
-  private boolean isBusy(BlockedClient blocked) {
+  @Override
+  boolean isBusy(BlockedClient blocked) {
     return blocked.isInEntry || blocked.isFirst || due.contains(blocked);
   }
 
-  private void remove(BlockedClient blocked) {
+  @Override
+  void remove(BlockedClient blocked) {
     if (clients.remove(blocked.client(), blocked) && blocked.isOfGroup()) {
       groupClientCount--;
     }
@@ -253,19 +233,14 @@ final class BlockedClients {
     lines.remove(blocked);
   }
 
-  /** Removes a disconnected client. Any element that was found for it goes to the next client. */
-  private void drop(BlockedClient blocked) {
+  /** Any element that was found for the client goes to the next one. */
+  @Override
+  void drop(BlockedClient blocked) {
     boolean wasDue = due.contains(blocked);
-    remove(blocked);
-    blocked.client().loop().execute(blocked.client()::discharge);
+    super.drop(blocked);
     if (wasDue) {
       blocked.keys().forEach(this::checkNext);
     }
-  }
-
-  private void giveBack(BlockedClient blocked) {
-    remove(blocked);
-    apply.execute(() -> ends.giveBack(List.of(blocked.batch())));
   }
 
   // ---- Entries ----
@@ -288,7 +263,7 @@ final class BlockedClients {
    * Marks their clients as being in that entry.
    */
   List<Tries> triesFor(List<CommandBatch> batches) {
-    if (clients.isEmpty() && readers.count() == 0) {
+    if (clients.isEmpty() && readers.clients.isEmpty()) {
       return List.of();
     }
     RetryPlanner wakeUp = new RetryPlanner(lines, readers, added, groupClientCount > 0);
@@ -348,13 +323,9 @@ final class BlockedClients {
 
   // ---- Ending a wait without an element ----
 
-  /** To be called once a tick. */
-  void tick() {
-    readers.tick();
-    if (clients.isEmpty()) {
-      return;
-    }
-    long now = clock.monotonicNanos();
+  @Override
+  void tick(long now) {
+    readers.tick(now);
     if (groupClientCount > 0 && now - lastGroupCheckNanos >= GROUP_CHECK_NANOS) {
       lastGroupCheckNanos = now;
       clients.values().stream()
@@ -363,82 +334,18 @@ final class BlockedClients {
           .distinct()
           .forEach(this::checkNext);
     }
-    List<BlockedClient> over = new ArrayList<>();
-    for (BlockedClient blocked : List.copyOf(clients.values())) {
-      boolean isOver = blocked.isOver(now);
-      if (!blocked.isInEntry && blocked.client().isGone()) {
-        drop(blocked);
-      } else if (isOver && isBusy(blocked)) {
-        blocked.ending = blocked.ending == null ? Ending.TIMEOUT : blocked.ending;
-      } else if (isOver) {
-        over.add(blocked);
-      }
-    }
-    end(over, Ending.TIMEOUT);
+    super.tick(now);
   }
 
-  /**
-   * Ends waits. A "no element" reply is correct only if this node was the leader throughout, which
-   * a heartbeat round or the lease proves.
-   */
-  private void end(List<BlockedClient> blocked, Ending ending) {
-    if (blocked.isEmpty()) {
-      return;
-    }
-    blocked.forEach(this::remove);
-    if (ending == Ending.ERROR) {
-      apply.execute(() -> answer(blocked, reply -> reply.error(ErrorReplies.UNBLOCKED)));
-      return;
-    }
-    node.readIndex(
-        new ReadRequest() {
-          @Override
-          public void ready() {
-            answer(blocked, ReplySink::nullArray);
-          }
-
-          @Override
-          public void failed() {
-            blocked.forEach(BlockedClients.this::giveBack);
-          }
-
-          @Override
-          public int count() {
-            return blocked.size();
-          }
-        });
+  @Override
+  void unblock(DispatchedClient client, Ending ending) {
+    readers.unblock(client, ending);
+    super.unblock(client, ending);
   }
 
-  private void answer(List<BlockedClient> blocked, Consumer<ReplySink> reply) {
-    ends.answer(blocked.stream().map(BlockedClient::ask).toList(), reply);
-  }
-
-  /**
-   * Ends a client's wait, with an error or as if it had timed out. If an element is on its way to
-   * the client, the client still gets that.
-   */
-  void unblock(DispatchedClient client, boolean withError) {
-    BlockedClient blocked = clients.get(client);
-    Ending ending = withError ? Ending.ERROR : Ending.TIMEOUT;
-    if (blocked == null) {
-      readers.unblock(client, withError);
-    } else if (isBusy(blocked)) {
-      blocked.ending = ending;
-    } else {
-      end(List.of(blocked), ending);
-    }
-  }
-
-  /**
-   * Returns the clients' commands, to be sent to the next leader. Those in an open entry follow
-   * once its outcome is known.
-   */
+  @Override
   void onLeadershipLost() {
     readers.onLeadershipLost();
-    for (BlockedClient blocked : List.copyOf(clients.values())) {
-      if (!blocked.isInEntry) {
-        giveBack(blocked);
-      }
-    }
+    super.onLeadershipLost();
   }
 }

@@ -7,9 +7,9 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.dispatch.BlockedClient.Ending;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.Waiter.Ending;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.WaitTicket;
 import heartwood.server.report.CommandMeter;
@@ -57,7 +57,7 @@ final class BlockingPath {
   static boolean mayWait(CommandSpec spec, Request request) {
     BlockingRequest.Reader reader = spec.blocking();
     try {
-      return reader != null && reader.read(decode(request)) != null;
+      return reader != null && reader.read(Arguments.from(request)) != null;
     } catch (CommandException e) {
       return true;
     }
@@ -73,10 +73,10 @@ final class BlockingPath {
       return Outcome.HELD;
     }
     WaitTicket ticket = client.ticket();
-    if (!ticket.isValidIn(client.term())) {
+    if (!ticket.isValidIn(client.inFlight().term())) {
       return answers.reject(client, spec, ErrorReplies.NOT_EXECUTED);
     }
-    Arguments arguments = decode(request);
+    Arguments arguments = Arguments.from(request);
     BlockingRequest asked;
     try {
       asked = read(spec, arguments);
@@ -84,9 +84,11 @@ final class BlockingPath {
       return answers.reject(client, spec, e.reply());
     }
     long now = leaderWait.nowNanos();
-    client.enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request), backlog);
+    client
+        .inFlight()
+        .enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request), backlog);
     if (!client.isWaitingForElements()) {
-      client.block(new BlockingCommandState(now, asked.timeoutMillis()));
+      client.blocked().beginForElements(now, asked.timeoutMillis());
     }
     if (isLeader) {
       CommandBatch batch = batchOf(client, spec, arguments);
@@ -99,7 +101,7 @@ final class BlockingPath {
 
   private CommandBatch batchOf(DispatchedClient client, CommandSpec spec, Arguments arguments) {
     CommandBatch batch = new CommandBatch();
-    batch.term(client.term());
+    batch.term(client.inFlight().term());
     if (spec.isWrite()) {
       batch.addWrite(client, spec, arguments);
       meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
@@ -112,18 +114,18 @@ final class BlockingPath {
   /** Dispatches a blocking command that a leader has returned, with its remaining timeout. */
   Outcome takeAgain(
       DispatchedClient client, CommandSpec spec, Request request, TransactionPath.Route route) {
-    BlockingCommandState wait = requireNonNull(client.elementWait());
+    BlockedState wait = client.blocked();
     if (wait.ending == Ending.ERROR) {
       return answers.error(client, ErrorReplies.UNBLOCKED);
     }
-    Arguments arguments = decode(request);
+    Arguments arguments = Arguments.from(request);
     long restMillis = wait.restMillis(leaderWait.nowNanos());
     return route.take(client, spec, read(spec, arguments).withTimeout(arguments, restMillis));
   }
 
   /** See {@link LoopDispatcher#tryUnblock}. Any thread. */
   boolean tryUnblock(DispatchedClient client, boolean withError) {
-    long wait = client.presentWait();
+    long wait = client.blocked().number();
     if (wait == 0) {
       return false;
     }
@@ -132,13 +134,10 @@ final class BlockingPath {
   }
 
   private void unblock(DispatchedClient client, long wait, boolean withError) {
-    if (client.presentWait() != wait) {
+    if (client.blocked().number() != wait) {
       return;
     }
-    BlockingCommandState forElements = client.elementWait();
-    if (forElements != null) {
-      forElements.ending = withError ? Ending.ERROR : Ending.TIMEOUT;
-    }
+    client.blocked().ending = withError ? Ending.ERROR : Ending.TIMEOUT;
     if (client.lane() == Lane.FORWARD) {
       forwarding.unblock(client, withError);
     } else {
@@ -152,22 +151,11 @@ final class BlockingPath {
    */
   private void unblockHere(DispatchedClient client, boolean withError) {
     if (!routes.waits().tryUnblock(client, withError)) {
-      routes.blocked().unblock(client, withError);
+      routes.blocked().unblock(client, withError ? Ending.ERROR : Ending.TIMEOUT);
     }
   }
 
   private static BlockingRequest read(CommandSpec spec, Arguments arguments) {
     return requireNonNull(requireNonNull(spec.blocking()).read(arguments));
-  }
-
-  private static Arguments decode(Request request) {
-    if (request instanceof Arguments decoded) {
-      return decoded;
-    }
-    byte[] bytes = new byte[Math.toIntExact(Arguments.encodedBytes(request))];
-    Arguments.encode(request, bytes, 0);
-    Arguments arguments = new Arguments();
-    arguments.decode(bytes, 0);
-    return arguments;
   }
 }

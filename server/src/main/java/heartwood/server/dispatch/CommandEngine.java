@@ -167,7 +167,7 @@ public final class CommandEngine {
     Executor raftLoop = threads.raftLoop();
     Executor apply = threads.apply();
     BlockedClients blocked =
-        new BlockedClients(newNode, clock, raftLoop, apply, ends, writes, state, table);
+        new BlockedClients(newNode, raftLoop, apply, ends, writes, state, table);
     writes.attachTo(newNode, blocked);
     logTimeAdvancer =
         new LogTimeAdvancer(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
@@ -213,7 +213,7 @@ public final class CommandEngine {
     logTimeAdvancer.tick();
     upgrade.tick();
     routes.waits().check();
-    routes.blocked().tick();
+    routes.blocked().tick(clock.monotonicNanos());
     writes.maybePropose();
     boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.sweeper().isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {

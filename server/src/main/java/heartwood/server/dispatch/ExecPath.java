@@ -1,25 +1,23 @@
 package heartwood.server.dispatch;
 
-import heartwood.resp.EncodedReplies;
-import heartwood.resp.ReplySink;
+import heartwood.resp.EncodedReply;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.HeldException;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.RedisText;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.keyspace.Keyspace;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Iterator;
+import java.util.List;
 
 /**
  * EXEC: sends all queued commands on the keyspace as one command. Confined to an event loop.
@@ -29,27 +27,23 @@ import org.slf4j.LoggerFactory;
  * transaction that has such commands waits here for the replies of the others.
  */
 final class ExecPath {
-  private static final Logger logger = LoggerFactory.getLogger(ExecPath.class);
-  private static final byte[] NO_REPLIES = "*0\r\n".getBytes(StandardCharsets.US_ASCII);
+  private static final EncodedReply NO_REPLIES = new EncodedReply(RedisText.ascii("*0\r\n"), 0, 4);
 
   private final TransactionCommands internal;
   private final LocalReplies answers;
-  private final HeldClients held;
-  private final Routes routes;
+  private final LocalCommands local;
   private final TrackingPath tracking;
   private final TransactionPath.Route route;
 
   ExecPath(
       CommandTable table,
-      Routes routes,
       LocalReplies answers,
-      HeldClients held,
+      LocalCommands local,
       TrackingPath tracking,
       TransactionPath.Route route) {
     this.internal = TransactionCommands.of(table);
-    this.routes = routes;
     this.answers = answers;
-    this.held = held;
+    this.local = local;
     this.tracking = tracking;
     this.route = route;
   }
@@ -100,31 +94,30 @@ final class ExecPath {
   }
 
   private Outcome runBoth(DispatchedClient client, Transaction transaction) {
-    byte[] replies = transaction.replies();
-    if (replies == null) {
+    EncodedReply result = transaction.result();
+    if (result == null) {
       boolean isAllHere =
           !transaction.hasWatched()
               && transaction.commands().stream().noneMatch(QueuedCommand::isOnKeyspace);
-      DispatchedClient.Answer answer = client.takeAnswer();
-      if (answer == null && !isAllHere) {
+      result = isAllHere ? NO_REPLIES : client.query().end();
+      if (result == null) {
         return route.ask(client, prepare(client, transaction), transaction.request());
       }
-      replies = answer == null ? NO_REPLIES : answer.reply();
-      transaction.replies(replies);
+      transaction.result(result);
     }
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD; // SUBSCRIBE and HELLO change what the client gets from then on.
     }
-    boolean isExecuted = replies[0] == '*' && replies[1] != '-';
-    if (isExecuted && !runRest(client, transaction)) {
+    ByteArrayOutputStream reply = new ByteArrayOutputStream();
+    if (!result.isArray()) {
+      result.writeTo(reply); // An error, or null because a watched key has changed.
+    } else if (runRest(client, transaction)) {
+      join(transaction.commands(), result.elements().iterator(), reply);
+    } else {
       return Outcome.HELD;
     }
     if (!client.isSilent()) {
-      if (isExecuted) {
-        join(client, transaction, replies);
-      } else {
-        answers.send(client, replies, replies.length);
-      }
+      answers.send(client, reply.toByteArray(), reply.size());
     }
     return Outcome.TAKEN;
   }
@@ -132,51 +125,30 @@ final class ExecPath {
   /** Runs the commands about the connection. Returns false if one must wait. */
   private boolean runRest(DispatchedClient client, Transaction transaction) {
     for (QueuedCommand command : transaction.commands()) {
-      if (!command.isOnKeyspace() && command.reply() == null && !run(client, command)) {
+      if (command.isOnKeyspace() || command.reply() != null) {
+        continue;
+      }
+      if (command.spec().action() instanceof InTransaction) {
+        answers.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
+      } else if (!local.tryRun(client, command.spec(), command.arguments())) {
         return false;
       }
+      command.reply(answers.takeBegun());
     }
     return true;
   }
 
-  private boolean run(DispatchedClient client, QueuedCommand command) {
-    ReplySink reply = answers.begin(client);
-    if (command.spec().action() instanceof InTransaction) {
-      reply.ok(); // UNWATCH: EXEC forgets the keys anyway.
-    } else {
-      try {
-        command.spec().run(command.arguments(), client.connection(), reply);
-      } catch (HeldException later) {
-        held.holdForMoment(client, routes.applied().present());
-        return false;
-      } catch (RuntimeException e) {
-        logger.error("command failed: {}", command.spec(), e);
-        answers.begin(client).error(ErrorReplies.INTERNAL);
-      }
-    }
-    command.reply(answers.takeBegun());
-    return true;
-  }
-
-  /** Sends the replies of all commands in their order. */
-  private void join(DispatchedClient client, Transaction transaction, byte[] ofKeyspace) {
-    int at = 1;
-    while (ofKeyspace[at - 1] != '\n') {
-      at++; // The length of the array counts only the commands on the keyspace.
-    }
-    ByteArrayOutputStream whole = new ByteArrayOutputStream();
-    whole.writeBytes(
-        ("*" + transaction.commands().size() + "\r\n").getBytes(StandardCharsets.US_ASCII));
-    for (QueuedCommand command : transaction.commands()) {
+  /** Writes the replies of all commands in their order. */
+  private static void join(
+      List<QueuedCommand> commands, Iterator<EncodedReply> ofKeyspace, ByteArrayOutputStream out) {
+    out.writeBytes(RedisText.ascii("*" + commands.size() + "\r\n"));
+    for (QueuedCommand command : commands) {
       byte[] own = command.reply();
       if (own != null) {
-        whole.writeBytes(own);
+        out.writeBytes(own);
       } else {
-        int end = EncodedReplies.endOf(ofKeyspace, at);
-        whole.write(ofKeyspace, at, end - at);
-        at = end;
+        ofKeyspace.next().writeTo(out);
       }
     }
-    answers.send(client, whole.toByteArray(), whole.size());
   }
 }

@@ -108,6 +108,6 @@ final class HeldClients {
   private static void resume(ArrayDeque<DispatchedClient> held) {
     List<DispatchedClient> resumed = new ArrayList<>(held);
     held.clear();
-    resumed.forEach(DispatchedClient::goOn);
+    resumed.forEach(client -> client.inFlight().goOn());
   }
 }

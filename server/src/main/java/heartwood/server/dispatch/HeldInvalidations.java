@@ -40,7 +40,7 @@ public final class HeldInvalidations {
       heldBytes = 0;
       taken = Invalidation.ALL;
     }
-    held.addLast(new Held(client.takenMark(), taken));
+    held.addLast(new Held(client.inFlight().takenMark(), taken));
     heldBytes += taken.bytes();
     release();
   }
@@ -52,7 +52,7 @@ public final class HeldInvalidations {
   public void release() {
     while (!held.isEmpty()
         && !client.hasBegunCommand()
-        && client.isAnsweredUpTo(held.getFirst().mark())) {
+        && client.inFlight().isAnsweredUpTo(held.getFirst().mark())) {
       Invalidation next = held.removeFirst().invalidation();
       heldBytes -= next.bytes();
       sending.accept(next);

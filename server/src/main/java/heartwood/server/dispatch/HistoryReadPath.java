@@ -6,7 +6,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
@@ -68,7 +68,7 @@ final class HistoryReadPath {
     } catch (CommandException e) {
       return answers.reject(client, spec, e.reply());
     }
-    String refusal = client.refusal(asked.spec(), asked.request().count());
+    String refusal = Admission.refusal(client, asked.spec(), asked.request().count());
     return refusal == null
         ? checkSlots(client, asked)
         : answers.reject(client, asked.spec(), refusal);
@@ -128,7 +128,7 @@ final class HistoryReadPath {
   private Outcome readHere(DispatchedClient client, HistoryRead asked, Moment moment) {
     Lane lane = client.lane();
     boolean rides = (lane == Lane.LOG || lane == Lane.READ) && leadership.present().isSelf();
-    if (!rides && !client.canEnter(Lane.LOCAL)) {
+    if (!rides && !client.inFlight().canEnter(Lane.LOCAL)) {
       return Outcome.HELD;
     }
     return add(client, rides ? lane : Lane.LOCAL, asked, moment);
@@ -141,7 +141,7 @@ final class HistoryReadPath {
         return Outcome.HELD;
       }
       boolean rides = moment instanceof Moment.Now && client.lane() == Lane.LOG;
-      if (!rides && !client.canEnter(Lane.READ)) {
+      if (!rides && !client.inFlight().canEnter(Lane.READ)) {
         return Outcome.HELD; // A moment that is not over cannot be read in the middle of an entry.
       }
       return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
@@ -154,33 +154,34 @@ final class HistoryReadPath {
           ? Outcome.HELD
           : answers.reject(client, asked.spec(), ErrorReplies.NO_LEADER);
     }
-    if (!client.canEnter(Lane.FORWARD) || !client.pace().allowsAnother()) {
+    if (!client.inFlight().canEnter(Lane.FORWARD)
+        || !client.inFlight().backpressure().allowsAnother()) {
       return Outcome.HELD;
     }
     Request request = asked.asRequest(moment);
     enter(client, Lane.FORWARD, request);
-    client.pace().onSent();
+    client.inFlight().backpressure().onSent();
     forwarding.forward(client, table.at(), request);
     return Outcome.TAKEN;
   }
 
   private Outcome add(DispatchedClient client, Lane lane, HistoryRead asked, Moment moment) {
     if (lane == Lane.LOG) {
-      if (!client.pace().allowsAnother()) {
+      if (!client.inFlight().backpressure().allowsAnother()) {
         return Outcome.HELD;
       }
-      client.pace().onSent();
+      client.inFlight().backpressure().onSent();
     }
     enter(client, lane, asked.request());
-    accumulator.batch(lane, client.term()).addPastRead(client, asked, moment);
+    accumulator.batch(lane, client.inFlight().term()).addPastRead(client, asked, moment);
     return Outcome.TAKEN;
   }
 
   private void enter(DispatchedClient client, Lane lane, Request request) {
-    client.endAwait();
-    client.enter(lane, CommandBatch.commandBytes(request), backlog);
+    client.blocked().endMomentWait();
+    client.inFlight().enter(lane, CommandBatch.commandBytes(request), backlog);
     if (isAsking) {
-      client.ask();
+      client.query().begin();
     }
   }
 
@@ -188,7 +189,8 @@ final class HistoryReadPath {
       DispatchedClient client, HistoryRead asked, String error, AppliedView.Point reached) {
     boolean isUsual = asked.waitMillis() == HistoryRead.USUAL_WAIT;
     long waitMillis = isUsual ? momentWaitMillis.getAsLong() : asked.waitMillis();
-    if (client.awaitNanos(clock.nowNanos()) >= TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
+    if (client.blocked().momentWaitNanos(clock.nowNanos())
+        >= TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
       return reject(client, asked, error);
     }
     held.holdForMoment(client, reached);
@@ -198,7 +200,7 @@ final class HistoryReadPath {
   private Outcome reject(DispatchedClient client, HistoryRead asked, String error) {
     Outcome outcome = answers.reject(client, asked.spec(), error);
     if (outcome == Outcome.TAKEN) {
-      client.endAwait();
+      client.blocked().endMomentWait();
     }
     return outcome;
   }

@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.report.CommandMeter;
 import java.util.Arrays;
@@ -58,8 +58,8 @@ final class LocalReplies {
       client.write(bytes, 0, length);
       return;
     }
-    client.enter(lane, length, backlog);
-    accumulator.batch(lane, client.term()).addAnswer(client, bytes, length);
+    client.inFlight().enter(lane, length, backlog);
+    accumulator.batch(lane, client.inFlight().term()).addAnswer(client, bytes, length);
   }
 
   /** Returns a copy of the current reply, to be sent as part of another reply. */
@@ -92,7 +92,9 @@ final class LocalReplies {
       return Outcome.HELD;
     }
     meter.error(message);
-    client.endAsk(); // If this refuses the dispatcher's question, the client's command ends too.
+    client
+        .query()
+        .end(); // If this refuses the dispatcher's question, the client's command ends too.
     if (!client.isSilent()) {
       begin(client).error(message);
       sendBegun(client);

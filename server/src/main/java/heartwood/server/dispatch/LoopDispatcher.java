@@ -1,7 +1,8 @@
 package heartwood.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.raft.message.Member;
-import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction;
@@ -16,19 +17,14 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.HeldException;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Moment;
-import heartwood.server.command.MomentFinder;
 import heartwood.server.command.WaitCommand;
-import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandMeter;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which way each command of an event loop's clients goes. Confined to the loop.
@@ -39,14 +35,6 @@ import org.slf4j.LoggerFactory;
  * Their replies still wait for their turn.
  */
 public final class LoopDispatcher {
-  private static final Logger logger = LoggerFactory.getLogger(LoopDispatcher.class);
-
-  /** A client with this number of unanswered commands is not read from until some are answered. */
-  private static final int MAX_UNANSWERED = 10_000;
-
-  /** A client with this many unanswered bytes is not read from until all are answered. */
-  private static final int MAX_UNANSWERED_BYTES = 1 << 20;
-
   /** What the dispatcher did with a command. */
   public enum Outcome {
     /** It was sent on, or answered. */
@@ -73,14 +61,11 @@ public final class LoopDispatcher {
   private final TransactionPath transactions;
   private final BlockingPath blocking;
   private final SlicedPath sliced;
-
-  private final Arguments arguments = new Arguments();
-  private byte[] argumentBytes = new byte[512];
+  private final LocalCommands local;
+  private final Admission admission;
 
   /** How many clients have commands that came back and must be sent again. */
   private int returningCount;
-
-  private volatile boolean isStopping;
 
   LoopDispatcher(
       CommandEngine engine,
@@ -104,32 +89,31 @@ public final class LoopDispatcher {
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
     sliced = new SlicedPath(engine, threads, backlog);
+    local = new LocalCommands(engine, slots, answers, held, past);
     transactions =
-        new TransactionPath(
-            table, routes, leadership, slots, answers, held, tracking, backlog, this::route);
+        new TransactionPath(engine, slots, answers, local, tracking, backlog, this::route);
+    admission = new Admission(engine, backlog, answers, transactions);
   }
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
   public Outcome dispatch(DispatchedClient client, Request request) {
-    if (client.unansweredCount() >= MAX_UNANSWERED
-        || client.unansweredBytes() >= MAX_UNANSWERED_BYTES
-        || (client.unansweredCount() > 0 && backlog.isCrowded())
-        || (isStopping && !client.isForwarded() && !client.hasBegunCommand())
-        || client.hasReturned()
-        || client.isAsking()
-        || client.isWaitingForElements()
-        || !client.mayGoUnder(leadership.present().term(), this)) {
+    if (admission.mustHold(client)
+        || !client.inFlight().mayGoUnder(leadership.present().term(), this)) {
       return Outcome.HELD;
     }
-    client.beginCommand();
+    client.state().beginCommand();
     int unanswered = client.unansweredCount();
-    Outcome outcome = dispatchBegun(client, request);
-    if (outcome == Outcome.HELD) {
-      client.holdCommand();
-    } else {
-      client.onTaken(client.unansweredCount() > unanswered);
+    CommandSpec spec = client.called(client.commands(table), request);
+    Outcome refused = admission.refuse(client, spec, request);
+    if ((refused != null ? refused : take(client, requireNonNull(spec), request)) == Outcome.HELD) {
+      client.state().holdCommand();
+      return Outcome.HELD;
     }
-    return outcome;
+    if (client.unansweredCount() > unanswered) {
+      client.inFlight().onTaken();
+    }
+    client.onCommandEnded();
+    return Outcome.TAKEN;
   }
 
   /** The memory that every member can afford for one command. Any thread. */
@@ -137,87 +121,24 @@ public final class LoopDispatcher {
     return routes.applied().budgetBytes();
   }
 
-  private Outcome dispatchBegun(DispatchedClient client, Request request) {
-    CommandTable commands = client.commands(table);
-    CommandSpec spec = client.called(commands, request);
-    if (client.refusedMulti().isOpen()) {
-      String reply = client.refusedMulti().replyTo(request, spec);
-      if (reply != null) {
-        return refuseInMulti(client, request, reply);
-      }
-      client.refusedMulti().end();
-    }
-    Transaction transaction = client.transaction();
-    if (spec == null) {
-      transaction.spoil();
-      return refuseUnknown(client, request);
-    }
-    String refusal = client.hasBegunCommand() ? null : client.refusal(spec, request.count());
-    if (refusal != null) {
-      return transactions.refuse(client, spec, refusal);
-    }
-    if (commands == table && spec.facts().clusterVersion() > routes.applied().clusterVersion()) {
-      return refuseForVersion(client, spec, request);
-    }
+  private Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     client.onCommand(spec);
     if (spec.has(CommandTrait.ENDS_TRANSACTION)) {
       transactions.end(client);
-    } else if (spec.action() instanceof InTransaction || transaction.isOpen()) {
+    } else if (spec.action() instanceof InTransaction || client.transaction().isOpen()) {
       return transactions.take(client, spec, request);
     }
     if (spec.action() instanceof OnConnection action) {
-      return runHere(client, spec, action, request);
-    }
-    if (CommandBatch.commandBytes(request) > routes.applied().maxCommandBytes()) {
-      return reject(client, spec, ErrorReplies.TOO_LARGE);
+      return local.take(client, spec, action, request);
     }
     if (spec.action() instanceof ReadPast) {
       return past.at(client, spec, request);
     }
     tracking.beforeRead(client, spec, request);
-    return routeOrReadPast(client, spec, request);
-  }
-
-  private Outcome routeOrReadPast(DispatchedClient client, CommandSpec spec, Request request) {
-    Moment frozenAt = client.frozenAt();
+    Moment frozenAt = client.state().frozenAt();
     return frozenAt == null
         ? route(client, spec, request)
         : past.frozen(client, frozenAt, spec, request);
-  }
-
-  /**
-   * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
-   * the leader does, so a forwarded command gets an error that makes the follower send it again.
-   */
-  private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.isForwarded()) {
-      return reject(client, spec, ErrorReplies.NOT_EXECUTED);
-    }
-    Outcome outcome = reject(client, spec, ErrorReplies.needsVersion(spec));
-    if (outcome == Outcome.TAKEN && RefusedMulti.isWord(request, "multi")) {
-      client.refusedMulti().begin(System.nanoTime());
-    }
-    return outcome;
-  }
-
-  private Outcome refuseUnknown(DispatchedClient client, Request request) {
-    if (!client.isAuthenticated()) {
-      return answers.error(client, ErrorReplies.NO_AUTH);
-    }
-    return answers.error(client, client.commands(table).unknown(request));
-  }
-
-  /**
-   * @param error the error to send, or an empty string to send OK
-   */
-  private Outcome refuseInMulti(DispatchedClient client, Request request, String error) {
-    Outcome outcome = error.isEmpty() ? answers.ok(client) : answers.error(client, error);
-    boolean isLast =
-        RefusedMulti.isWord(request, "exec") || RefusedMulti.isWord(request, "discard");
-    if (outcome == Outcome.TAKEN && isLast) {
-      client.refusedMulti().end();
-    }
-    return outcome;
   }
 
   /**
@@ -225,7 +146,7 @@ public final class LoopDispatcher {
    * answered first.
    */
   public Outcome refuse(DispatchedClient client, String message) {
-    if (LocalReplies.mustWait(client) || client.hasReturned()) {
+    if (LocalReplies.mustWait(client) || client.inFlight().hasReturned()) {
       return Outcome.HELD;
     }
     answers.begin(client).error(message);
@@ -283,7 +204,7 @@ public final class LoopDispatcher {
       return Outcome.HELD;
     }
     if (spec.action() instanceof AwaitNodes) {
-      client.block();
+      client.blocked().begin();
     }
     if (tracking.mustSign(client, spec)) {
       forwarding.forward(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));
@@ -315,7 +236,7 @@ public final class LoopDispatcher {
     return spec.isRead()
         && client.isProxied()
         && routes.reads().isWanted()
-        && client.canEnter(Lane.READ);
+        && client.inFlight().canEnter(Lane.READ);
   }
 
   private Outcome write(DispatchedClient client, CommandSpec spec, Request request) {
@@ -332,7 +253,7 @@ public final class LoopDispatcher {
     if (!enterPaced(client, Lane.LOG, spec, request)) {
       return Outcome.HELD;
     }
-    CommandBatch batch = accumulator.batch(Lane.LOG, client.term());
+    CommandBatch batch = accumulator.batch(Lane.LOG, client.inFlight().term());
     if (tracking.mustSign(client, spec)) {
       batch.addWrite(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));
     } else {
@@ -350,9 +271,9 @@ public final class LoopDispatcher {
       if (!enterPaced(client, Lane.LOG, spec, request)) {
         return Outcome.HELD;
       }
-      accumulator.batch(Lane.LOG, client.term()).addRead(client, spec, request);
+      accumulator.batch(Lane.LOG, client.inFlight().term()).addRead(client, spec, request);
     } else if (enter(client, Lane.READ, request)) {
-      accumulator.batch(Lane.READ, client.term()).addRead(client, spec, request);
+      accumulator.batch(Lane.READ, client.inFlight().term()).addRead(client, spec, request);
     } else {
       return Outcome.HELD;
     }
@@ -365,7 +286,7 @@ public final class LoopDispatcher {
     if (!enter(client, lane, request)) {
       return Outcome.HELD;
     }
-    accumulator.batch(lane, client.term()).addRead(client, spec, request);
+    accumulator.batch(lane, client.inFlight().term()).addRead(client, spec, request);
     return Outcome.TAKEN;
   }
 
@@ -375,7 +296,7 @@ public final class LoopDispatcher {
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD;
     }
-    decode(request);
+    Arguments arguments = Arguments.from(request);
     ReplicationWait wait;
     try {
       wait =
@@ -388,8 +309,8 @@ public final class LoopDispatcher {
     } catch (CommandException e) {
       return reject(client, spec, e.reply());
     }
-    client.enter(Lane.WAIT, 0, backlog);
-    client.block();
+    client.inFlight().enter(Lane.WAIT, 0, backlog);
+    client.blocked().begin();
     meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
     threads.raftLoop().execute(() -> routes.waits().add(wait));
     return Outcome.TAKEN;
@@ -404,7 +325,7 @@ public final class LoopDispatcher {
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD;
     }
-    decode(request);
+    Arguments arguments = Arguments.from(request);
     MembershipRequest asked;
     try {
       asked = reader.read(arguments);
@@ -412,7 +333,7 @@ public final class LoopDispatcher {
       return reject(client, spec, e.reply());
     }
     RaftLoopRequest ask = new RaftLoopRequest(client, client.version(), client.isSilent());
-    client.enter(Lane.WAIT, 0, backlog);
+    client.inFlight().enter(Lane.WAIT, 0, backlog);
     meter.ran(spec, arguments, client, 0, null);
     threads.raftLoop().execute(() -> routes.membership().submit(ask, asked));
     return Outcome.TAKEN;
@@ -433,98 +354,27 @@ public final class LoopDispatcher {
   private boolean enterPaced(
       DispatchedClient client, Lane lane, CommandSpec spec, Request request) {
     boolean hasData = spec.returnsData(request);
-    if ((hasData && !client.pace().allowsAnother()) || !client.canEnter(lane)) {
+    if ((hasData && !client.inFlight().backpressure().allowsAnother())
+        || !client.inFlight().canEnter(lane)) {
       return false;
     }
-    client.enter(lane, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(lane, CommandBatch.commandBytes(request), backlog);
     if (hasData) {
-      client.pace().onSent();
+      client.inFlight().backpressure().onSent();
     }
     return true;
   }
 
   private boolean enter(DispatchedClient client, Lane lane, Request request) {
-    if (!client.canEnter(lane)) {
+    if (!client.inFlight().canEnter(lane)) {
       return false;
     }
-    client.enter(lane, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(lane, CommandBatch.commandBytes(request), backlog);
     return true;
-  }
-
-  // ---- Commands that are answered here ----
-
-  private Outcome runHere(
-      DispatchedClient client, CommandSpec spec, OnConnection action, Request request) {
-    if (LocalReplies.mustWait(client) || mustComeAlone(client, spec)) {
-      return Outcome.HELD;
-    }
-    if (spec.hasKeys()
-        && !client.isProxied()
-        && slots.commonSlot(spec, request) == SlotRules.CROSS) {
-      return reject(client, spec, ErrorReplies.CROSS_SLOT);
-    }
-    decode(request);
-    try {
-      MomentFinder finder = action.moment();
-      Moment moment = finder == null ? null : finder.find(arguments, client.connection());
-      if (moment != null) {
-        DispatchedClient.Answer answer = client.takeAnswer();
-        if (answer == null) {
-          return past.ask(client, moment);
-        }
-        if (!answer.error().isEmpty()) {
-          return reject(client, spec, answer.error());
-        }
-        client.connection().state().resolved(answer.moment());
-      }
-    } catch (CommandException e) {
-      return reject(client, spec, e.reply());
-    }
-    long begin = System.nanoTime();
-    ReplySink reply = answers.begin(client);
-    try {
-      spec.run(arguments, client.connection(), reply);
-    } catch (HeldException later) {
-      held.holdForMoment(client, routes.applied().present());
-      return Outcome.HELD;
-    } catch (RuntimeException e) {
-      logger.error("command failed: {}", spec, e);
-      reply = answers.begin(client);
-      reply.error(ErrorReplies.INTERNAL);
-    }
-    client.connection().state().resolved(null);
-    long nanos = System.nanoTime() - begin;
-    String error = answers.errorWord();
-    meter.ran(spec, arguments, client, nanos, error);
-    if (!client.isSilent()) {
-      answers.sendBegun(client);
-    }
-    if (argumentBytes.length > 1 << 20) {
-      argumentBytes = new byte[512];
-    }
-    return Outcome.TAKEN;
-  }
-
-  /**
-   * Whether a command must wait until all before it are answered, because messages do not wait for
-   * replies: none may come before the reply to SUBSCRIBE, or in the wrong protocol after HELLO.
-   */
-  private static boolean mustComeAlone(DispatchedClient client, CommandSpec spec) {
-    return client.lane() != Lane.NONE
-        && (spec.has(CommandFlag.PUBSUB) || client.connection().state().subscriptions().isAny());
   }
 
   private Outcome reject(DispatchedClient client, CommandSpec spec, String message) {
     return answers.reject(client, spec, message);
-  }
-
-  private void decode(Request request) {
-    long length = Arguments.maxEncodedBytes(request);
-    if (argumentBytes.length < length) {
-      argumentBytes = new byte[(int) Math.min(Integer.MAX_VALUE - 16, length * 2)];
-    }
-    Arguments.encode(request, argumentBytes, 0);
-    arguments.decode(argumentBytes, 0);
   }
 
   // ---- Commands that came back ----
@@ -536,7 +386,7 @@ public final class LoopDispatcher {
    *     for a leader
    */
   Outcome dispatchAgain(DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
-    if (!client.mayGoUnder(leadership.present().term(), this)) {
+    if (!client.inFlight().mayGoUnder(leadership.present().term(), this)) {
       return Outcome.HELD;
     }
     byte[] made = command.answer();
@@ -553,7 +403,6 @@ public final class LoopDispatcher {
     }
     HistoryRead asked = command.past();
     return client
-        .connection()
         .state()
         .as(
             command.database(),
@@ -589,7 +438,7 @@ public final class LoopDispatcher {
    * Stops accepting commands from this node's clients, because the node is stopping. Any thread.
    */
   public void stopTaking() {
-    isStopping = true;
+    admission.stop();
   }
 
   /** Whether all commands that were taken are answered. */

@@ -2,7 +2,9 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +42,6 @@ final class RefusedMulti {
     return isOpen;
   }
 
-  void end() {
-    isOpen = false;
-  }
-
   /**
    * The client has sent something.
    *
@@ -52,36 +50,28 @@ final class RefusedMulti {
    */
   void onSent(long nowNanos, boolean isFirst) {
     if (isOpen && isFirst && nowNanos - sentNanos >= PAUSE_NANOS) {
-      end();
+      isOpen = false;
     }
     sentNanos = nowNanos;
   }
 
-  /**
-   * The reply to a request that is refused: an error, or empty for OK. Null if the request may run.
-   *
-   * @param spec the command that the request calls; null if there is none
-   */
-  @Nullable String replyTo(Request request, @Nullable CommandSpec spec) {
+  /** Refuses a request of the transaction. Returns null if the request may run. */
+  @Nullable Outcome refuse(
+      DispatchedClient client, @Nullable CommandSpec spec, Request request, LocalReplies answers) {
     if (spec != null && spec.has(CommandTrait.ENDS_TRANSACTION)) {
+      isOpen = false;
       return null;
     }
-    if (isWord(request, "exec")) {
-      return ABORTED;
-    }
-    return isWord(request, "discard") ? "" : REFUSED;
+    boolean isExec = isWord(request, "exec");
+    boolean isDiscard = isWord(request, "discard");
+    Outcome outcome =
+        isDiscard ? answers.ok(client) : answers.error(client, isExec ? ABORTED : REFUSED);
+    isOpen = outcome == Outcome.HELD || !(isExec || isDiscard);
+    return outcome;
   }
 
-  /** Whether the request is just this word, ignoring case. The word is given in lower case. */
+  /** Whether the request is just this word, ignoring case. */
   static boolean isWord(Request request, String word) {
-    if (request.count() != 1 || request.length(0) != word.length()) {
-      return false;
-    }
-    for (int i = 0; i < word.length(); i++) {
-      if ((request.byteAt(0, i) | 0x20) != word.charAt(i)) {
-        return false;
-      }
-    }
-    return true;
+    return request.count() == 1 && AsciiWords.equal(request, 0, word);
   }
 }

@@ -63,31 +63,32 @@ final class ReturnedCommands {
   /** Another command was answered, so there is a leader that executes commands. */
   void onAnswered() {
     rounds = 0;
-    if (client.onItsWayCount() < arrived.size()) {
+    if (client.inFlight().count() < arrived.size()) {
       throw new IllegalStateException(client + " has more answers than commands");
     }
     if (!arrived.isEmpty()) {
       maybeBegin();
     } else if (waiting.isEmpty()) {
-      client.endReturn(); // All were sent again, and the first is answered.
-    } else if (client.onItsWayCount() == 0) {
+      client.inFlight().endReturn(); // All were sent again, and the first is answered.
+    } else if (client.inFlight().count() == 0) {
       client.loop().execute(this::goOn);
     }
   }
 
   private void maybeBegin() {
-    if (client.onItsWayCount() != arrived.size()) {
+    if (client.inFlight().count() != arrived.size()) {
       return;
     }
-    client.leaveLane();
+    client.inFlight().leaveLane();
     while (!arrived.isEmpty()) {
       waiting.addFirst(arrived.removeLast());
     }
     if (client.isWaitingForElements()
-        && (client.term() != lastTerm || dispatcher.leaderWait().isOver(lastSentNanos))) {
+        && (client.inFlight().term() != lastTerm
+            || dispatcher.leaderWait().isOver(lastSentNanos))) {
       rounds = 0; // A blocking command may outlast many leaders without a reply.
     }
-    lastTerm = client.term();
+    lastTerm = client.inFlight().term();
     if (++rounds == 1) {
       sinceNanos = dispatcher.leaderWait().nowNanos();
       client.loop().execute(this::goOn);
@@ -106,7 +107,7 @@ final class ReturnedCommands {
     }
     if (client.isGone()) {
       waiting.clear();
-      client.endReturn();
+      client.inFlight().endReturn();
       return;
     }
     boolean isTooLate = rounds > 1 && dispatcher.leaderWait().isOver(sinceNanos);
@@ -117,9 +118,9 @@ final class ReturnedCommands {
       waiting.removeFirst();
     }
     lastSentNanos = dispatcher.leaderWait().nowNanos();
-    if (client.onItsWayCount() == 0) {
-      client.endWait();
-      client.endReturn();
+    if (client.inFlight().count() == 0) {
+      client.blocked().end();
+      client.inFlight().endReturn();
     }
     client.onRetried();
   }

@@ -4,7 +4,7 @@ import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.SlicedWrite;
@@ -37,9 +37,9 @@ final class SlicedPath {
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD;
     }
-    client.enter(Lane.WAIT, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request), backlog);
     CommandBatch asked = new CommandBatch();
-    asked.term(client.term());
+    asked.term(client.inFlight().term());
     asked.addWrite(client, spec, request);
     CommandBatch first =
         new SlicedWrite(asked, routes.slices())

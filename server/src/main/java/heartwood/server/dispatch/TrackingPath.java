@@ -30,10 +30,10 @@ final class TrackingPath {
     if (client.isForwarded()) {
       return; // The client's own node tracks the keys.
     }
-    Tracking tracking = client.connection().state().tracking();
+    Tracking tracking = client.state().tracking();
     if (!tracking.wantsReads()
         || !spec.mayRead()
-        || client.frozenAt() != null
+        || client.state().frozenAt() != null
         || !spec.findKeys(request, keys)) {
       return;
     }
@@ -46,7 +46,7 @@ final class TrackingPath {
 
   boolean mustSign(DispatchedClient client, CommandSpec spec) {
     return !client.isForwarded()
-        && client.connection().state().tracking().author() != KeyspaceChanges.NO_AUTHOR
+        && client.state().tracking().author() != KeyspaceChanges.NO_AUTHOR
         && signed.canSign(spec);
   }
 
@@ -56,7 +56,7 @@ final class TrackingPath {
   }
 
   Request sign(DispatchedClient client, CommandSpec spec, Request request) {
-    long author = client.connection().state().tracking().author();
+    long author = client.state().tracking().author();
     return AttributedWrites.sign(author, spec, client.database(), request);
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
@@ -37,7 +38,7 @@ final class Transaction {
   private @Nullable Arguments request;
 
   /** The replies to the keyspace commands, kept until the other commands have run. */
-  private byte @Nullable [] replies;
+  private @Nullable EncodedReply result;
 
   boolean isOpen() {
     return isOpen;
@@ -110,12 +111,12 @@ final class Transaction {
     return made;
   }
 
-  byte @Nullable [] replies() {
-    return replies;
+  @Nullable EncodedReply result() {
+    return result;
   }
 
-  void replies(byte[] made) {
-    replies = made;
+  void result(EncodedReply ofKeyspace) {
+    result = ofKeyspace;
   }
 
   /** Forgets the commands and the watched keys. */
@@ -128,6 +129,6 @@ final class Transaction {
     slot = SlotRules.NONE;
     hasSeveralSlots = false;
     request = null;
-    replies = null;
+    result = null;
   }
 }

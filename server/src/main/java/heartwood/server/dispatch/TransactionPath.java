@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.raft.message.Member;
+import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction;
@@ -8,12 +9,11 @@ import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.InTransaction.Step;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.WatchedKey;
-import heartwood.server.dispatch.DispatchedClient.Lane;
+import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
@@ -39,12 +39,12 @@ final class TransactionPath {
       if (client.lane() != Lane.NONE) {
         return Outcome.HELD;
       }
-      client.ask();
+      client.query().begin();
       Outcome outcome = take(client, spec, request);
       if (client.lane() != Lane.NONE) {
         return Outcome.HELD; // The answer is on its way.
       }
-      client.endAsk();
+      client.query().end();
       return outcome; // The question was refused, or waits for a leader.
     }
   }
@@ -60,24 +60,22 @@ final class TransactionPath {
   private final ExecPath exec;
 
   TransactionPath(
-      CommandTable table,
-      Routes routes,
-      LeadershipView leadership,
+      CommandEngine engine,
       SlotRules slots,
       LocalReplies answers,
-      HeldClients held,
+      LocalCommands local,
       TrackingPath tracking,
       PendingBytes backlog,
       Route route) {
-    this.versions = TransactionCommands.of(table).versions();
-    this.writes = routes.writes();
-    this.applied = routes.applied();
-    this.leadership = leadership;
+    this.versions = TransactionCommands.of(engine.table()).versions();
+    this.writes = engine.routes().writes();
+    this.applied = engine.routes().applied();
+    this.leadership = engine.leadership();
     this.slots = slots;
     this.answers = answers;
     this.backlog = backlog;
     this.route = route;
-    this.exec = new ExecPath(table, routes, answers, held, tracking, route);
+    this.exec = new ExecPath(engine.table(), answers, local, tracking, route);
   }
 
   /** Takes MULTI, EXEC, DISCARD, WATCH or UNWATCH, and what comes between MULTI and EXEC. */
@@ -88,7 +86,6 @@ final class TransactionPath {
             : queue(client, spec, request);
     Transaction transaction = client.transaction();
     client
-        .connection()
         .state()
         .transaction(
             transaction.isOpen() ? transaction.commands().size() : ClientState.NO_TRANSACTION,
@@ -99,7 +96,7 @@ final class TransactionPath {
   /** The client drops its transaction. */
   void end(DispatchedClient client) {
     client.transaction().end();
-    client.connection().state().transaction(ClientState.NO_TRANSACTION, 0);
+    client.state().transaction(ClientState.NO_TRANSACTION, 0);
   }
 
   private Outcome step(DispatchedClient client, CommandSpec spec, Step step, Request request) {
@@ -112,7 +109,7 @@ final class TransactionPath {
     if (LocalReplies.mustWait(client)) {
       return Outcome.HELD; // These commands take effect at once, so they must not run twice.
     }
-    Moment frozenAt = client.frozenAt();
+    Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null && (step == Step.MULTI || step == Step.WATCH)) {
       return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
@@ -176,8 +173,8 @@ final class TransactionPath {
 
   /** Asks for the revisions of the keys first. Meanwhile the command is held. */
   private Outcome watch(DispatchedClient client, CommandSpec spec, Request request) {
-    DispatchedClient.Answer answer = client.takeAnswer();
-    if (answer == null) {
+    EncodedReply result = client.query().end();
+    if (result == null) {
       String refusal = refusalOfBytes(client, request);
       if (refusal == null) {
         refusal = redirection(client, spec, slotOf(client, spec, request));
@@ -186,16 +183,17 @@ final class TransactionPath {
           ? route.ask(client, versions, request)
           : answers.reject(client, spec, refusal);
     }
-    if (!answer.error().isEmpty()) {
-      return answers.reject(client, spec, answer.error());
+    String error = result.error();
+    if (error != null) {
+      return answers.reject(client, spec, error);
     }
-    List<Long> revisions = answer.numbers();
+    List<EncodedReply> revisions = result.elements();
     for (int i = 1; i < request.count(); i++) {
       byte[] key = new byte[request.length(i)];
       request.copyTo(i, key, 0);
       client
           .transaction()
-          .watch(new WatchedKey(client.database(), key, revisions.get(i - 1)), backlog);
+          .watch(new WatchedKey(client.database(), key, revisions.get(i - 1).integer()), backlog);
     }
     return answers.ok(client);
   }

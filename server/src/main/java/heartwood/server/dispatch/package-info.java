@@ -20,7 +20,7 @@
  * <ul>
  *   <li>All unanswered commands of a client went the same way, its lane, under the same leader. The
  *       next command waits if it must go another way, or if another node leads: {@code
- *       DispatchedClient}.
+ *       InFlightCommands}.
  *   <li>Writes, and reads that were sent after them, are answered in the order of the log. A
  *       failure is reported once the outcome of everything proposed before it is known: {@code
  *       WritePath}.
@@ -36,10 +36,12 @@
  * </ul>
  *
  * <p>This package knows Raft and commands, but not Netty. Begin with {@link
+ * heartwood.server.dispatch.Admission}, which checks a command, {@link
  * heartwood.server.dispatch.LoopDispatcher}, which chooses the route, and {@link
- * heartwood.server.dispatch.DispatchedClient}, which keeps the order. Their helpers:
+ * heartwood.server.dispatch.InFlightCommands}, which keeps the order. Their helpers:
  *
  * <pre>
+ *   LocalCommands  commands about the connection and the node
  *   SlotRules      which slot a command's keys have
  *   HistoryReadRouting    which node can answer for a moment of the past
  *   Gathering      the batches of one turn of the event loop

@@ -197,7 +197,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     try {
       while (!isHeld && !from.isClosing() && ctx.channel().isWritable()) {
         int mark = in.readerIndex();
-        decoder.authenticated(from.isAuthenticated());
+        decoder.authenticated(from.state().isAuthenticated());
         if (!decoder.decode(in)) {
           break;
         }

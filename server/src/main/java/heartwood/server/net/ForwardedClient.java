@@ -1,12 +1,11 @@
 package heartwood.server.net;
 
 import heartwood.resp.Request;
-import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Moment;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.WaitTicket;
@@ -26,8 +25,10 @@ final class ForwardedClient extends NettyClient {
   private final LoopContext context;
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final Arguments arguments = new Arguments();
-  private RespVersion version = RespVersion.RESP2;
-  private int database;
+
+  /** The forwarding node has authenticated the client, and sends its settings with each command. */
+  private final ClientState state = new ClientState(true);
+
   private int commandId;
   private WaitTicket ticket = WaitTicket.NONE;
   private volatile boolean isGone;
@@ -65,8 +66,8 @@ final class ForwardedClient extends NettyClient {
       return true;
     }
     this.ticket = ticket;
-    version = ForwardFormat.version(flags);
-    database = EntryFormat.database(command, 0);
+    state.version(ForwardFormat.version(flags));
+    state.database(EntryFormat.database(command, 0));
     commandId = EntryFormat.commandId(command, 0);
     arguments.decode(command, EntryFormat.COMMAND_HEADER_BYTES);
     return context.dispatcher().dispatch(this, arguments) == Outcome.TAKEN;
@@ -149,29 +150,8 @@ final class ForwardedClient extends NettyClient {
   }
 
   @Override
-  public @Nullable String refusal(CommandSpec spec, int argumentCount) {
-    return spec.accepts(argumentCount) ? null : spec.wrongArgumentCount();
-  }
-
-  @Override
-  public boolean isAuthenticated() {
-    return true; // The forwarding node has checked this.
-  }
-
-  /** Always null, because the forwarding node writes the moment into each command. */
-  @Override
-  public @Nullable Moment frozenAt() {
-    return null;
-  }
-
-  @Override
-  public boolean isReadOnly() {
-    return false;
-  }
-
-  @Override
-  public boolean isProxied() {
-    return true;
+  public ClientState state() {
+    return state;
   }
 
   @Override
@@ -186,11 +166,6 @@ final class ForwardedClient extends NettyClient {
   }
 
   @Override
-  public String name() {
-    return "";
-  }
-
-  @Override
   public boolean isGone() {
     return isGone || !server.isOpen();
   }
@@ -198,20 +173,5 @@ final class ForwardedClient extends NettyClient {
   /** Called when the forwarding node reports that the client has disconnected. */
   void leave() {
     isGone = true;
-  }
-
-  @Override
-  public int database() {
-    return database;
-  }
-
-  @Override
-  public RespVersion version() {
-    return version;
-  }
-
-  @Override
-  public boolean isSilent() {
-    return false;
   }
 }

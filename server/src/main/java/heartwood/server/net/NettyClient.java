@@ -1,5 +1,6 @@
 package heartwood.server.net;
 
+import heartwood.resp.EncodedReply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ErrorReplies;
@@ -61,19 +62,12 @@ abstract class NettyClient extends DispatchedClient {
     onAnswered(count, length);
     if (isAsking()) {
       onTaken(length);
-      takeAnswerOrFail(bytes, offset, length);
+      onQueryResult(
+          new EncodedReply(Arrays.copyOfRange(bytes, offset, offset + length), 0, length));
     } else {
       sendOrFail(bytes, offset, length, count);
     }
     onDelivered();
-  }
-
-  private void takeAnswerOrFail(byte[] bytes, int offset, int length) {
-    try {
-      takesAnswer(bytes, offset, length);
-    } catch (RuntimeException failure) {
-      fail(failure);
-    }
   }
 
   @Override

@@ -213,46 +213,6 @@ final class SocketClient extends NettyClient implements Connection {
   }
 
   @Override
-  public boolean isAuthenticated() {
-    return state.isAuthenticated();
-  }
-
-  @Override
-  public int database() {
-    return state.database();
-  }
-
-  @Override
-  public RespVersion version() {
-    return state.version();
-  }
-
-  @Override
-  public boolean isSilent() {
-    return !state.wantsReply() && !isAsking();
-  }
-
-  @Override
-  public @Nullable Moment frozenAt() {
-    return state.frozenAt();
-  }
-
-  @Override
-  public boolean isReadOnly() {
-    return state.isReadonly();
-  }
-
-  @Override
-  public boolean isProxied() {
-    return portKind.isProxied();
-  }
-
-  @Override
-  public boolean isForwarded() {
-    return false;
-  }
-
-  @Override
   public boolean isGone() {
     return !channel.isActive();
   }
@@ -430,21 +390,6 @@ final class SocketClient extends NettyClient implements Connection {
   }
 
   @Override
-  public @Nullable String refusal(CommandSpec spec, int argumentCount) {
-    return spec.refusal(argumentCount, this);
-  }
-
-  @Override
-  public void beginCommand() {
-    state.beginCommand();
-  }
-
-  @Override
-  public void holdCommand() {
-    state.holdCommand();
-  }
-
-  @Override
   public void onCommand(CommandSpec spec) {
     lastCommand = spec;
     hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
@@ -463,11 +408,6 @@ final class SocketClient extends NettyClient implements Connection {
   @Override
   public String address() {
     return address;
-  }
-
-  @Override
-  public String name() {
-    return state.name();
   }
 
   @Override

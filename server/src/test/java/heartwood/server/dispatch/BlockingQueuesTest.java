@@ -132,7 +132,7 @@ class BlockingQueuesTest {
 
   /** Has a worker wait for jobs of two queues, unless it is still busy. */
   private void askFor(ScriptedClient worker, String queue, String other, String command) {
-    if (worker.lane() == DispatchedClient.Lane.NONE && !worker.isHeld()) {
+    if (worker.lane() == InFlightCommands.Lane.NONE && !worker.isHeld()) {
       asked.put(worker, Set.of(queue, other.equals(queue) ? queue + "none" : other));
       worker.send(command);
     }

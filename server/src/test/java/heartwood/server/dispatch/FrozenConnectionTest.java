@@ -280,7 +280,7 @@ class FrozenConnectionTest {
     assertThat(call("AUTH default~soon " + PASSWORD)).isEqualTo("-ERR invalid time 'soon'");
     assertThat(call("AUTH default~@1 " + PASSWORD)).startsWith("-COMPACTED @1");
     assertThat(call("HELLO 3 AUTH default~@1 " + PASSWORD)).startsWith("-COMPACTED @1");
-    assertThat(client.connection().state().version()).isEqualTo(RespVersion.RESP2);
+    assertThat(client.state().version()).isEqualTo(RespVersion.RESP2);
     assertThat(call("GET foo")).isEqualTo("-NOAUTH Authentication required.");
     assertThat(call("AT @" + before + " GET foo")).isEqualTo("-NOAUTH Authentication required.");
     assertThat(call("CLIENT ASOF @" + before)).isEqualTo("-NOAUTH Authentication required.");

@@ -243,7 +243,7 @@ class LoopDispatcherTest {
     assertThat(rig.backlog.isFull()).isTrue();
 
     client.isGone = true;
-    client.discharge();
+    client.inFlight().discharge();
     assertThat(rig.backlog.bytes()).isZero();
     rig.isDiskStuck = false;
     rig.settle();

@@ -1,10 +1,9 @@
 package heartwood.server.dispatch;
 
+import heartwood.resp.EncodedReply;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.node.FakeConnection;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
@@ -19,13 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A client that sends what the test says, and keeps what it hears. Confined. */
 final class ScriptedClient extends DispatchedClient {
   private final DispatchRig rig;
   private final FakeConnection connection;
-  private final boolean isProxied;
   private final Runnable release;
 
   /** What it has sent and the dispatcher has not taken. */
@@ -40,7 +37,6 @@ final class ScriptedClient extends DispatchedClient {
 
   ScriptedClient(DispatchRig rig, int id, boolean isProxied, boolean isAuthenticated) {
     this.rig = rig;
-    this.isProxied = isProxied;
     this.connection =
         new FakeConnection(id, isProxied ? PortKind.PROXY : PortKind.REDIRECT, isAuthenticated);
     Tracking tracking = connection.state().tracking();
@@ -87,11 +83,13 @@ final class ScriptedClient extends DispatchedClient {
 
   /** The answer to one command; no text: it wanted none. */
   void deliver(String text) {
-    onAnswered(1);
+    onAnswered(1, 0);
     // An array is taken apart again, so its lines must be as they were.
     String encoded = text.startsWith("*") ? text.replace(" ", "\r\n") + "\r\n" : text;
     byte[] bytes = encoded.getBytes(StandardCharsets.UTF_8);
-    if (!takesAnswer(bytes, 0, bytes.length) && !text.isEmpty()) {
+    if (isAsking()) {
+      onQueryResult(new EncodedReply(bytes, 0, bytes.length));
+    } else if (!text.isEmpty()) {
       heard.add(text);
     }
     release.run();
@@ -119,21 +117,6 @@ final class ScriptedClient extends DispatchedClient {
   }
 
   @Override
-  public boolean isAuthenticated() {
-    return connection.state().isAuthenticated();
-  }
-
-  @Override
-  public @Nullable String refusal(CommandSpec spec, int argumentCount) {
-    return spec.refusal(argumentCount, connection);
-  }
-
-  @Override
-  public int database() {
-    return connection.state().database();
-  }
-
-  @Override
   public RespVersion version() {
     return RespVersion.RESP2;
   }
@@ -144,28 +127,8 @@ final class ScriptedClient extends DispatchedClient {
   }
 
   @Override
-  public void beginCommand() {
-    connection.state().beginCommand();
-  }
-
-  @Override
-  public void holdCommand() {
-    connection.state().holdCommand();
-  }
-
-  @Override
-  public @Nullable Moment frozenAt() {
-    return connection.state().frozenAt();
-  }
-
-  @Override
   public boolean isReadOnly() {
     return isReadOnly;
-  }
-
-  @Override
-  public boolean isProxied() {
-    return isProxied;
   }
 
   @Override
@@ -186,11 +149,6 @@ final class ScriptedClient extends DispatchedClient {
   @Override
   public String address() {
     return connection.address();
-  }
-
-  @Override
-  public String name() {
-    return connection.state().name();
   }
 
   @Override

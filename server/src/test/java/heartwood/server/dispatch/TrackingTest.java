@@ -18,9 +18,7 @@ class TrackingTest {
     ScriptedClient client = rig.proxiedClient();
     rig.engine
         .copies()
-        .start(
-            client.connection().state().tracking(),
-            new TrackingOptions(mode, isNoLoop, 0, List.of()));
+        .start(client.state().tracking(), new TrackingOptions(mode, isNoLoop, 0, List.of()));
     return client;
   }
 
@@ -158,7 +156,7 @@ class TrackingTest {
 
     byte[] longKey = new byte[1000];
     for (int i = 0; i < 2000; i++) {
-      rig.engine.copies().remember(client.connection().state().tracking(), longKey, false);
+      rig.engine.copies().remember(client.state().tracking(), longKey, false);
       rig.engine.copies().onChanged(Set.of(ByteBuffer.wrap(longKey)), KeyspaceChanges.NO_AUTHOR);
     }
     rig.settle();

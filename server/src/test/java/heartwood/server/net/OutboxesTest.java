@@ -3,15 +3,12 @@ package heartwood.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Moment;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -95,21 +92,6 @@ class OutboxesTest {
     @Override
     public Connection connection() {
       throw new AssertionError("outboxes do not use the connection");
-    }
-
-    @Override
-    public boolean isAuthenticated() {
-      return true;
-    }
-
-    @Override
-    public @Nullable String refusal(CommandSpec spec, int argumentCount) {
-      return null;
-    }
-
-    @Override
-    public @Nullable Moment frozenAt() {
-      return null;
     }
 
     @Override

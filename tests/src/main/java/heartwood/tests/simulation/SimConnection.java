@@ -1,11 +1,9 @@
 package heartwood.tests.simulation;
 
-import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
-import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.OutputLimits.ClientClass;
 import heartwood.server.dispatch.DispatchedClient;
@@ -70,7 +68,7 @@ final class SimConnection extends DispatchedClient implements Connection {
   }
 
   private void deliver(String text) {
-    onAnswered(1);
+    onAnswered(1, 0);
     peer.reply(this, text);
     resume();
   }
@@ -119,21 +117,6 @@ final class SimConnection extends DispatchedClient implements Connection {
   }
 
   @Override
-  public @Nullable String refusal(CommandSpec spec, int argumentCount) {
-    return spec.refusal(argumentCount, this);
-  }
-
-  @Override
-  public void beginCommand() {
-    state.beginCommand();
-  }
-
-  @Override
-  public void holdCommand() {
-    state.holdCommand();
-  }
-
-  @Override
   public void onCommand(CommandSpec spec) {
     lastCommand = spec;
   }
@@ -141,51 +124,6 @@ final class SimConnection extends DispatchedClient implements Connection {
   @Override
   public @Nullable CommandSpec lastCommand() {
     return lastCommand;
-  }
-
-  @Override
-  public @Nullable Moment frozenAt() {
-    return state.frozenAt();
-  }
-
-  @Override
-  public int database() {
-    return state.database();
-  }
-
-  @Override
-  public RespVersion version() {
-    return state.version();
-  }
-
-  @Override
-  public String name() {
-    return state.name();
-  }
-
-  @Override
-  public boolean isAuthenticated() {
-    return state.isAuthenticated();
-  }
-
-  @Override
-  public boolean isReadOnly() {
-    return state.isReadonly();
-  }
-
-  @Override
-  public boolean isSilent() {
-    return !state.wantsReply() && !isAsking();
-  }
-
-  @Override
-  public boolean isProxied() {
-    return isProxied;
-  }
-
-  @Override
-  public boolean isForwarded() {
-    return false;
   }
 
   @Override

@@ -12,17 +12,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueuedCommand {
   private final CommandSpec spec;
-  private final Arguments arguments = new Arguments();
+  private final Arguments arguments;
   private final int bytes;
   private int database;
   private byte @Nullable [] reply;
 
   public QueuedCommand(CommandSpec spec, Request request) {
     this.spec = spec;
-    byte[] copy = new byte[Math.toIntExact(Arguments.encodedBytes(request))];
-    Arguments.encode(request, copy, 0);
-    arguments.decode(copy, 0);
-    this.bytes = copy.length;
+    this.arguments = Arguments.copyOf(request);
+    this.bytes = arguments.array().length;
   }
 
   public CommandSpec spec() {

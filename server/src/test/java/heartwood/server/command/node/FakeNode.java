@@ -17,6 +17,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.dispatch.Admission;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.pubsub.SubscriberRegistry;
@@ -131,7 +132,9 @@ public final class FakeNode
       reply.error(commands.unknown(args));
       return reply.toString();
     }
-    String refusal = command.refusal(args.count(), connection);
+    String refusal =
+        Admission.refusal(
+            command, args.count(), connection.state(), connection.portKind().isProxied());
     if (refusal != null) {
       reply.error(refusal);
       return reply.toString();

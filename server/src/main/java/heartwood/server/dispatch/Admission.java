@@ -1,0 +1,141 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandAction.InTransaction;
+import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.CommandBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks that every command passes before it is queued, run or routed, in their order. Confined
+ * to an event loop. Checks that depend on the route, such as slots and free disk space, are in
+ * {@link LoopDispatcher}, because they are repeated for a new leader.
+ */
+public final class Admission {
+  /** A client with this number of unanswered commands is not read from until some are answered. */
+  private static final int MAX_UNANSWERED = 10_000;
+
+  /** A client with this many unanswered bytes is not read from until all are answered. */
+  private static final int MAX_UNANSWERED_BYTES = 1 << 20;
+
+  private final CommandTable table;
+  private final AppliedView applied;
+  private final PendingBytes backlog;
+  private final LocalReplies answers;
+  private final TransactionPath transactions;
+  private volatile boolean isStopping;
+
+  Admission(
+      CommandEngine engine,
+      PendingBytes backlog,
+      LocalReplies answers,
+      TransactionPath transactions) {
+    this.table = engine.table();
+    this.applied = engine.routes().applied();
+    this.backlog = backlog;
+    this.answers = answers;
+    this.transactions = transactions;
+  }
+
+  /** Admits no more commands of this node's clients. Any thread. */
+  void stop() {
+    isStopping = true;
+  }
+
+  /** Whether the client's next command must wait: for backpressure, or for its earlier commands. */
+  boolean mustHold(DispatchedClient client) {
+    int unanswered = client.unansweredCount();
+    boolean isOverLimit =
+        unanswered >= MAX_UNANSWERED
+            || client.inFlight().bytes() >= MAX_UNANSWERED_BYTES
+            || (unanswered > 0 && backlog.isCrowded());
+    boolean isBehindAnother =
+        client.inFlight().hasReturned() || client.isAsking() || client.isWaitingForElements();
+    return isOverLimit
+        || isBehindAnother
+        || (isStopping && !client.isForwarded() && !client.hasBegunCommand());
+  }
+
+  /**
+   * Refuses a request, or returns null if it is admitted.
+   *
+   * @param spec the command that it calls; null if there is none
+   */
+  @Nullable Outcome refuse(DispatchedClient client, @Nullable CommandSpec spec, Request request) {
+    if (client.refusedMulti().isOpen()) {
+      Outcome outcome = client.refusedMulti().refuse(client, spec, request, answers);
+      if (outcome != null) {
+        return outcome;
+      }
+    }
+    CommandTable commands = client.commands(table);
+    ClientState state = client.state();
+    if (spec == null) {
+      client.transaction().spoil();
+      return answers.error(
+          client, state.isAuthenticated() ? commands.unknown(request) : ErrorReplies.NO_AUTH);
+    }
+    String refusal = refusal(client, spec, request.count());
+    if (refusal != null && !client.hasBegunCommand()) {
+      return transactions.refuse(client, spec, refusal);
+    }
+    if (commands == table && spec.facts().clusterVersion() > applied.clusterVersion()) {
+      return refuseForVersion(client, spec, request);
+    }
+    boolean isLocal =
+        spec.action() instanceof OnConnection || spec.action() instanceof InTransaction;
+    if (!isLocal && CommandBatch.commandBytes(request) > applied.maxCommandBytes()) {
+      return transactions.refuse(client, spec, ErrorReplies.TOO_LARGE);
+    }
+    return null;
+  }
+
+  /** The node that has forwarded a command has checked which port it came from. */
+  static @Nullable String refusal(DispatchedClient client, CommandSpec spec, int argumentCount) {
+    return refusal(
+        spec, argumentCount, client.state(), client.isProxied() && !client.isForwarded());
+  }
+
+  /** The error if a client may not run a command, otherwise null. The order is Redis'. */
+  public static @Nullable String refusal(
+      CommandSpec spec, int argumentCount, ClientState state, boolean isProxied) {
+    if (!spec.accepts(argumentCount)) {
+      return spec.wrongArgumentCount();
+    }
+    if (!state.isAuthenticated() && !spec.has(CommandFlag.NO_AUTH)) {
+      return ErrorReplies.NO_AUTH;
+    }
+    if (isProxied && spec.facts().group().equals("cluster")) {
+      return "ERR This instance has cluster support disabled";
+    }
+    if (state.isOnlyListening() && !spec.has(CommandTrait.WHILE_SUBSCRIBED)) {
+      return "ERR Can't execute '"
+          + spec.name()
+          + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
+          + " context";
+    }
+    return null;
+  }
+
+  /**
+   * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
+   * the leader does, so a forwarded command gets an error that makes the follower send it again.
+   */
+  private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
+    if (client.isForwarded()) {
+      return answers.reject(client, spec, ErrorReplies.NOT_EXECUTED);
+    }
+    Outcome outcome = answers.reject(client, spec, ErrorReplies.needsVersion(spec));
+    if (outcome == Outcome.TAKEN && RefusedMulti.isWord(request, "multi")) {
+      client.refusedMulti().begin(System.nanoTime());
+    }
+    return outcome;
+  }
+}

@@ -1,0 +1,116 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.EncodedReply;
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.HeldException;
+import heartwood.server.command.Moment;
+import heartwood.server.command.MomentFinder;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.dispatch.InFlightCommands.Lane;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.AppliedView;
+import heartwood.server.report.CommandMeter;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commands about the connection and the node on the client's event loop. Confined to it.
+ */
+final class LocalCommands {
+  private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
+
+  private final CommandMeter meter;
+  private final AppliedView applied;
+  private final SlotRules slots;
+  private final LocalReplies answers;
+  private final HeldClients held;
+  private final HistoryReadPath past;
+
+  LocalCommands(
+      CommandEngine engine,
+      SlotRules slots,
+      LocalReplies answers,
+      HeldClients held,
+      HistoryReadPath past) {
+    this.meter = engine.meter();
+    this.applied = engine.routes().applied();
+    this.slots = slots;
+    this.answers = answers;
+    this.held = held;
+    this.past = past;
+  }
+
+  /** Runs a command and sends its reply, after resolving the moment that it names. */
+  Outcome take(DispatchedClient client, CommandSpec spec, OnConnection action, Request request) {
+    if (LocalReplies.mustWait(client) || mustComeAlone(client, spec)) {
+      return Outcome.HELD;
+    }
+    if (spec.hasKeys()
+        && !client.isProxied()
+        && slots.commonSlot(spec, request) == SlotRules.CROSS) {
+      return answers.reject(client, spec, ErrorReplies.CROSS_SLOT);
+    }
+    Arguments args = Arguments.from(request);
+    try {
+      MomentFinder finder = action.moment();
+      Moment moment = finder == null ? null : finder.find(args, client.connection());
+      if (moment != null) {
+        EncodedReply result = client.query().end();
+        if (result == null) {
+          return past.ask(client, moment);
+        }
+        String error = result.error();
+        if (error != null) {
+          return answers.reject(client, spec, error);
+        }
+        List<EncodedReply> found = result.elements();
+        client
+            .state()
+            .resolved(new Moment.Resolved(found.get(0).integer(), found.get(1).integer()));
+      }
+    } catch (CommandException e) {
+      return answers.reject(client, spec, e.reply());
+    }
+    if (!tryRun(client, spec, args)) {
+      return Outcome.HELD;
+    }
+    if (!client.isSilent()) {
+      answers.sendBegun(client);
+    }
+    return Outcome.TAKEN;
+  }
+
+  /**
+   * Runs a command, and leaves its reply begun in {@link LocalReplies}. Returns false if the
+   * command must wait: then the client is resumed later.
+   */
+  boolean tryRun(DispatchedClient client, CommandSpec spec, Arguments args) {
+    long begin = System.nanoTime();
+    try {
+      spec.run(args, client.connection(), answers.begin(client));
+    } catch (HeldException later) {
+      held.holdForMoment(client, applied.present());
+      return false;
+    } catch (RuntimeException e) {
+      logger.error("command failed: {}", spec, e);
+      answers.begin(client).error(ErrorReplies.INTERNAL);
+    }
+    client.state().resolved(null);
+    meter.ran(spec, args, client, System.nanoTime() - begin, answers.errorWord());
+    return true;
+  }
+
+  /**
+   * Whether a command must wait until all before it are answered, because messages do not wait for
+   * replies: none may come before the reply to SUBSCRIBE, or in the wrong protocol after HELLO.
+   */
+  private static boolean mustComeAlone(DispatchedClient client, CommandSpec spec) {
+    return client.lane() != Lane.NONE
+        && (spec.has(CommandFlag.PUBSUB) || client.state().subscriptions().isAny());
+  }
+}
