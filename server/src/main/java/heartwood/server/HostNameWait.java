@@ -41,7 +41,7 @@ final class HostNameWait {
     String warned = "";
     while (problem != null) {
       if (!problem.equals(warned) || System.nanoTime() - warnedNanos >= REMINDER_NANOS) {
-        logger.warn("waiting for this node's own name host={}: {}", host, problem);
+        logger.warn("waiting for this node's own name host={} reason=\"{}\"", host, problem);
         warned = problem;
         warnedNanos = System.nanoTime();
       }

@@ -104,7 +104,7 @@ final class SentinelService {
       return;
     }
     if (which == IsolationDetector.Disconnect.ALL) {
-      logger.warn("no leader is reachable: disconnecting plain and Sentinel clients");
+      logger.warn("no leader is reachable, disconnecting plain and Sentinel clients");
     }
     network.disconnectPlainClients(which == IsolationDetector.Disconnect.ALL);
   }

@@ -179,21 +179,21 @@ public final class ServerNode implements AutoCloseable {
         clientLoops.scheduleAtFixedRate(
             observability::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, MILLISECONDS));
     logger.info(
-        "{} listens on {} redirect={} proxy={} peer={} applied={}",
+        "ready to accept connections node={} host={} redirectPort={} proxyPort={} peerPort={} appliedIndex={}",
         core.self.id(),
         core.self.host(),
         port(),
         proxyPort(),
         peerPort(),
         core.engine.state().appliedIndex());
-    PortGuide.lines(
+    PortGuide.clientsByPort(
             core.config.current(),
             peerPort() == 0,
             port(),
             proxyPort(),
             sentinelPort(),
             core.network.replicaPort())
-        .forEach(logger::info);
+        .forEach((port, clients) -> logger.info("port open port={} clients=\"{}\"", port, clients));
   }
 
   private void tick() {
@@ -280,9 +280,7 @@ public final class ServerNode implements AutoCloseable {
     }
     if (!hasFailed) {
       if (!core.transfer.beforeTheEnd()) {
-        logger.warn(
-            "{} is stopping while still the leader, because no other node took over",
-            data.identity().nodeId());
+        logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());
       }
       core.network.finish(FINISH_MILLIS);
     }
@@ -323,14 +321,17 @@ public final class ServerNode implements AutoCloseable {
       try {
         core.engine.state().store().checkpoint(); // So the next start has nothing to replay.
       } catch (RuntimeException e) {
-        logger.warn("the final checkpoint failed; the next start will replay the log", e);
+        logger.warn("final checkpoint failed, the next start will replay the log", e);
       }
     }
     data.close();
     if (hasFailed) {
-      logger.error("{} has stopped: {}", data.identity().nodeId(), whyFailed);
+      logger.error(
+          "node stopped after a failure node={} reason=\"{}\"",
+          data.identity().nodeId(),
+          whyFailed);
     } else {
-      logger.info("{} has stopped", data.identity().nodeId());
+      logger.info("node stopped node={}", data.identity().nodeId());
     }
     ended.countDown();
   }

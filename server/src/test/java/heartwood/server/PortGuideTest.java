@@ -1,6 +1,7 @@
 package heartwood.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
@@ -13,37 +14,37 @@ class PortGuideTest {
 
   @Test
   void aSingleNodeHasOnePortForAllClients() {
-    assertThat(PortGuide.lines(ServerConfig.defaults(), true, 6379, 0, 0, 0))
-        .singleElement()
+    assertThat(PortGuide.clientsByPort(ServerConfig.defaults(), true, 6379, 0, 0, 0))
+        .containsOnlyKeys(6379)
+        .extractingByKey(6379)
         .asString()
-        .startsWith("port 6379 is for plain clients")
+        .startsWith("plain clients")
         .contains("and cluster clients");
   }
 
   @Test
   void aMemberNamesTheClientsOfEachPort() throws ConfigException {
-    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 6380, 26_379, 6382))
+    assertThat(PortGuide.clientsByPort(config(MEMBER), false, 6379, 6380, 26_379, 6382))
         .containsExactly(
-            "port 6379 is for cluster clients (redis-cli -c, JedisCluster)",
-            "port 6380 is for plain clients (redis-cli, Jedis, redis-py, BullMQ)",
-            "port 26379 is for Sentinel clients, with the master name mymaster",
-            "port 6382 is for Sentinel clients that ask for a replica");
+            entry(6379, "cluster clients (redis-cli -c, JedisCluster)"),
+            entry(6380, "plain clients (redis-cli, Jedis, redis-py, BullMQ)"),
+            entry(26379, "Sentinel clients, with the master name mymaster"),
+            entry(6382, "Sentinel clients that ask for a replica"));
   }
 
   @Test
   void aMemberWithoutAReplicaPortSaysWhichClientsNeedOne() throws ConfigException {
-    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 6380, 26_379, 0))
-        .last()
-        .asString()
-        .startsWith("ioredis and redis-rb need sentinel-replica-port");
+    assertThat(PortGuide.clientsByPort(config(MEMBER), false, 6379, 6380, 26_379, 0).get(26_379))
+        .contains("ioredis and redis-rb need sentinel-replica-port");
   }
 
   @Test
   void aMemberWithoutAProxyPortSaysWhatPlainClientsNeed() throws ConfigException {
-    assertThat(PortGuide.lines(config(MEMBER), false, 6379, 0, 0, 0).get(0))
+    assertThat(PortGuide.clientsByPort(config(MEMBER), false, 6379, 0, 0, 0).get(6379))
         .endsWith("plain clients need proxy-port or cluster-enabled no");
-    assertThat(PortGuide.lines(config(MEMBER + " --cluster-enabled no"), false, 6379, 0, 0, 0))
-        .containsExactly("port 6379 is for plain clients (redis-cli, Jedis, redis-py, BullMQ)");
+    assertThat(
+            PortGuide.clientsByPort(config(MEMBER + " --cluster-enabled no"), false, 6379, 0, 0, 0))
+        .containsExactly(entry(6379, "plain clients (redis-cli, Jedis, redis-py, BullMQ)"));
   }
 
   private static ServerConfig config(String flags) throws ConfigException {

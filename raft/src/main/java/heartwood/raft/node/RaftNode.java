@@ -156,7 +156,7 @@ public final class RaftNode {
    */
   public void start() {
     if (!damagedAtStart.isEmpty()) {
-      logger.warn("log damaged, starting repair node={} entries={}", self, damagedAtStart);
+      logger.warn("log damaged, starting repair node={} entries=\"{}\"", self, damagedAtStart);
       repair.found(damagedAtStart);
     }
     if (applier.isStateLost()) {
@@ -451,7 +451,8 @@ public final class RaftNode {
     } else if (effect instanceof Effect.RoleChanged changed) {
       onRoleChanged(changed);
     } else if (effect instanceof Effect.ConfigurationChanged changed) {
-      logger.info("configuration changed node={} {}", self, changed.configuration());
+      logger.info(
+          "configuration changed node={} configuration=\"{}\"", self, changed.configuration());
       status = currentStatus();
       reads.onConfigurationChanged();
       listener.onConfigurationChanged(changed.configuration());
@@ -531,7 +532,7 @@ public final class RaftNode {
       proposals.onLeadershipLost();
     }
     logger.info(
-        "node={} became {} term={} leader={} lastIndex={} reason=\"{}\"",
+        "role changed node={} role={} term={} leader={} lastIndex={} reason=\"{}\"",
         self,
         changed.role(),
         changed.term(),
@@ -556,7 +557,7 @@ public final class RaftNode {
       return;
     }
     hasFailed = true;
-    logger.error("node failed, stopping: {}", core.describe(), failure);
+    logger.error("node failed, stopping node={} state=\"{}\"", self, core.describe(), failure);
     if (failure instanceof RuntimeException) {
       handOverBeforeStop();
     }
@@ -576,7 +577,7 @@ public final class RaftNode {
       }
       transport.flush();
     } catch (RuntimeException e) {
-      logger.warn("could not hand over the leadership before stopping node={}", self, e);
+      logger.warn("leadership transfer before stopping failed node={}", self, e);
     }
   }
 }

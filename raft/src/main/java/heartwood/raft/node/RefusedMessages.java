@@ -44,7 +44,7 @@ final class RefusedMessages {
     if (ticksSinceWarning >= QUIET_TICKS) {
       ticksSinceWarning = 0;
       logger.warn(
-          "invalid message dropped from={} reason=\"{}\" message=\"{}\" droppedSinceLastWarning={}",
+          "invalid message dropped from={} reason=\"{}\" received=\"{}\" droppedSinceLastWarning={}",
           from,
           why,
           textOf(message),

@@ -127,7 +127,7 @@ final class SnapshotPull {
       continueWith(present, offer);
     } else if (!isWorking) {
       if (!offer.equals(present)) {
-        logger.info("pulling snapshot {}", offer);
+        logger.info("pulling snapshot snapshot=\"{}\"", offer);
       }
       pulled = offer;
       ticksSincePiece = 0;
@@ -169,7 +169,7 @@ final class SnapshotPull {
           long received = store.receivedBytes(snapshot);
           return () -> {
             if (received > 0) {
-              logger.info("resuming snapshot {} from byte {}", snapshot, received);
+              logger.info("resuming snapshot snapshot=\"{}\" receivedBytes={}", snapshot, received);
             }
             setBytes(received);
             requestPieces(snapshot);
@@ -206,7 +206,7 @@ final class SnapshotPull {
     }
     byte[] bytes = chunk.bytes();
     if (bytes == null) {
-      logger.info("snapshot {} is no longer available", snapshot);
+      logger.info("snapshot is no longer available snapshot=\"{}\"", snapshot);
       giveUp();
       return;
     }
@@ -272,7 +272,9 @@ final class SnapshotPull {
                 work.onLoop(
                     () -> {
                       logger.warn(
-                          "snapshot {} is damaged and was not installed", snapshot, refused);
+                          "snapshot is damaged and was not installed snapshot=\"{}\"",
+                          snapshot,
+                          refused);
                       isInstalling = false;
                       giveUp();
                     });
@@ -306,7 +308,7 @@ final class SnapshotPull {
                 if (!agrees) {
                   node.clearCache(index + 1);
                 }
-                logger.info("installed snapshot {}", snapshot);
+                logger.info("snapshot installed snapshot=\"{}\"", snapshot);
                 node.onSnapshotInstalled(new Input.SnapshotInstalled(snapshot, configuration));
               });
         });

@@ -107,7 +107,7 @@ final class SnapshotSource {
           } else if (store.checkOffered()) {
             work.onLoop(() -> onStaged(found));
           } else {
-            logger.warn("snapshot {} is damaged and was withdrawn", found);
+            logger.warn("snapshot is damaged and was withdrawn snapshot=\"{}\"", found);
             work.onLoop(this::onNotStaged);
           }
         },
@@ -184,7 +184,7 @@ final class SnapshotSource {
     offered = snapshot;
     ticksSinceServed = 0;
     work.onSuccess();
-    logger.info("staged snapshot {}", snapshot);
+    logger.info("snapshot staged snapshot=\"{}\"", snapshot);
     node.step(new Input.SnapshotStaged(snapshot));
   }
 

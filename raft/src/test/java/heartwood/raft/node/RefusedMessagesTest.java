@@ -38,7 +38,7 @@ class RefusedMessagesTest {
         .containsExactly(
             "invalid message dropped from=n2"
                 + " reason=\"the commit index is beyond the entries of this node\""
-                + " message=\"Heartbeat term=1, leaderCommit=9, round=0\""
+                + " received=\"Heartbeat term=1, leaderCommit=9, round=0\""
                 + " droppedSinceLastWarning=0");
     assertThat(refused.count()).isEqualTo(1000);
   }

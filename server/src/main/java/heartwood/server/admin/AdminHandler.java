@@ -395,7 +395,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!(cause instanceof IOException)) { // A client that disconnects is not worth logging.
-      logger.warn("a request to the admin port failed", cause);
+      logger.warn("admin request failed", cause);
     }
     context.close();
   }

@@ -94,14 +94,15 @@ public final class AdminServer implements AutoCloseable {
       var bound = sockets.bind(bootstrap, address.resolve(wanted)).awaitUninterruptibly();
       if (bound.isSuccess()) {
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-        logger.info("{} serves its status at http://{}:{}/", node, shown(host), port);
+        logger.info(
+            "admin port open node={} url={}", node, "http://" + shown(host) + ":" + port + "/");
       } else if (!address.isOptional()) {
         logger.warn(
-            "{} has no admin port: cannot bind port {} on {}: {}",
+            "cannot bind the admin port node={} host={} port={} error=\"{}\"",
             node,
-            wanted,
             host,
-            String.valueOf(bound.cause().getMessage()));
+            wanted,
+            bound.cause().getMessage());
       }
     }
     group.scheduleAtFixedRate(this::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
@@ -116,7 +117,7 @@ public final class AdminServer implements AutoCloseable {
     try {
       reporter.sample();
     } catch (RuntimeException e) {
-      logger.warn("{} could not read its own state for the dashboard", node, e);
+      logger.warn("cannot sample the status for the dashboard node={}", node, e);
     }
   }
 

@@ -123,8 +123,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
       synchronized (config) {
         if (!configured.equals(present.requirepass())) {
           logger.warn(
-              "requirepass (command line or file) has changed since the last start and becomes"
-                  + " the password of all nodes node={}",
+              "configured requirepass has changed since the last start, applying it to all nodes node={}",
               self);
           present = next(configured);
         }
@@ -225,7 +224,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
       durable = change;
     } catch (IOException | RuntimeException e) {
       logger.error(
-          "requirepass could not be written to disk node={} error={}", self, FileFault.told(e));
+          "requirepass could not be written to disk node={} error=\"{}\"", self, FileFault.told(e));
     }
   }
 
@@ -256,7 +255,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
       awaited.remove(connection);
       if (!lacking.isEmpty()) {
         String names = String.join(", ", lacking);
-        logger.warn("requirepass change not confirmed node={} missing={}", self, names);
+        logger.warn("requirepass change not confirmed node={} missing=\"{}\"", self, names);
         throw new CommandException(
             "ERR requirepass is changed, but not confirmed by "
                 + names

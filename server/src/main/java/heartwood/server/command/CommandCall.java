@@ -79,7 +79,8 @@ public final class CommandCall {
     } catch (InnerFailure e) {
       refusal = Errors.INTERNAL; // The failure has already been logged.
     } catch (RuntimeException e) {
-      logger.error("a command failed because of a bug, and changed nothing: {}", nameOf(args), e);
+      logger.error(
+          "command failed because of a bug, and changed nothing command={}", nameOf(args), e);
       refusal = Errors.INTERNAL;
     } finally {
       keyspace.meter().dropCollectedSince(collectedBefore);
@@ -87,7 +88,8 @@ public final class CommandCall {
     boolean isUnchanged = keyspace.writer().writeCount() == writesBefore;
     boolean isSound = isUnchanged && !refusal.equals(Errors.INTERNAL);
     if (!isUnchanged && !refusal.equals(Errors.INTERNAL)) {
-      logger.error("command {} was refused after writing data: {}", nameOf(args), refusal);
+      logger.error(
+          "command was refused after writing data command={} error=\"{}\"", nameOf(args), refusal);
     }
     reply.rollback(mark);
     reply.error(isSound ? refusal : Errors.INTERNAL);

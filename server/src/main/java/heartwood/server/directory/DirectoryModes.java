@@ -37,7 +37,7 @@ final class DirectoryModes {
     ours.forEach(child -> changed.addAll(PrivateFiles.tighten(child))); // The file may be a link.
     if (!changed.isEmpty()) {
       logger.warn(
-          "data was readable by other users; now only the owner can read it dir={} files={}",
+          "data was readable by other users, restricted it to its owner dir={} files={}",
           directory,
           changed.size());
     }

@@ -124,7 +124,7 @@ public final class DiskSpace implements AutoCloseable {
       long spareBytes = look(DiskFault.freeBytes(directory));
       millis = isLow() ? LOOK_MILLIS : spareBytes / MAX_BYTES_PER_MILLI;
     } catch (RuntimeException | Error e) { // Without a next check, a refusal would never end.
-      logger.warn("the check of disk space failed, will retry dir={}", directory, e);
+      logger.warn("disk space check failed, will retry dir={}", directory, e);
     }
     thread.schedule(
         this::lookAgainAndAgain,
@@ -169,12 +169,12 @@ public final class DiskSpace implements AutoCloseable {
     String why = whyLow;
     if (why != null) {
       logger.warn(
-          "disk space is low: as leader, this node refuses writes that add data dir={}: {}",
+          "disk space is low, refusing writes that add data while leading dir={} reason=\"{}\"",
           directory,
           why);
     } else {
       logger.info(
-          "disk space is sufficient again: this node accepts all writes dir={} freeBytes={} reusableBytes={}",
+          "disk space is sufficient again, accepting all writes dir={} freeBytes={} reusableBytes={}",
           directory,
           freeDiskBytes,
           reusableBytes);

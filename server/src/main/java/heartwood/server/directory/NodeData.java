@@ -203,8 +203,7 @@ public final class NodeData {
     try {
       if (mark.isCheckWanted()) {
         logger.warn(
-            "the last process crashed, or ended during its start: reading the whole log and state"
-                + " first dir={}",
+            "last process crashed or ended during its start, checking the whole log and state dir={}",
             directory);
         LmdbLogStore.readThrough(directory.resolve("log"));
       }
@@ -322,8 +321,7 @@ public final class NodeData {
         throw damage;
       }
       logger.error(
-          "the state is damaged and was moved aside; the log and the votes are sound, and the node"
-              + " gets a snapshot from its leader: {}",
+          "damaged state moved aside, keeping the log and votes and fetching a snapshot damage=\"{}\"",
           damage.getMessage());
       LostState.setAside(path, stateOptions(config), ConfigurationCodec.encode(Configuration.NONE));
       return openFiles(config, path, log);

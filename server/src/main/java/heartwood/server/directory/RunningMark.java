@@ -123,8 +123,7 @@ final class RunningMark {
     try {
       PrivateFiles.write(file, text + "\n");
     } catch (IOException e) {
-      logger.warn(
-          "cannot record the phase of this process file={} reason={}", file, FileFault.told(e));
+      logger.warn("cannot update the crash marker file={} error=\"{}\"", file, FileFault.told(e));
     }
   }
 

@@ -150,14 +150,17 @@ public final class StateScrub implements AutoCloseable {
     if (done.isLast()) {
       present = present.ended(done.rows(), clockMillis.getAsLong(), millis);
       logger.info(
-          "state scrub finished, no damage node={} rows={} ms={}", node, done.rows(), millis);
+          "state scrub finished, no damage node={} rows={} durationMs={}",
+          node,
+          done.rows(),
+          millis);
       return;
     }
     present = present.running(done.rows(), done.bytes());
     if (now - reportedNanos >= REPORT_NANOS) {
       reportedNanos = now;
       logger.info(
-          "state scrub under way node={} rows={} bytes={}", node, done.rows(), done.bytes());
+          "state scrub in progress node={} rows={} bytes={}", node, done.rows(), done.bytes());
     }
   }
 

@@ -97,7 +97,7 @@ final class LocalCommands {
       held.holdForMoment(client, applied.present());
       return false;
     } catch (RuntimeException e) {
-      logger.error("command failed: {}", spec, e);
+      logger.error("command failed command={}", spec, e);
       answers.begin(client).error(ErrorReplies.INTERNAL);
     }
     client.state().resolved(null);

@@ -84,7 +84,7 @@ public final class Faults {
       throw new IllegalArgumentException("millis must be 0 to " + MAX_DELAY_MILLIS + ".");
     }
     String event = event(name, number);
-    logger.warn("{} on request", event);
+    logger.warn("fault injected on request fault=\"{}\"", event);
     listener.accept(event);
     action.accept(number);
   }

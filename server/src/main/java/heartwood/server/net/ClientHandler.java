@@ -143,7 +143,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    logger.debug("client {} failed", ctx.channel().remoteAddress(), cause);
+    logger.debug("client connection failed client={}", ctx.channel().remoteAddress(), cause);
     ctx.close();
   }
 
@@ -254,7 +254,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void onProtocolError(ChannelHandlerContext ctx, SocketClient from, ProtocolException e) {
-    logger.debug("client {}: {}", from.address(), e.getMessage());
+    logger.debug("protocol error client={} error=\"{}\"", from.address(), e.getMessage());
     if (e.isAnswered()) {
       if (context.dispatcher().refuse(from, "ERR " + e.getMessage()) == Outcome.TAKEN) {
         from.closeAfterReply();

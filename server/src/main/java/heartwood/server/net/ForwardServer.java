@@ -119,7 +119,7 @@ final class ForwardServer {
    */
   void fail(Throwable failure) {
     logger.warn(
-        "reply lost, link closed peer={} reason={}", peerAddress(), FileFault.told(failure));
+        "reply lost, link closed peer={} error=\"{}\"", peerAddress(), FileFault.told(failure));
     channel.close();
   }
 

@@ -350,7 +350,9 @@ final class Forwarder implements Forwarding {
       PeerFrames.writeBody(channel, network.identity(), PeerFrames.FORWARD, frame.nioBuffer());
     } catch (RuntimeException | Error failure) {
       logger.warn(
-          "commands lost, link closed peer={} reason={}", to.peer().id(), FileFault.told(failure));
+          "commands lost, link closed peer={} error=\"{}\"",
+          to.peer().id(),
+          FileFault.told(failure));
       channel.close(); // The commands then end as after any broken link.
     }
     frame.clear();

@@ -281,7 +281,8 @@ final class PeerServer {
 
     private void refuse(ChannelHandlerContext ctx, String refusal) {
       if (refusals.add(refusal)) {
-        logger.warn("refused {}: {}", ctx.channel().remoteAddress(), refusal);
+        logger.warn(
+            "peer refused address={} reason=\"{}\"", ctx.channel().remoteAddress(), refusal);
       }
       ctx.writeAndFlush(PeerFrames.refused(ctx.alloc(), network.identity(), refusal))
           .addListener(ChannelFutureListener.CLOSE);

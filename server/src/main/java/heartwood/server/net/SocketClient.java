@@ -276,7 +276,7 @@ final class SocketClient extends NettyClient implements Connection {
   @Override
   void fail(Throwable failure) {
     logger.warn(
-        "reply lost, connection closed client={} reason={}", address, FileFault.told(failure));
+        "reply lost, connection closed client={} error=\"{}\"", address, FileFault.told(failure));
     channel.close();
   }
 
@@ -361,7 +361,7 @@ final class SocketClient extends NettyClient implements Connection {
   }
 
   private void cut(String reason) {
-    logger.debug("client {} is cut off: {}", address, reason);
+    logger.debug("client disconnected client={} reason=\"{}\"", address, reason);
     channel.close();
   }
 

@@ -39,7 +39,7 @@ final class MessageInbox {
     }
     long missed = place.number() - (place.term() == last.term() ? last.number() + 1 : 1);
     if (missed > 0 && !last.equals(NONE)) {
-      logger.warn("published messages lost on their way to this node count={}", missed);
+      logger.warn("published messages lost in transit to this node count={}", missed);
     }
     last = place;
     waiting.addLast(new Waiting(place, message));

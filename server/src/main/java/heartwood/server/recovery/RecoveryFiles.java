@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to one thread.
  */
 final class RecoveryFiles {
-  private static final Logger audit = LoggerFactory.getLogger("heartwood.audit");
+  private static final Logger logger = LoggerFactory.getLogger("heartwood.audit");
 
   private final Path directory;
 
@@ -137,7 +137,7 @@ final class RecoveryFiles {
   private void note(RecoveryMark mark) {
     String before = notes();
     String torn = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
-    audit.info(mark.line());
+    logger.info("audit recovery=\"{}\"", mark.line());
     try {
       PrivateFiles.append(file(), torn + Instant.now() + " " + mark.line() + "\n");
     } catch (IOException e) {

@@ -120,12 +120,10 @@ public final class LogClock {
     boolean isOff = isOff(offsetMillis);
     if (isOff && wasOff && !hasWarned) {
       logger.warn(
-          "clock differs from the cluster offsetMs={} node={}: the log ignores this clock",
-          offsetMillis,
-          self);
+          "clock differs from the cluster and is ignored node={} offsetMs={}", self, offsetMillis);
       hasWarned = true;
     } else if (!isOff && hasWarned) {
-      logger.info("clock agrees with the cluster again offsetMs={} node={}", offsetMillis, self);
+      logger.info("clock agrees with the cluster again node={} offsetMs={}", self, offsetMillis);
       hasWarned = false;
     }
     wasOff = isOff;

@@ -32,11 +32,11 @@ public final class AuditLog {
     List<byte[]> shortened = SlowLog.shortened(command, args);
     String line = shortened.stream().map(AuditLog::printable).collect(Collectors.joining(" "));
     logger.info(
-        "{} from {} {}{}",
+        "audit command=\"{}\" client={} name=\"{}\" error={}",
         line,
         caller.address(),
         SlowLog.shortenedName(caller),
-        error == null ? "" : ": " + error);
+        error);
   }
 
   private static String printable(byte[] argument) {

@@ -45,8 +45,7 @@ public final class ErrorCounts {
     boolean fits = counts.size() < MAX_WORDS || counts.containsKey(word);
     if (!fits && !counts.containsKey(OVERFLOW)) {
       logger.warn(
-          "too many different error words: INFO errorstats is disabled until CONFIG RESETSTAT"
-              + " maxWords={}",
+          "too many error prefixes, INFO errorstats is disabled until CONFIG RESETSTAT maxPrefixes={}",
           MAX_WORDS);
     }
     return counts.computeIfAbsent(fits ? word : OVERFLOW, absent -> new LongAdder());

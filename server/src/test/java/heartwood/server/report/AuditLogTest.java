@@ -80,10 +80,10 @@ class AuditLogTest {
         .extracting(ILoggingEvent::getFormattedMessage)
         .isEqualTo(
             List.of(
-                "TIMELINE PURGE user:1??INFO forged from 127.0.0.1:1234 admin",
-                "REWIND k TO ~1 from 127.0.0.1:1234 admin: PURGED",
-                "FLUSHALL from 127.0.0.1:1234 admin",
-                "RAFT REMOVE n2 from 127.0.0.1:1234 admin"));
+                line("TIMELINE PURGE user:1??INFO forged", null),
+                line("REWIND k TO ~1", "PURGED"),
+                line("FLUSHALL", null),
+                line("RAFT REMOVE n2", null)));
   }
 
   @Test
@@ -106,7 +106,7 @@ class AuditLogTest {
 
     assertThat(lines.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .containsExactly("FLUSHALL from 127.0.0.1:1234 admin");
+        .containsExactly(line("FLUSHALL", null));
     assertThat(meter.statistics())
         .extracting(CommandStatistics::name, CommandStatistics::calls)
         .containsExactlyInAnyOrder(tuple("exec", 1L), tuple("flushall", 1L), tuple("set", 1L));
@@ -119,6 +119,10 @@ class AuditLogTest {
         null,
         true);
     assertThat(lines.list).as("a watched key had changed").hasSize(1);
+  }
+
+  private static String line(String command, @Nullable String error) {
+    return "audit command=\"" + command + "\" client=127.0.0.1:1234 name=\"admin\" error=" + error;
   }
 
   private interface Runner {

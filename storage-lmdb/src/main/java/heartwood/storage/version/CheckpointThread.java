@@ -109,7 +109,8 @@ final class CheckpointThread implements Runnable {
     while (!isClosing() && driver.maybeCheckpoint(this::restUnlessBehind)) {
       if (!driver.isPending()) {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-        logger.debug("checkpoint index={} millis={}", driver.durable().index(), millis);
+        logger.debug(
+            "checkpoint finished index={} durationMs={}", driver.durable().index(), millis);
         return;
       }
     }

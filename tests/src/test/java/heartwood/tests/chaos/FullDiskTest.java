@@ -119,7 +119,10 @@ class FullDiskTest {
             assertThat(rig.errors(1))
                 .last()
                 .asString()
-                .contains("has stopped: No space left on device: " + disk + " has ");
+                .contains(
+                    "node stopped after a failure node=n1 reason=\"No space left on device: "
+                        + disk
+                        + " has ");
             rig.restart(1); // In vain: nothing is freed.
             writeUntilItStops(rig, client, written);
             assertThat(rig.unexpectedExit(1)).isEqualTo(1);

@@ -118,7 +118,7 @@ class DamagedRowTest {
         () -> rig.unexpectedExit(victim) != null);
     assertThat(rig.log(victim))
         .contains("of table current is damaged")
-        .contains("n" + victim + " has stopped: The state in ");
+        .contains("node stopped after a failure node=n" + victim + " reason=\"The state in ");
     assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED"))
         .content()
         .startsWith("state-0\nthe row under key ");
@@ -130,7 +130,7 @@ class DamagedRowTest {
 
     rig.restart(victim);
     rig.requireEqualDigests();
-    assertThat(rig.log(victim)).contains("gets a snapshot from its leader: the row under key ");
+    assertThat(rig.log(victim)).contains("fetching a snapshot damage=\"the row under key ");
     assertThat(rig.dataDirectory(victim).resolve("state/DAMAGED")).doesNotExist();
     try (RawConnection client = rig.connect(victim)) {
       client.call("READONLY");

@@ -47,7 +47,8 @@ class HostNamesTest {
     rig.kill(3);
     hosts.write("127.0.0.1 n1.test n2.test");
     rig.restart(3);
-    awaitLine(rig, 3, "waiting for this node's own name host=n3.test: it does not resolve");
+    awaitLine(
+        rig, 3, "waiting for this node's own name host=n3.test reason=\"it does not resolve\"");
     awaitLine(rig, 1, "peer name does not resolve host=n3.test");
 
     hosts.write("127.0.0.1 n1.test n2.test", "127.0.0.2 n3.test");

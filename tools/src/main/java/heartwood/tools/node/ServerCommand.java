@@ -52,7 +52,7 @@ public final class ServerCommand implements Callable<Integer> {
     List<String> remarks = new ArrayList<>();
     ServerConfig config = config(remarks);
     LogSettings.apply(config);
-    remarks.forEach(logger::warn);
+    remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);

@@ -41,7 +41,7 @@ final class SystemdNotifier {
   static SystemdNotifier of(String supervised, @Nullable String socket) {
     boolean hasSocket = socket != null && !socket.isEmpty();
     if (supervised.equals("systemd") && !hasSocket) {
-      logger.warn("cannot notify systemd, because NOTIFY_SOCKET is not set: use Type=notify");
+      logger.warn("cannot notify systemd without NOTIFY_SOCKET, which a unit of type notify sets");
     } else if (supervised.equals("upstart")) {
       logger.warn("supervised upstart is ignored");
     }
@@ -67,7 +67,7 @@ final class SystemdNotifier {
     }
     Throwable failure = Epoll.isAvailable() ? trySend(socket, state) : Epoll.unavailabilityCause();
     if (failure != null) {
-      logger.warn("cannot notify systemd socket={} error={}", socket, FileFault.told(failure));
+      logger.warn("cannot notify systemd socket={} error=\"{}\"", socket, FileFault.told(failure));
     }
   }
 

@@ -44,7 +44,7 @@ final class WarmUp {
       long commands = runSilently(config, Duration.ofSeconds(seconds), parent);
       logger.info("warm-up has finished commands={}", commands);
     } catch (IOException | RuntimeException e) {
-      logger.warn("warm-up has failed, so the node starts without it: {}", FileFault.told(e));
+      logger.warn("warm-up has failed, starting without it error=\"{}\"", FileFault.told(e));
     }
     System.gc(); // Collects the temporary nodes now, while no client waits.
   }

@@ -76,8 +76,8 @@ class LocalClusterTest {
       assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(0));
       assertThat(single.node(1).log())
           .content()
-          .containsSubsequence("warm-up has finished", "n1 listens")
-          .doesNotContain("n2 listens", "ERROR");
+          .containsSubsequence("warm-up has finished", "ready to accept connections node=n1")
+          .doesNotContain("node=n2", "ERROR");
     } finally {
       warm.stop();
     }

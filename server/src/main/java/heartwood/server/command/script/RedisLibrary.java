@@ -219,9 +219,9 @@ final class RedisLibrary {
     call.meter().steps(1000);
     String line = LogText.printable(text.toString());
     switch (level) {
-      case LOG_WARNING -> logger.warn("script: {}", line);
-      case 2 -> logger.info("script: {}", line);
-      default -> logger.debug("script: {}", line);
+      case LOG_WARNING -> logger.warn("script logged text=\"{}\"", line);
+      case 2 -> logger.info("script logged text=\"{}\"", line);
+      default -> logger.debug("script logged text=\"{}\"", line);
     }
     return Values.NONE;
   }

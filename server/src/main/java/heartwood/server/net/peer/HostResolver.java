@@ -114,9 +114,9 @@ public final class HostResolver {
     }
     if (!wasFailing) {
       logger.warn(
-          "peer name does not resolve host={} lastAddress={} error={}",
+          "peer name does not resolve host={} lastAddress={} error=\"{}\"",
           name,
-          last == null ? "none" : last.getHostAddress(),
+          last == null ? null : last.getHostAddress(),
           failure == null ? "" : failure.getMessage());
     }
   }

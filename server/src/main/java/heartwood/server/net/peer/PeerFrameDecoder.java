@@ -123,7 +123,10 @@ public abstract class PeerFrameDecoder extends ByteToMessageDecoder {
   }
 
   private static void refuse(ChannelHandlerContext ctx, Throwable cause) {
-    logger.warn("peer connection {} closed: {}", ctx.channel().remoteAddress(), cause.getMessage());
+    logger.warn(
+        "peer connection closed address={} reason=\"{}\"",
+        ctx.channel().remoteAddress(),
+        cause.getMessage());
     ctx.close();
   }
 
@@ -208,7 +211,7 @@ public abstract class PeerFrameDecoder extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    logger.debug("peer connection {} failed", ctx.channel().remoteAddress(), cause);
+    logger.debug("peer connection failed address={}", ctx.channel().remoteAddress(), cause);
     ctx.close();
   }
 }

@@ -271,14 +271,19 @@ public abstract class PeerLink {
       peerProtocol = protocol;
       hasComplained = false;
       retryMillis = FIRST_RETRY_MILLIS;
-      logger.debug("connected to {} for {}", peer.id(), purpose);
+      logger.debug("peer connected peer={} purpose={}", peer.id(), purpose);
       onReady();
     }
 
     private void complain(String reason) {
       if (!hasComplained) {
         hasComplained = true;
-        logger.warn("peer {} at {}:{}: {}", peer.id(), peer.host(), peer.peerPort(), reason);
+        logger.warn(
+            "peer link failed peer={} host={} port={} reason=\"{}\"",
+            peer.id(),
+            peer.host(),
+            peer.peerPort(),
+            reason);
       }
       retryMillis = MAX_RETRY_MILLIS;
     }

@@ -75,7 +75,7 @@ final class PubSubRequestLink extends PeerLink {
     if (!tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
       if (isReady() && !isLosing) {
         isLosing = true;
-        logger.warn("dropping published messages: peer {} cannot accept them", peer().id());
+        logger.warn("peer is too slow, dropping published messages peer={}", peer().id());
       }
       waiting.answered(new SubscriberCounts());
       return;

@@ -26,6 +26,6 @@ class ScriptLogTest {
 
     assertThat(lines.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .contains("script: a ??? b");
+        .contains("script logged text=\"a ??? b\"");
   }
 }
