@@ -21,6 +21,7 @@
     <module>resp-codec</module>
     <module>raft</module>
     <module>lua</module>
+    <module>rdb</module>
     <module>simulation</module>
     <module>simulator</module>
     <module>storage-lmdb</module>
@@ -90,6 +91,11 @@
       <dependency>
         <groupId>heartwood</groupId>
         <artifactId>lua</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>heartwood</groupId>
+        <artifactId>rdb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

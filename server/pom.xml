@@ -34,6 +34,10 @@
       <artifactId>lua</artifactId>
     </dependency>
     <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>rdb</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>

@@ -50,6 +50,15 @@ class ArchitectureTest {
               resideInAnyPackage("heartwood.lua..", "java..", "org.jspecify.annotations"));
 
   @ArchTest
+  static final ArchRule rdbDependsOnlyOnTheJdk =
+      classes()
+          .that()
+          .resideInAPackage("heartwood.rdb")
+          .should()
+          .onlyDependOnClassesThat(
+              resideInAnyPackage("heartwood.rdb", "java..", "org.jspecify.annotations"));
+
+  @ArchTest
   static final ArchRule simulationDependsOnlyOnRaft =
       classes()
           .that()

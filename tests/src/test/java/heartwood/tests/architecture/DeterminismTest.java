@@ -36,6 +36,7 @@ class DeterminismTest {
   private static final Predicate<JavaClass> RUNS_IN_APPLY =
       resideInAnyPackage(
               "heartwood.lua..",
+              "heartwood.rdb",
               "heartwood.resp",
               "heartwood.server.command..",
               "heartwood.server.keyspace..",

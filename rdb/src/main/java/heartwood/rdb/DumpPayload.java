@@ -1,0 +1,65 @@
+package heartwood.rdb;
+
+import heartwood.rdb.RdbException.Kind;
+import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * A payload of DUMP whose version and checksum are right. It is a view of the caller's array.
+ * Immutable.
+ *
+ * <pre>
+ *   type 1 │ value │ version 2 │ checksum of all earlier bytes 8      little-endian
+ * </pre>
+ */
+public final class DumpPayload {
+  private static final int FOOTER_BYTES = 10;
+
+  private final byte[] array;
+  private final int offset;
+  private final int bodyBytes;
+  private final Dialect dialect;
+
+  private DumpPayload(byte[] array, int offset, int bodyBytes, Dialect dialect) {
+    this.array = array;
+    this.offset = offset;
+    this.bodyBytes = bodyBytes;
+    this.dialect = dialect;
+  }
+
+  /** Checks the version and the checksum, but not the value. */
+  public static DumpPayload of(byte[] array, int offset, int length) throws RdbException {
+    if (length < FOOTER_BYTES) {
+      throw new RdbException(Kind.TRUNCATED, "truncated: the payload ends", length);
+    }
+    int bodyBytes = length - FOOTER_BYTES;
+    ByteBuffer footer =
+        ByteBuffer.wrap(array, offset + bodyBytes, FOOTER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    int version = Short.toUnsignedInt(footer.getShort());
+    if (footer.getLong() != Crc64.update(0, array, offset, offset + bodyBytes + 2)) {
+      throw new RdbException(Kind.CHECKSUM, "damaged: wrong checksum", bodyBytes + 2L);
+    }
+    return new DumpPayload(array, offset, bodyBytes, Dialect.of(version, bodyBytes));
+  }
+
+  /** Reads the value. May be called again, for example to check it first and store it then. */
+  public void read(MemoryLimit memory, ValueVisitor visitor) throws RdbException {
+    RdbInput input = body(memory);
+    int code = input.unsignedByte();
+    if (code == Codes.KEY_META && dialect == Dialect.REDIS) {
+      throw UnsupportedData.failure(UnsupportedData.skipKeyMetadata(input), 0);
+    }
+    if (UnsupportedData.isValue(code, dialect)) {
+      throw UnsupportedData.failure(UnsupportedData.skipValue(code, input), 0);
+    }
+    new ValueReader(input, dialect, visitor).read(ValueReader.typeOf(code, dialect, input), code);
+    if (!input.isAtEnd()) {
+      throw input.damaged("bytes after the end of the value");
+    }
+  }
+
+  RdbInput body(MemoryLimit memory) {
+    return new RdbInput(new ByteArrayInputStream(array, offset, bodyBytes), bodyBytes, memory);
+  }
+}

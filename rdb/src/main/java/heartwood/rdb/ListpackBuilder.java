@@ -1,0 +1,93 @@
+package heartwood.rdb;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds a {@link Listpack}. Confined to one thread. */
+final class ListpackBuilder {
+  private static final int HEADER_BYTES = 6;
+  private static final int CHUNK_BYTES = 4096;
+
+  /** An element's encoding and its trailing length take at most this much. */
+  private static final int MAX_FRAME_BYTES = 10;
+
+  /** Chunks, so that growing copies nothing. */
+  private final List<ByteBuffer> chunks = new ArrayList<>();
+
+  private ByteBuffer last = ByteBuffer.allocate(0);
+  private long count;
+
+  void add(long value) {
+    int start = reserve(0);
+    if (value >= 0 && value < 0x80) {
+      last.put((byte) value);
+    } else if (value == (short) value) {
+      last.put((byte) 0xf1).putShort((short) value);
+    } else if (value == (int) value) {
+      last.put((byte) 0xf3).putInt((int) value);
+    } else {
+      last.put((byte) 0xf4).putLong(value);
+    }
+    endElement(start);
+  }
+
+  void add(ByteBuffer bytes) {
+    int length = bytes.remaining();
+    int start = reserve(length);
+    if (length < 1 << 6) {
+      last.put((byte) (0x80 | length));
+    } else if (length < 1 << 12) {
+      last.put((byte) (0xe0 | length >> 8)).put((byte) length);
+    } else {
+      last.put((byte) 0xf0).putInt(length);
+    }
+    last.put(bytes.duplicate());
+    endElement(start);
+  }
+
+  /** Returns the position of the next element. */
+  private int reserve(int length) {
+    if (last.remaining() < length + MAX_FRAME_BYTES) {
+      int capacity = Math.max(CHUNK_BYTES, length + MAX_FRAME_BYTES);
+      last = ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN);
+      chunks.add(last);
+    }
+    return last.position();
+  }
+
+  private void endElement(int start) {
+    int length = last.position() - start;
+    int byteCount = backLengthBytes(length);
+    for (int i = byteCount - 1; i >= 0; i--) {
+      last.put((byte) (((length >> (7 * i)) & 0x7f) | (i == byteCount - 1 ? 0 : 0x80)));
+    }
+    count++;
+  }
+
+  /** Redis computes this width when it reads, so the bounds must be exactly its own. */
+  private static int backLengthBytes(int length) {
+    if (length <= 127) {
+      return 1;
+    } else if (length < 16383) {
+      return 2;
+    } else if (length < 2097151) {
+      return 3;
+    }
+    return length < 268435455 ? 4 : 5;
+  }
+
+  /** Writes the listpack as a string. */
+  void writeTo(RdbOutput output) {
+    long length = HEADER_BYTES + chunks.stream().mapToLong(ByteBuffer::position).sum() + 1;
+    if (length >>> 32 != 0) {
+      throw new IllegalArgumentException("a listpack of " + length + " bytes exceeds 4 GB");
+    }
+    output.number(length);
+    output.littleEndian(length, 4);
+    output.littleEndian(Math.min(count, Listpack.MANY), 2);
+    chunks.forEach(chunk -> output.raw(chunk.flip()));
+    output.oneByte(Block.END);
+  }
+}

@@ -1,0 +1,140 @@
+package heartwood.rdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartwood.rdb.RdbException.Kind;
+import java.io.InputStream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads an RDB file. Confined to one thread.
+ *
+ * <pre>
+ *   "REDIS0010" or "VALKEY080" │ records │ FF │ checksum 8, little-endian
+ *
+ *   record   opcode │ its operands,   or   type │ key │ value
+ * </pre>
+ *
+ * The checksum exists since version 5. It is 0 if the writer had {@code rdbchecksum no}.
+ */
+public final class RdbFile {
+  private static final Pattern HEADER = Pattern.compile("(?:REDIS|VALKEY)(\\d+)");
+  private static final int HEADER_BYTES = 9;
+  private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
+
+  private final RdbInput input;
+  private final Dialect dialect;
+  private final FileVisitor visitor;
+  private int database;
+
+  /** The expiry of the next key. */
+  private long expiry = ValueVisitor.NO_EXPIRY;
+
+  /** Describes the skipped metadata of the next key, if it has any. */
+  private @Nullable String metadata;
+
+  private RdbFile(RdbInput input, Dialect dialect, FileVisitor visitor) {
+    this.input = input;
+    this.dialect = dialect;
+    this.visitor = visitor;
+  }
+
+  /**
+   * Reads a file up to its checksum, and returns the offset after that. An append-only file goes on
+   * there with commands.
+   *
+   * @param size the bytes of the stream
+   * @throws java.io.UncheckedIOException if the stream fails
+   */
+  public static long read(InputStream stream, long size, MemoryLimit memory, FileVisitor visitor)
+      throws RdbException {
+    RdbInput input = new RdbInput(stream, size, memory);
+    int version = readVersion(input);
+    new RdbFile(input, Dialect.of(version, 0), visitor).readRecords();
+    if (version >= FIRST_VERSION_WITH_CHECKSUM) {
+      long computed = input.checksum();
+      long stated = input.littleEndian(8);
+      if (stated != 0 && stated != computed) {
+        throw new RdbException(Kind.CHECKSUM, "damaged: wrong checksum", input.offset() - 8);
+      }
+    }
+    return input.offset();
+  }
+
+  private static int readVersion(RdbInput input) throws RdbException {
+    byte[] header = new byte[HEADER_BYTES];
+    input.fill(header);
+    Matcher matcher = HEADER.matcher(new String(header, ISO_8859_1));
+    if (!matcher.matches()) {
+      throw new RdbException(Kind.DAMAGED, "not an RDB file: no REDIS or VALKEY header", 0);
+    }
+    return Integer.parseInt(matcher.group(1));
+  }
+
+  private void readRecords() throws RdbException {
+    for (int code = input.unsignedByte(); code != Codes.EOF; code = input.unsignedByte()) {
+      readRecord(code, input.offset() - 1);
+    }
+  }
+
+  private void readRecord(int code, long offset) throws RdbException {
+    switch (code) {
+      case Codes.SELECTDB -> readDatabase();
+      case Codes.EXPIRETIME -> expiry = Math.max(1, input.littleEndian(4) * 1000);
+      case Codes.EXPIRETIME_MS -> expiry = Math.max(1, input.littleEndian(8));
+      case Codes.AUX -> visitor.aux(input.string(), input.string());
+      case Codes.FUNCTION -> visitor.function(input.string());
+      case Codes.FREQ -> input.unsignedByte();
+      case Codes.IDLE, Codes.RAM_LRU -> skipNumbers(1);
+      case Codes.RESIZEDB -> skipNumbers(2);
+      case Codes.SLOT_INFO -> skipNumbers(3);
+      case Codes.MODULE_AUX ->
+          visitor.unsupported(UnsupportedData.skipModuleAux(input), null, offset);
+      case Codes.KEY_META -> {
+        if (dialect == Dialect.VALKEY) {
+          visitor.unsupported(UnsupportedData.skipSlotImport(input), null, offset);
+        } else {
+          metadata = UnsupportedData.skipKeyMetadata(input);
+        }
+      }
+      case Codes.FUNCTION_PRE_GA -> throw FunctionPayload.preReleaseFormat(offset);
+      default -> readKey(code, offset);
+    }
+  }
+
+  private void readDatabase() throws RdbException {
+    long number = input.number();
+    if (number < 0 || number > Integer.MAX_VALUE) {
+      throw input.damaged("database number " + Long.toUnsignedString(number));
+    }
+    database = (int) number;
+  }
+
+  private void skipNumbers(int count) throws RdbException {
+    for (int i = 0; i < count; i++) {
+      input.number();
+    }
+  }
+
+  private void readKey(int code, long offset) throws RdbException {
+    ValueType type =
+        UnsupportedData.isValue(code, dialect) ? null : ValueReader.typeOf(code, dialect, input);
+    byte[] key = input.string();
+    if (metadata != null) {
+      visitor.unsupported(metadata, key, offset);
+    }
+    try {
+      if (type == null) {
+        visitor.unsupported(UnsupportedData.skipValue(code, input), key, offset);
+      } else {
+        new ValueReader(input, dialect, visitor.key(database, key, expiry)).read(type, code);
+      }
+    } catch (RdbException e) {
+      throw e.inKey(key);
+    }
+    expiry = ValueVisitor.NO_EXPIRY;
+    metadata = null;
+  }
+}

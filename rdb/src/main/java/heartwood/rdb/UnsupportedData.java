@@ -1,0 +1,98 @@
+package heartwood.rdb;
+
+/**
+ * Names and skips data that has no events: that of modules, and Redis' arrays. Each method returns
+ * a description of what it has skipped. Stateless.
+ */
+final class UnsupportedData {
+  private static final String NAME_LETTERS =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+  private UnsupportedData() {}
+
+  static boolean isValue(int code, Dialect dialect) {
+    return code == Codes.MODULE_PRE_GA
+        || code == Codes.MODULE_2
+        || (code == Codes.ARRAY && dialect == Dialect.REDIS);
+  }
+
+  static String skipValue(int code, RdbInput input) throws RdbException {
+    if (code == Codes.ARRAY) {
+      skipArray(input);
+      return "an array";
+    }
+    String what = "a value of the module type " + moduleName(input.number());
+    if (code == Codes.MODULE_PRE_GA) { // Only the module knows where such a value ends.
+      throw failure(what, input.offset());
+    }
+    skipModuleItems(input);
+    return what;
+  }
+
+  static String skipModuleAux(RdbInput input) throws RdbException {
+    String what = "data of the module type " + moduleName(input.number());
+    skipModuleItems(input);
+    return what;
+  }
+
+  static String skipKeyMetadata(RdbInput input) throws RdbException {
+    for (long rest = input.count(); rest > 0; rest--) {
+      input.bigEndian(4);
+      skipModuleItems(input);
+    }
+    return "key metadata of a module";
+  }
+
+  static String skipSlotImport(RdbInput input) throws RdbException {
+    input.skipString();
+    for (long rest = 2 * input.count(); rest > 0; rest--) {
+      input.number();
+    }
+    return "an unfinished slot migration";
+  }
+
+  static RdbException failure(String what, long offset) {
+    return new RdbException(RdbException.Kind.UNSUPPORTED, "unsupported data: " + what, offset);
+  }
+
+  /** An id has nine letters of six bits each, and then ten bits for a version. */
+  private static String moduleName(long id) {
+    StringBuilder name = new StringBuilder();
+    for (int shift = 58; shift >= 10; shift -= 6) {
+      name.append(NAME_LETTERS.charAt((int) (id >>> shift) & 63));
+    }
+    return name.toString();
+  }
+
+  private static void skipModuleItems(RdbInput input) throws RdbException {
+    for (long tag = input.number(); tag != 0; tag = input.number()) {
+      if (tag == 1 || tag == 2) { // An integer.
+        input.number();
+      } else if (tag == 3 || tag == 4) { // A float or a double.
+        input.bigEndian(tag == 3 ? 4 : 8);
+      } else if (tag == 5) {
+        input.skipString();
+      } else {
+        throw input.damaged("unknown module opcode " + tag);
+      }
+    }
+  }
+
+  private static void skipArray(RdbInput input) throws RdbException {
+    long count = input.count();
+    if (input.number() != 0) {
+      input.number(); // The index of the next insertion.
+    }
+    for (long i = 0; i < count; i++) {
+      input.number(); // The element's index.
+      long tag = input.number();
+      if (tag == 0 || tag == 3) {
+        input.skipString();
+      } else if (tag == 1 || tag == 2) { // An integer or a double.
+        input.bigEndian(8);
+      } else {
+        throw input.damaged("unknown array element tag " + tag);
+      }
+    }
+  }
+}
