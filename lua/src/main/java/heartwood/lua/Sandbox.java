@@ -1,5 +1,7 @@
 package heartwood.lua;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.lua.library.Functions;
 import heartwood.lua.library.Libraries;
 import heartwood.lua.library.Random;
@@ -44,6 +46,15 @@ public final class Sandbox {
     protect(globalsMetatable);
     protect(globals);
     globals.setMetatable(globalsMetatable);
+  }
+
+  /**
+   * Makes a missing field of a global table an error, like a missing global. Must be called before
+   * the sandbox is shared.
+   */
+  public Sandbox withStrictTable(String name) {
+    ((LuaTable) requireNonNull(globals.get(LuaString.of(name)))).setMetatable(globalsMetatable);
+    return this;
   }
 
   /** Recursively makes a table read-only, and numbers it and its contents for {@code tostring}. */

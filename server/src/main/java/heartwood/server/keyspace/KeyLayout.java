@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → SHA-1 20
  *              44 │ 03                                         → next place 4
+ *              44 │ 04 or 05 │ name … │ 00                     → see FunctionLibraries
  *   JOB        45 │ 01 │ id 8                                  → see Job
  *              45 │ 02 │ id 8 │ part 4
  * </pre>
@@ -120,6 +121,8 @@ final class KeyLayout {
   static final byte SCRIPT_BODY = 1;
   static final byte SCRIPT_PLACE = 2;
   static final byte SCRIPT_NEXT_PLACE = 3;
+  static final byte FUNCTION_LIBRARY = 4;
+  static final byte FUNCTION_NAME = 5;
 
   static final byte JOB_HEAD = 1;
   static final byte JOB_PART = 2;

@@ -115,7 +115,8 @@ public final class ScriptBodies {
   public void clear() {
     byte[] from = new byte[] {KeyLayout.SCRIPT};
     List<byte[]> keys = new ArrayList<>();
-    try (Cursor cursor = rows().scan(from, KeyLayout.after(from))) {
+    try (Cursor cursor =
+        rows().scan(from, new byte[] {KeyLayout.SCRIPT, KeyLayout.FUNCTION_LIBRARY})) {
       while (cursor.next()) {
         keys.add(KeyLayout.bytes(cursor.key()));
       }

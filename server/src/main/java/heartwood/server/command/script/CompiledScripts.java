@@ -1,7 +1,9 @@
 package heartwood.server.command.script;
 
+import heartwood.server.command.CommandException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +14,40 @@ final class CompiledScripts {
   /** The limit for all scripts together. Only the newest script may exceed it, by itself. */
   static final long MAX_BYTES = 16 << 20;
 
+  /** The maximum size of a text. The compiled form is about sixteen times as large. */
+  private static final int MAX_TEXT_BYTES = 1 << 20;
+
   /** An entry of the map, with its key. */
   private static final int ENTRY_BYTES = 200;
 
-  /** By SHA-1, the least recently used first. */
+  /** By a script's SHA-1 or a library's name, the least recently used first. */
   private final LinkedHashMap<ByteBuffer, Script> scripts = new LinkedHashMap<>(64, 0.75f, true);
 
   private long bytes;
+
+  /** The compiled form of a text, from the cache if it is there. */
+  Script get(byte[] key, ByteBuffer text, Function<byte[], Script> compiler) {
+    Script found = find(key, text);
+    if (found != null) {
+      return found;
+    }
+    Script script = compiler.apply(copyOf(text));
+    add(key, script);
+    return script;
+  }
+
+  /**
+   * @throws CommandException if the text is too long to be compiled
+   */
+  static byte[] copyOf(ByteBuffer text) {
+    if (text.remaining() > MAX_TEXT_BYTES) {
+      throw new CommandException(
+          "ERR script is too long: " + text.remaining() + " bytes, at most " + MAX_TEXT_BYTES);
+    }
+    byte[] copy = new byte[text.remaining()];
+    text.get(text.position(), copy);
+    return copy;
+  }
 
   /**
    * The compiled form of a text.

@@ -5,6 +5,7 @@ import heartwood.lua.library.Functions;
 import heartwood.lua.runtime.Arguments;
 import heartwood.lua.runtime.Conversions;
 import heartwood.lua.runtime.LuaError;
+import heartwood.lua.runtime.LuaState;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Values;
@@ -12,6 +13,7 @@ import heartwood.resp.DoubleText;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.LogText;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,9 +21,6 @@ import org.slf4j.LoggerFactory;
 /** The functions that scripts find in the table {@code redis}, with Redis' errors. Stateless. */
 final class RedisLibrary {
   private static final Logger logger = LoggerFactory.getLogger(RedisLibrary.class);
-
-  /** The initial environment of every script. */
-  static final Sandbox SANDBOX = new Sandbox(RedisLibrary::addTo);
 
   /** The field of a table that makes it an error. */
   static final LuaString ERR = LuaString.of("err");
@@ -43,36 +42,75 @@ final class RedisLibrary {
   /** The largest numbers that Redis writes as integers. */
   private static final double MAX_INTEGER = 0x1p62;
 
+  /** The environment of scripts below cluster version 3. */
+  static final Sandbox OLD_SANDBOX = new Sandbox(globals -> addTo(globals, forCalls()));
+
+  /** The table that running scripts and functions see. */
+  private static final LuaTable FOR_CALLS = forCalls();
+
+  /** The environment of scripts. It also has Valkey's name for the table, {@code server}. */
+  static final Sandbox SANDBOX =
+      new Sandbox(globals -> addTo(globals, FOR_CALLS).set("server", FOR_CALLS));
+
+  /** The environment of a library's code, which registers functions and cannot call commands. */
+  static final Sandbox LIBRARY_SANDBOX =
+      new Sandbox(RedisLibrary::addForLibraries).withStrictTable("redis");
+
   private RedisLibrary() {}
 
-  private static void addTo(Functions globals) {
-    LuaTable redis =
-        new Functions(new LuaTable())
-            .add("call", RedisLibrary::call)
-            .add("pcall", RedisLibrary::protectedCall)
-            .add("error_reply", RedisLibrary::errorReply)
-            .add("status_reply", RedisLibrary::statusReply)
-            .add("sha1hex", RedisLibrary::sha1Hex)
-            .add("log", RedisLibrary::log)
-            .add("setresp", RedisLibrary::setVersion)
-            .add("set_repl", RedisLibrary::setReplication)
-            .add("replicate_commands", call -> true)
-            .add("acl_check_cmd", RedisLibrary::mayCall)
-            .add("breakpoint", call -> false)
-            .add("debug", call -> null)
-            .set("LOG_DEBUG", (double) LOG_DEBUG)
-            .set("LOG_VERBOSE", 1.0)
-            .set("LOG_NOTICE", 2.0)
-            .set("LOG_WARNING", (double) LOG_WARNING)
-            .set("REPL_NONE", 0.0)
-            .set("REPL_AOF", (double) REPL_AOF)
-            .set("REPL_SLAVE", (double) REPL_REPLICA)
-            .set("REPL_REPLICA", (double) REPL_REPLICA)
-            .set("REPL_ALL", (double) REPL_ALL)
-            .set("REDIS_VERSION", LuaString.of(VERSION))
-            .set("REDIS_VERSION_NUM", VERSION_NUMBER)
-            .table();
-    globals.set("redis", redis).add("pcall", RedisLibrary::luaProtectedCall);
+  /** Lets the functions of a library call commands, after its code has returned. */
+  static void beginCalls(LuaState state) {
+    state.globals().set("redis", FOR_CALLS);
+    state.globals().set("server", FOR_CALLS);
+  }
+
+  private static Functions addTo(Functions globals, LuaTable redis) {
+    return globals.set("redis", redis).add("pcall", RedisLibrary::luaProtectedCall);
+  }
+
+  private static void addForLibraries(Functions globals) {
+    Functions redis =
+        new Functions(new LuaTable()).add("register_function", Registrations::register);
+    for (String name :
+        List.of(
+            "log",
+            "LOG_DEBUG",
+            "LOG_VERBOSE",
+            "LOG_NOTICE",
+            "LOG_WARNING",
+            "REDIS_VERSION",
+            "REDIS_VERSION_NUM")) {
+      redis.set(name, FOR_CALLS.get(LuaString.of(name)));
+    }
+    addTo(globals, redis.table()).set("server", redis.table());
+  }
+
+  private static LuaTable forCalls() {
+    return new Functions(new LuaTable())
+        .add("call", RedisLibrary::call)
+        .add("pcall", RedisLibrary::protectedCall)
+        .add("error_reply", RedisLibrary::errorReply)
+        .add("status_reply", RedisLibrary::statusReply)
+        .add("sha1hex", RedisLibrary::sha1Hex)
+        .add("log", RedisLibrary::log)
+        .add("setresp", RedisLibrary::setVersion)
+        .add("set_repl", RedisLibrary::setReplication)
+        .add("replicate_commands", call -> true)
+        .add("acl_check_cmd", RedisLibrary::mayCall)
+        .add("breakpoint", call -> false)
+        .add("debug", call -> null)
+        .set("LOG_DEBUG", (double) LOG_DEBUG)
+        .set("LOG_VERBOSE", 1.0)
+        .set("LOG_NOTICE", 2.0)
+        .set("LOG_WARNING", (double) LOG_WARNING)
+        .set("REPL_NONE", 0.0)
+        .set("REPL_AOF", (double) REPL_AOF)
+        .set("REPL_SLAVE", (double) REPL_REPLICA)
+        .set("REPL_REPLICA", (double) REPL_REPLICA)
+        .set("REPL_ALL", (double) REPL_ALL)
+        .set("REDIS_VERSION", LuaString.of(VERSION))
+        .set("REDIS_VERSION_NUM", VERSION_NUMBER)
+        .table();
   }
 
   private static ScriptRun run(Arguments call) {
@@ -148,7 +186,7 @@ final class RedisLibrary {
 
   // ---- Replies ----
 
-  private static LuaError raised(Arguments call, String message) {
+  static LuaError raised(Arguments call, String message) {
     return call.state().error(CallReply.errorTable(message));
   }
 

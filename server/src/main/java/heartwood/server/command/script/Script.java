@@ -8,7 +8,7 @@ import heartwood.server.command.CommandException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Set;
+import java.util.List;
 
 /**
  * A compiled script. Immutable; thread-safe.
@@ -28,10 +28,12 @@ record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean
 
   /**
    * The accepted flags. Only {@code no-writes} has an effect: the others concern memory, stale
-   * replicas and slots.
+   * replicas and slots. A function's flags are stored as bits in this order, so it never changes.
    */
-  private static final Set<String> FLAGS =
-      Set.of(NO_WRITES, "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
+  static final List<String> FLAGS =
+      List.of(NO_WRITES, "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
+
+  static final int NO_WRITES_BIT = 1 << FLAGS.indexOf(NO_WRITES);
 
   /**
    * Compiles a text.
@@ -39,26 +41,44 @@ record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean
    * @throws CommandException with Redis' error if the text is not a valid script
    */
   static Script compile(byte[] text) {
-    boolean hasFlags = text.length >= 2 && text[0] == '#' && text[1] == '!';
-    boolean isReadOnly = false;
-    byte[] source = text;
-    if (hasFlags) {
-      int end = 0;
-      while (end < text.length && text[end] != '\n') {
-        end++;
-      }
-      if (end == text.length) {
-        throw new CommandException("ERR Invalid script shebang");
-      }
-      isReadOnly = readFlags(new String(text, 0, end, StandardCharsets.UTF_8));
-      source = Arrays.copyOfRange(text, end, text.length); // The newline preserves line numbers.
+    boolean hasFlags = hasShebang(text);
+    int begin = hasFlags ? endOfFirstLine(text) : 0;
+    if (hasFlags && begin == text.length) {
+      throw new CommandException("ERR Invalid script shebang");
     }
+    boolean isReadOnly = hasFlags && readFlags(new String(text, 0, begin, StandardCharsets.UTF_8));
+    Prototype body = compile(NAME, text, begin, "script (new function)");
+    return new Script(text, body, text.length + Reachable.bytesOf(body), hasFlags, isReadOnly);
+  }
+
+  /** Compiles the code of a function library, after {@link LibraryHeader} has accepted it. */
+  static Script compileLibrary(byte[] text) {
+    Prototype body = compile("user_function", text, endOfFirstLine(text), "function");
+    return new Script(text, body, text.length + Reachable.bytesOf(body), true, false);
+  }
+
+  /**
+   * @param begin 0, or the newline after the first line, which preserves line numbers
+   */
+  private static Prototype compile(String chunk, byte[] text, int begin, String what) {
     try {
-      Prototype body = LuaCompiler.compile(NAME, source);
-      return new Script(text, body, text.length + Reachable.bytesOf(body), hasFlags, isReadOnly);
+      return LuaCompiler.compile(chunk, Arrays.copyOfRange(text, begin, text.length));
     } catch (LuaError e) {
-      throw new CommandException("ERR Error compiling script (new function): " + e.getMessage());
+      throw new CommandException("ERR Error compiling " + what + ": " + e.getMessage());
     }
+  }
+
+  static boolean hasShebang(byte[] text) {
+    return text.length >= 2 && text[0] == '#' && text[1] == '!';
+  }
+
+  /** The position of the first newline, or the length of the text. */
+  static int endOfFirstLine(byte[] text) {
+    int end = 0;
+    while (end < text.length && text[end] != '\n') {
+      end++;
+    }
+    return end;
   }
 
   /** Returns whether the flags have {@code no-writes}. */

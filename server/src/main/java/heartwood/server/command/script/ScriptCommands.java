@@ -11,9 +11,6 @@ import java.nio.ByteBuffer;
 
 /** EVAL, EVALSHA, their read-only forms, and SCRIPT. Thread-safe. */
 public final class ScriptCommands {
-  /** The maximum size of a script's text. The compiled form is about sixteen times as large. */
-  private static final int MAX_TEXT_BYTES = 1 << 20;
-
   private static final String UNKNOWN = "NOSCRIPT No matching script. Please use EVAL.";
 
   private final CommandTable table;
@@ -32,6 +29,7 @@ public final class ScriptCommands {
         "evalsha", (args, keyspace, reply) -> commands.evalSha(args, keyspace, false, reply));
     table.read(
         "evalsha_ro", (args, keyspace, reply) -> commands.evalSha(args, keyspace, true, reply));
+    FunctionCommands.register(table, commands.compiled);
     table.write("script|load", commands::load);
     table.read("script|exists", ScriptCommands::exists);
     table.write("script|flush", ScriptCommands::flush);
@@ -78,7 +76,7 @@ public final class ScriptCommands {
         () -> run(compile(sha1, known), sha1, args, keyCount, keyspace, isRead, reply));
   }
 
-  private static int requireKeyCount(Arguments args) {
+  static int requireKeyCount(Arguments args) {
     long count = Numbers.requireLong(args, 2);
     if (count > args.count() - 3) {
       throw new CommandException("ERR Number of keys can't be greater than number of args");
@@ -90,19 +88,7 @@ public final class ScriptCommands {
   }
 
   private Script compile(byte[] sha1, ByteBuffer text) {
-    Script found = compiled.find(sha1, text);
-    if (found != null) {
-      return found;
-    }
-    if (text.remaining() > MAX_TEXT_BYTES) {
-      throw new CommandException(
-          "ERR script is too long: " + text.remaining() + " bytes, at most " + MAX_TEXT_BYTES);
-    }
-    byte[] bytes = new byte[text.remaining()];
-    text.get(text.position(), bytes);
-    Script script = Script.compile(bytes);
-    compiled.add(sha1, script);
-    return script;
+    return compiled.get(sha1, text, Script::compile);
   }
 
   private void run(
@@ -114,7 +100,7 @@ public final class ScriptCommands {
       boolean isRead,
       ReplySink reply) {
     if (isRead && script.hasFlags() && !script.isReadOnly()) {
-      reply.error("ERR Can not execute a script with write flag using *_ro command.");
+      reply.error(ScriptRun.NOT_READ_ONLY);
       return;
     }
     boolean isReadOnly = isRead || script.isReadOnly();

@@ -1,8 +1,10 @@
 package heartwood.server.command.script;
 
+import heartwood.lua.Sandbox;
 import heartwood.lua.library.LargeJsonKeys;
 import heartwood.lua.runtime.BudgetExceededException;
 import heartwood.lua.runtime.LuaError;
+import heartwood.lua.runtime.LuaFunction;
 import heartwood.lua.runtime.LuaState;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
@@ -20,7 +22,10 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.keyspace.FunctionLibraries.Definition;
 import heartwood.server.keyspace.Keyspace;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +33,14 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class ScriptRun {
-  /** The cluster version from which {@code cjson} encodes large integer keys as Redis does. */
-  private static final int LARGE_JSON_KEYS_VERSION = 3;
+  static final String NOT_READ_ONLY =
+      "ERR Can not execute a script with write flag using *_ro command.";
+
+  /**
+   * The cluster version from which {@code cjson} encodes large integer keys as Redis does, and
+   * scripts have the table {@code server}.
+   */
+  private static final int CURRENT_LIBRARIES_VERSION = 3;
 
   private static final int STEPS_A_ROW = 100;
   private static final int BYTES_AN_ARGUMENT = 56;
@@ -43,7 +54,7 @@ final class ScriptRun {
 
   private final CommandTable table;
   private final Keyspace keyspace;
-  private final boolean isReadOnly;
+  private boolean isReadOnly;
   private final ScriptBudget budget;
   private final Meter meter;
   private int database;
@@ -81,9 +92,11 @@ final class ScriptRun {
    * @throws DiscardException when the budget is used up
    */
   void run(Script script, byte[] sha1, Arguments args, int keyCount, ReplySink reply) {
-    LuaState state = RedisLibrary.SANDBOX.start(meter, keyspace.randomSeed());
+    boolean isOld = keyspace.rules() < CURRENT_LIBRARIES_VERSION;
+    Sandbox sandbox = isOld ? RedisLibrary.OLD_SANDBOX : RedisLibrary.SANDBOX;
+    LuaState state = sandbox.start(meter, keyspace.randomSeed());
     state.attach(ScriptRun.class, this);
-    if (keyspace.rules() < LARGE_JSON_KEYS_VERSION) {
+    if (isOld) {
       state.attach(LargeJsonKeys.class, LargeJsonKeys.SPARSE_ARRAY);
     }
     try {
@@ -91,10 +104,69 @@ final class ScriptRun {
       state.globals().set("KEYS", list(args, 3, 3 + keyCount));
       state.globals().set("ARGV", list(args, 3 + keyCount, args.count()));
       meter.releaseAllBut(0); // The script reaches all of that from here on.
-      runAndReply(state, script, sha1, reply);
+      callAndReply(state, state.load(script.body()), () -> Sha1.hex(sha1), reply);
     } catch (BudgetExceededException e) {
       throw budget.failure(e);
     }
+  }
+
+  /**
+   * Runs a library's code, and then calls one of its functions and replies. The code runs for each
+   * call, because a value that outlived a call would differ between nodes after a restart.
+   *
+   * @param args those of FCALL, which are laid out as those of EVAL
+   */
+  void callFunction(Script library, String name, Arguments args, int keyCount, ReplySink reply) {
+    try {
+      LuaState state = RedisLibrary.LIBRARY_SANDBOX.start(meter, keyspace.randomSeed());
+      Registrations.Registered function = register(state, library).find(name);
+      if (function == null) {
+        throw new CommandException(FunctionCommands.NOT_FOUND);
+      }
+      boolean mayWrite = (function.flags() & Script.NO_WRITES_BIT) == 0;
+      if (isReadOnly && mayWrite) {
+        throw new CommandException(NOT_READ_ONLY);
+      }
+      isReadOnly = !mayWrite;
+      state.attach(ScriptRun.class, this);
+      RedisLibrary.beginCalls(state);
+      LuaTable keys = list(args, 3, 3 + keyCount);
+      LuaTable others = list(args, 3 + keyCount, args.count());
+      state.keep(LuaTable.listOf(keys, others));
+      meter.releaseAllBut(0);
+      callAndReply(state, function.callback(), function::name, reply, keys, others);
+    } catch (BudgetExceededException e) {
+      throw budget.failure(e);
+    }
+  }
+
+  /** Runs a library's code, and returns the functions that it registers. */
+  List<Definition> definitionsOf(Script library) {
+    try {
+      LuaState state = RedisLibrary.LIBRARY_SANDBOX.start(meter, keyspace.randomSeed());
+      return register(state, library).all().stream()
+          .map(Registrations.Registered::definition)
+          .toList();
+    } catch (BudgetExceededException e) {
+      throw budget.failure(e);
+    }
+  }
+
+  private Registrations register(LuaState state, Script library) {
+    Registrations functions = new Registrations(state);
+    meter.hold(library.bytes());
+    LuaFunction code = state.load(library.body());
+    state.keep(code);
+    meter.releaseAllBut(0);
+    try {
+      state.call(code);
+    } catch (LuaError error) {
+      String message = messageOf(error);
+      budget.onReplyError(message.length());
+      throw new CommandException("ERR Error registering functions: " + message);
+    }
+    functions.close();
+    return functions;
   }
 
   private LuaTable list(Arguments args, int from, int to) {
@@ -106,15 +178,20 @@ final class ScriptRun {
     return LuaTable.listOf(values);
   }
 
-  private void runAndReply(LuaState state, Script script, byte[] sha1, ReplySink reply) {
+  private void callAndReply(
+      LuaState state,
+      LuaFunction function,
+      Supplier<String> name,
+      ReplySink reply,
+      Object... arguments) {
     try {
-      Object result = state.callForOne(state.load(script.body()));
+      Object result = state.callForOne(function, arguments);
       state.keep(result);
       new ScriptReply(budget, reply, version == RespVersion.RESP3).write(result);
     } catch (LuaError error) {
       String message = messageOf(error);
       budget.onReplyError(message.length());
-      reply.error(message + placeOf(error, sha1));
+      reply.error(message + placeOf(error, name.get()));
     }
   }
 
@@ -133,11 +210,9 @@ final class ScriptRun {
     return "ERR " + (value instanceof Boolean ? value : error.getMessage());
   }
 
-  private static String placeOf(LuaError error, byte[] sha1) {
+  private static String placeOf(LuaError error, String name) {
     String chunk = error.chunk();
-    return chunk == null
-        ? ""
-        : " script: " + Sha1.hex(sha1) + ", on @" + chunk + ":" + error.line() + ".";
+    return chunk == null ? "" : " script: " + name + ", on @" + chunk + ":" + error.line() + ".";
   }
 
   /** Sets the protocol version used to convert replies to Lua values. */

@@ -16,6 +16,8 @@
  *       RedisLibrary     the table "redis" of the script
  *       CallReply        a command's reply as a value of Lua
  *       ScriptReply      a value of Lua as the client's reply
+ *   FunctionCommands   FCALL and FUNCTION; FunctionLibraries (keyspace) stores the libraries
+ *     Registrations      the functions that a run of a library's code registers
  *   ScriptThread       a thread that has the stack for a script
  * </pre>
  *

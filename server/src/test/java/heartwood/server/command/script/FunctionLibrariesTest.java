@@ -1,0 +1,84 @@
+package heartwood.server.command.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What {@code functions.script} cannot show: restarts, limits and older cluster versions. */
+class FunctionLibrariesTest {
+  private final DataServer server = new DataServer();
+
+  @AfterEach
+  void close() {
+    assertThat(server.executor.internalErrors()).isZero();
+    server.close();
+  }
+
+  private String call(String line) {
+    return server.call(CommandLine.parse(line)).toString();
+  }
+
+  private String load(String name, String code) {
+    return call("FUNCTION LOAD \"#!lua name=" + name + "\\x0a" + code + "\"");
+  }
+
+  @Test
+  void librariesSurviveARestart() {
+    load("a", "redis.register_function('f', function(keys, args) return args[1] end)");
+
+    server.reload();
+
+    assertThat(call("FCALL f 0 x")).isEqualTo("\"x\"");
+  }
+
+  @Test
+  void aDumpRestoresAllLibraries() {
+    load("a", "redis.register_function('f', function() return 1 end)");
+    load("b", "redis.register_function('g', function() return 2 end)");
+    String listed = call("FUNCTION LIST WITHCODE");
+    String payload = call("FUNCTION DUMP");
+    call("FUNCTION FLUSH");
+
+    assertThat(call("FUNCTION RESTORE " + payload)).isEqualTo("OK");
+
+    assertThat(call("FUNCTION LIST WITHCODE")).isEqualTo(listed).contains("return 2");
+  }
+
+  @Test
+  void registeredFunctionsCountTowardTheBudget() {
+    server.setBudget(1 << 20);
+
+    String reply =
+        load(
+            "a",
+            "local f = function() end for i = 1, 1e9 do redis.register_function('f' .. i, f) end");
+
+    assertThat(reply).endsWith("bytes, nothing was written");
+    assertThat(call("FUNCTION LIST")).isEqualTo("[]");
+  }
+
+  @Test
+  void valuesThatOnlyAFunctionReachesCountTowardTheBudget() {
+    server.setBudget(1 << 20);
+
+    String reply =
+        load(
+            "a",
+            "for i = 1, 100 do local s = string.rep('x', 100000) .. i redis.register_function('f' .. i, function() return s end) end");
+
+    assertThat(reply).endsWith("bytes, nothing was written");
+  }
+
+  @Test
+  void aNameThatDoesNotFitInARowKeyIsRefused() {
+    String name = "n".repeat(257);
+
+    assertThat(load(name, "")).contains("at most 256 characters");
+    assertThat(load("a", "redis.register_function('" + name + "', type)"))
+        .contains("at most 256 characters");
+    assertThat(call("FCALL " + name + " 0")).isEqualTo("-ERR Function not found");
+  }
+}
