@@ -32,7 +32,8 @@ public final class ConfigHelp {
       text.append(" | ").append(directive.help());
       text.append(directive.scope() == Scope.CLUSTER ? " The same on all nodes. |\n" : " |\n");
     }
-    return text.toString();
+    text.append("\nSettings without effect: `").append(String.join("`, `", InertSettings.names()));
+    return text.append("`.\n").toString();
   }
 
   private static String shownDefault(Directive<?> directive) {

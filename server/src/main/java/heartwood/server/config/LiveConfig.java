@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,14 @@ import org.jspecify.annotations.Nullable;
  * changes are serialized.
  */
 public final class LiveConfig {
+  /** Fixed directives whose other values only ask for less than this server always does. */
+  private static final Set<Directive<?>> ALWAYS_MET =
+      Set.of(
+          Directives.SAVE,
+          Directives.APPENDONLY,
+          Directives.APPENDFSYNC,
+          Directives.LATENCY_TRACKING);
+
   private final @Nullable Path file;
   private final List<Consumer<ServerConfig>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ServerConfig>> rewriteListeners = new CopyOnWriteArrayList<>();
@@ -21,6 +30,7 @@ public final class LiveConfig {
   private final Object rewriting = new Object();
 
   private volatile ServerConfig current;
+  private volatile InertSettings inert = InertSettings.DEFAULTS;
 
   /**
    * @param file the file that the node was started from, for {@link #rewrite}; null if there is
@@ -39,6 +49,15 @@ public final class LiveConfig {
     return current.get(directive);
   }
 
+  public InertSettings inert() {
+    return inert;
+  }
+
+  /** Whether {@link #set} knows a name in lower case, even if only to say why it cannot change. */
+  public static boolean knows(String name) {
+    return Directives.named(name) != null || RedisDirectives.knows(name);
+  }
+
   /** Calls the listener after each change, on the thread that makes it. */
   public void onChange(Consumer<ServerConfig> listener) {
     listeners.add(listener);
@@ -52,27 +71,55 @@ public final class LiveConfig {
   /**
    * Changes all of the named directives, or none.
    *
-   * @param values the new values, keyed by the names of known directives
+   * @param values the new values, keyed by names that this class {@link #knows}
    */
   public synchronized void set(Map<String, String> values) throws ConfigChangeException {
     ServerConfig changed = current;
+    InertSettings changedInert = inert;
     for (Map.Entry<String, String> entry : values.entrySet()) {
-      Directive<?> directive = Directives.named(entry.getKey());
-      if (directive == null) {
-        throw new ConfigChangeException(entry.getKey(), "unknown directive");
+      if (InertSettings.has(entry.getKey())) {
+        changedInert = changedInert.with(entry.getKey(), entry.getValue());
+      } else {
+        changed = with(changed, entry.getKey(), entry.getValue());
       }
-      if (directive.change() != Directive.Change.LIVE) {
-        throw new ConfigChangeException(directive.name(), "can't set immutable config");
-      }
+    }
+    inert = changedInert;
+    current = changed;
+    for (Consumer<ServerConfig> listener : listeners) {
+      listener.accept(changed);
+    }
+  }
+
+  private static ServerConfig with(ServerConfig config, String name, String value)
+      throws ConfigChangeException {
+    Directive<?> directive = Directives.named(name);
+    if (directive != null && directive.change() == Directive.Change.LIVE) {
       try {
-        changed = changed.replaced(directive, entry.getValue());
+        return config.replaced(directive, value);
       } catch (ConfigException e) {
         throw new ConfigChangeException(directive.name(), e.redisReason());
       }
     }
-    current = changed;
-    for (Consumer<ServerConfig> listener : listeners) {
-      listener.accept(changed);
+    if (directive != null && (ALWAYS_MET.contains(directive) || has(config, directive, value))) {
+      return config;
+    }
+    String reason = RedisDirectives.whyUnchangeable(name);
+    if (reason == null) {
+      reason =
+          directive == null
+              ? "this server does not have that feature"
+              : "can't set immutable config";
+    }
+    throw new ConfigChangeException(directive == null ? name : directive.name(), reason);
+  }
+
+  private static boolean has(ServerConfig config, Directive<?> directive, String value) {
+    try {
+      String current = config.text(directive);
+      return value.equals(current)
+          || config.replaced(directive, value).text(directive).equals(current);
+    } catch (ConfigException e) {
+      return false;
     }
   }
 

@@ -15,54 +15,25 @@ import org.jspecify.annotations.Nullable;
  * operator would rely on its effect, especially if it protects data. Covers Redis 7. Stateless.
  */
 final class RedisDirectives {
-  /** Directives that have no effect here, whatever their value. */
-  private static final Set<String> PASSED_OVER =
+  /** Directives that a file may have with any value, apart from the {@link InertSettings}. */
+  private static final Set<String> IGNORED =
       names(
           """
-          acl-pubsub-default acllog-max-len active-defrag-cycle-max active-defrag-cycle-min
-          active-defrag-ignore-bytes active-defrag-max-scan-fields active-defrag-threshold-lower
-          active-defrag-threshold-upper active-expire-effort activedefrag activerehashing
-          always-show-logo aof-disable-auto-gc aof-load-truncated aof-rewrite-incremental-fsync
-          aof-timestamp-enabled aof-use-rdb-preamble aof_rewrite_cpulist appenddirname
-          appendfilename appendfsync appendonly auto-aof-rewrite-min-size
-          auto-aof-rewrite-percentage bgsave_cpulist bind-source-addr bio_cpulist
-          busy-reply-threshold cluster-allow-pubsubshard-when-down
-          cluster-allow-reads-when-down cluster-allow-replica-migration
-          cluster-announce-hostname cluster-announce-human-nodename cluster-config-file
-          cluster-link-sendbuf-limit cluster-migration-barrier
-          cluster-node-timeout cluster-preferred-endpoint-type cluster-replica-no-failover
-          cluster-replica-validity-factor cluster-require-full-coverage cluster-slave-no-failover
-          cluster-slave-validity-factor crash-log-enabled crash-memcheck-enabled daemonize
-          dbfilename disable-thp dynamic-hz enable-debug-command enable-module-command
-          enable-protected-configs hash-max-listpack-entries hash-max-listpack-value
-          hash-max-ziplist-entries hash-max-ziplist-value hll-sparse-max-bytes hz ignore-warnings
-          io-threads-do-reads jemalloc-bg-thread latency-monitor-threshold latency-tracking
-          latency-tracking-info-percentiles lazyfree-lazy-eviction lazyfree-lazy-expire
-          lazyfree-lazy-server-del lazyfree-lazy-user-del lazyfree-lazy-user-flush lfu-decay-time
-          lfu-log-factor list-compress-depth list-max-listpack-size list-max-ziplist-entries
-          list-max-ziplist-size list-max-ziplist-value locale-collate lua-time-limit masterauth
-          masteruser max-new-connections-per-cycle max-new-tls-connections-per-cycle
-          maxmemory-clients maxmemory-eviction-tenacity maxmemory-samples min-replicas-max-lag
-          min-slaves-max-lag no-appendfsync-on-rewrite oom-score-adj oom-score-adj-values
-          proc-title-template propagation-error-behavior rdb-del-sync-files
-          rdb-save-incremental-fsync rdbchecksum rdbcompression repl-backlog-size
-          repl-backlog-ttl repl-disable-tcp-nodelay repl-diskless-load repl-diskless-sync
-          repl-diskless-sync-delay repl-diskless-sync-max-replicas repl-diskless-sync-period
-          repl-ping-replica-period repl-ping-slave-period repl-timeout replica-announce-ip
-          replica-announce-port replica-announced replica-ignore-disk-write-errors
-          replica-ignore-maxmemory replica-lazy-flush replica-priority replica-read-only
-          sanitize-dump-payload save server_cpulist set-max-intset-entries
-          set-max-listpack-entries set-max-listpack-value set-proc-title shutdown-on-sigint
-          shutdown-on-sigterm shutdown-timeout slave-announce-ip slave-announce-port
-          slave-ignore-maxmemory slave-lazy-flush slave-priority slave-read-only socket-mark-id
-          stop-writes-on-bgsave-error stream-node-max-bytes stream-node-max-entries
-          syslog-enabled syslog-facility syslog-ident tls-auth-clients tls-ca-cert-dir
-          tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites tls-client-cert-file
-          tls-client-key-file tls-client-key-file-pass tls-dh-params-file tls-key-file
-          tls-key-file-pass tls-prefer-server-ciphers tls-protocols tls-session-cache-size
-          tls-session-cache-timeout tls-session-caching
-          zset-max-listpack-entries zset-max-listpack-value zset-max-ziplist-entries
-          zset-max-ziplist-value
+          acl-pubsub-default acllog-max-len aof-disable-auto-gc appendfsync appendonly
+          bind-source-addr cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down
+          cluster-announce-hostname cluster-announce-human-nodename
+          cluster-preferred-endpoint-type daemonize dbfilename enable-debug-command
+          enable-module-command enable-protected-configs io-threads-do-reads
+          latency-monitor-threshold latency-tracking locale-collate masterauth masteruser
+          max-new-tls-connections-per-cycle maxmemory-clients oom-score-adj oom-score-adj-values
+          repl-diskless-sync-period replica-announce-ip replica-announce-port replica-announced
+          replica-read-only save shutdown-on-sigint shutdown-on-sigterm shutdown-timeout
+          slave-announce-ip slave-announce-port slave-read-only socket-mark-id
+          stream-node-max-entries syslog-enabled syslog-facility syslog-ident tls-auth-clients
+          tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites
+          tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file
+          tls-key-file tls-key-file-pass tls-prefer-server-ciphers tls-protocols
+          tls-session-cache-size tls-session-cache-timeout tls-session-caching
           """);
 
   /**
@@ -122,13 +93,21 @@ final class RedisDirectives {
           Map.entry(
               "maxmemory-policy",
               "nothing is evicted here, so a cache would grow without limit: give its keys an"
-                  + " expiry, and leave out maxmemory"));
+                  + " expiry, limit their history with history-retention or history-exclude-pattern, and leave out maxmemory"));
 
   private RedisDirectives() {}
 
   /** Whether a directive exists in Redis but not in this server. */
   static boolean knows(String name) {
-    return PASSED_OVER.contains(name) || REFUSED.containsKey(name);
+    return InertSettings.has(name) || IGNORED.contains(name) || REFUSED.containsKey(name);
+  }
+
+  /**
+   * Why CONFIG SET cannot give a Redis directive another value; null if there is only the usual
+   * reason.
+   */
+  static @Nullable String whyUnchangeable(String name) {
+    return REFUSED.get(name.equals("maxmemory") ? "maxmemory-policy" : name);
   }
 
   static boolean isList(String name) {
@@ -207,9 +186,9 @@ final class RedisDirectives {
   }
 
   /** One sentence with all ignored directives and the remarks about them. */
-  static String remark(Map<String, List<String>> passedOver) {
+  static String remark(Map<String, List<String>> ignored) {
     List<String> shown = new ArrayList<>();
-    passedOver.forEach(
+    ignored.forEach(
         (name, words) -> {
           String remark = words.equals(List.of("no")) ? null : REMARKS.get(name);
           shown.add(remark == null ? name : name + " (" + remark + ")");

@@ -55,8 +55,8 @@ class LiveConfigTest {
 
     assertThatThrownBy(() -> live.set(Map.of("port", "1")))
         .hasMessage("port: can't set immutable config");
-    assertThatThrownBy(() -> live.set(Map.of("appendonly", "yes")))
-        .hasMessage("appendonly: can't set immutable config");
+    assertThatThrownBy(() -> live.set(Map.of("daemonize", "yes")))
+        .hasMessage("daemonize: can't set immutable config");
   }
 
   @Test

@@ -9,6 +9,7 @@ import heartwood.server.command.RedisText;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
+import heartwood.server.config.InertSettings;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.GlobPattern;
@@ -61,7 +62,12 @@ final class ConfigCommands {
     }
     ServerConfig current = config.current();
     List<String> shared = HistorySettingsText.NAMES.stream().filter(matchesAny(args)).toList();
-    reply.map(shownNames.size() + shared.size());
+    List<String> inert = InertSettings.names().stream().filter(matchesAny(args)).toList();
+    reply.map(shownNames.size() + shared.size() + inert.size());
+    for (String name : inert) {
+      reply.bulk(name);
+      reply.bulk(config.inert().get(name));
+    }
     shownNames.forEach(
         (directive, name) -> {
           reply.bulk(name);
@@ -107,13 +113,14 @@ final class ConfigCommands {
             failure(args.text(i), "all nodes share this setting: set it in a command of its own"));
         return;
       }
-      if (directive == null) {
+      if (!LiveConfig.knows(name)) {
         String option = args.text(i);
         reply.error("ERR Unknown option or number of arguments for CONFIG SET - '" + option + "'");
         return;
       }
-      if (values.put(directive.name(), args.text(i + 1)) != null) {
-        reply.error(failure(directive.name(), "duplicate parameter"));
+      String mainName = directive == null ? name : directive.name();
+      if (values.put(mainName, args.text(i + 1)) != null) {
+        reply.error(failure(mainName, "duplicate parameter"));
         return;
       }
     }

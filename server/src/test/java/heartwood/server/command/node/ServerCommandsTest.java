@@ -8,6 +8,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
+import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.DatabaseStatistics;
@@ -262,6 +263,38 @@ class ServerCommandsTest {
         .isEqualTo(
             "-ERR CONFIG SET failed (possibly related to argument 'port')"
                 + " - can't set immutable config\r\n");
+  }
+
+  @Test
+  void redisTuningSettingsAreAcceptedAndReadBackUnderEachAlias() {
+    assertThat(node.send(client, "CONFIG SET lua-time-limit 1kb save 60 HZ 5"))
+        .isEqualTo("+OK\r\n");
+    assertThat(node.send(client, "CONFIG SET hz 6 list-compress-depth deep"))
+        .endsWith("parsed into an integer\r\n");
+
+    assertThat(node.send(client, "CONFIG GET busy-reply-* hz save"))
+        .isEqualTo(lines("*6 $20 busy-reply-threshold $4 1024 $2 hz $1 5 $4 save $0 "));
+  }
+
+  @Test
+  void everyDirectiveCanBeSetToItsCurrentValue() {
+    for (Directive<?> directive : Directives.all()) {
+      if (directive.change() != Directive.Change.LIVE) {
+        String value = node.config.current().text(directive);
+        assertThat(node.send(client, "CONFIG", "SET", directive.name(), value))
+            .as(directive.name())
+            .isEqualTo("+OK\r\n");
+      }
+    }
+  }
+
+  @Test
+  void evictionIsRefusedWithTheAlternative() {
+    assertThat(node.send(client, "CONFIG SET maxmemory 1gb"))
+        .startsWith("-ERR")
+        .contains("give its keys an expiry", "history-exclude-pattern");
+    assertThat(node.send(client, "CONFIG SET maxmemory-policy allkeys-lru"))
+        .contains("nothing is evicted");
   }
 
   @Test
