@@ -7,6 +7,11 @@ import heartwood.server.config.ServerConfig;
 public enum PortKind {
   /** A member of a Redis Cluster of one shard: followers redirect clients to the leader. */
   REDIRECT("cluster"),
+  /**
+   * One of the primaries of a Redis Cluster, among which the slots are divided. It serves keys of
+   * any slot and never redirects, so nodes that divide the slots differently cannot cause a loop.
+   */
+  PRIMARY("cluster"),
   /** A single Redis master without a cluster: every node forwards commands to the leader. */
   PROXY("standalone"),
   /**
@@ -23,9 +28,19 @@ public enum PortKind {
     this.mode = mode;
   }
 
-  /** The personality of the port that the directive {@code port} names. */
+  /** The kind of the port that the directive {@code port} names. */
   public static PortKind ofPort(ServerConfig config) {
-    return config.get(Directives.CLUSTER_ENABLED) ? REDIRECT : PROXY;
+    if (!config.get(Directives.CLUSTER_ENABLED)) {
+      return PROXY;
+    }
+    return config.get(Directives.CLUSTER_PRIMARIES).equals(Directives.ALL_NODES)
+        ? PRIMARY
+        : REDIRECT;
+  }
+
+  /** Whether the node answers like a Redis Cluster. */
+  public boolean isCluster() {
+    return this == REDIRECT || this == PRIMARY;
   }
 
   /** Whether the node forwards this connection's commands to the leader, and ignores slots. */
@@ -35,7 +50,7 @@ public enum PortKind {
 
   /** Whether the node calls itself a master on this connection. */
   public boolean isMaster(boolean isLeader) {
-    return this == PROXY || (this == REDIRECT && isLeader);
+    return this == PROXY || this == PRIMARY || (this == REDIRECT && isLeader);
   }
 
   /** Redis' name for it, in HELLO and INFO. */

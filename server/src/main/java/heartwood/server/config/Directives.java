@@ -193,6 +193,15 @@ public final class Directives {
           NODE,
           "Whether port answers like Redis Cluster; no: it is a proxy port. The node replicates"
               + " either way.");
+  public static final String ALL_NODES = "all";
+  public static final Directive<String> CLUSTER_PRIMARIES =
+      add(
+          "cluster-primaries",
+          ValueType.choice("leader", ALL_NODES),
+          "leader",
+          AT_START,
+          CLUSTER,
+          "Which nodes have slots for cluster clients. With all, the live voters share the slots, and port forwards writes instead of redirecting.");
   public static final Directive<String> CLUSTER_ID =
       add(
           "cluster-id",

@@ -219,7 +219,7 @@ final class BatchCompletion {
   private String whereElse(DispatchedClient client, CommandSpec spec, String nowhere) {
     Leadership present = leadership.present();
     Member leader = present.leader();
-    if (leader != null && !present.isSelf() && !client.isProxied() && spec.hasKeys()) {
+    if (leader != null && !present.isSelf() && client.mayBeRedirected() && spec.hasKeys()) {
       Integer slot = slot(spec);
       if (slot != null) {
         return ErrorReplies.moved(slot, leader);

@@ -7,6 +7,7 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.WaitTicket;
@@ -122,7 +123,16 @@ public abstract class DispatchedClient implements Client {
    * forwarded instead.
    */
   final boolean followsRedirects() {
-    return !isProxied() && database() == 0;
+    return mayBeRedirected() && database() == 0;
+  }
+
+  final boolean mayBeRedirected() {
+    return !isProxied() && !isAtPrimary();
+  }
+
+  /** Whether the client came by a port that has a share of the slots. */
+  final boolean isAtPrimary() {
+    return !isProxied() && connection().portKind() == PortKind.PRIMARY;
   }
 
   // ---- What the transport reports ----

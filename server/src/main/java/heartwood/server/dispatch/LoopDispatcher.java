@@ -234,8 +234,7 @@ public final class LoopDispatcher {
   /** A read after forwarded commands is forwarded too, because it must see what they wrote. */
   private boolean mayReadHere(DispatchedClient client, CommandSpec spec) {
     return spec.isRead()
-        && client.isProxied()
-        && routes.reads().isWanted()
+        && (client.isAtPrimary() || (client.isProxied() && routes.reads().isWanted()))
         && client.inFlight().canEnter(Lane.READ);
   }
 

@@ -110,7 +110,7 @@ final class ClientServer implements ClientRegistry {
   /** See {@link NodeNetwork#disconnectPlainClients}. */
   void disconnectPlain(boolean includesAll) {
     for (SocketClient client : clients.values()) {
-      if (client.portKind() != PortKind.REDIRECT) {
+      if (!client.portKind().isCluster()) {
         client.loop().execute(() -> client.leaveIsolatedNode(includesAll));
       }
     }

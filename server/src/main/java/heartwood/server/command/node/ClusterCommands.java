@@ -14,8 +14,9 @@ import java.util.Locale;
 
 /**
  * CLUSTER, READONLY and READWRITE. They show the Raft group as a Redis Cluster of one shard: the
- * leader is the master, and the term is the config epoch. Only Raft can change the members, so the
- * subcommands that would change them are refused.
+ * leader is the master, and the term is the config epoch. With {@code cluster-primaries all}, each
+ * live voter is shown as a {@link Shard}. Only Raft can change the members, so the subcommands that
+ * would change them are refused.
  */
 final class ClusterCommands {
   private static final List<String> REFUSED =
@@ -61,20 +62,24 @@ final class ClusterCommands {
     table.connection("asking", (args, connection, reply) -> reply.ok());
   }
 
-  /** CLUSTER SLOTS: one range with the leader first, then the reachable followers. */
+  private List<Shard> shardsFor(Connection connection) {
+    return Shard.of(node.cluster().topology(connection), connection.portKind());
+  }
+
+  /** CLUSTER SLOTS: for each range its primary, then the reachable replicas. */
   private void slots(Arguments args, Connection connection, ReplySink reply) {
-    Topology topology = node.cluster().topology(connection);
-    List<ClusterMember> members = new ArrayList<>();
-    members.add(topology.owner());
-    for (ClusterMember member : topology.members()) {
-      if (!topology.isOwner(member) && member.health() != Health.FAILED) {
-        members.add(member);
-      }
-    }
-    reply.array(1);
+    List<Shard> shards = shardsFor(connection);
+    reply.array(shards.size());
+    shards.forEach(shard -> range(shard, reply));
+  }
+
+  private static void range(Shard shard, ReplySink reply) {
+    List<ClusterMember> members = new ArrayList<>(shard.replicas());
+    members.removeIf(member -> member.health() == Health.FAILED);
+    members.add(0, shard.primary());
     reply.array(2 + members.size());
-    reply.integer(0);
-    reply.integer(Slots.COUNT - 1);
+    reply.integer(shard.firstSlot());
+    reply.integer(shard.lastSlot());
     for (ClusterMember member : members) {
       boolean hasName = !member.hostname().isEmpty();
       reply.array(4);
@@ -89,18 +94,21 @@ final class ClusterCommands {
     }
   }
 
-  /** CLUSTER SHARDS: one shard with all members. */
   private void shards(Arguments args, Connection connection, ReplySink reply) {
-    Topology topology = node.cluster().topology(connection);
-    reply.array(1);
+    List<Shard> shards = shardsFor(connection);
+    reply.array(shards.size());
+    shards.forEach(shard -> describe(shard, reply));
+  }
+
+  private static void describe(Shard shard, ReplySink reply) {
     reply.map(2);
     reply.bulk("slots");
     reply.array(2);
-    reply.integer(0);
-    reply.integer(Slots.COUNT - 1);
+    reply.integer(shard.firstSlot());
+    reply.integer(shard.lastSlot());
     reply.bulk("nodes");
-    reply.array(topology.members().size());
-    for (ClusterMember member : topology.members()) {
+    reply.array(shard.members().size());
+    for (ClusterMember member : shard.members()) {
       boolean hasName = !member.hostname().isEmpty();
       reply.map(hasName ? 8 : 7);
       reply.bulk("id");
@@ -116,7 +124,7 @@ final class ClusterCommands {
         reply.bulk(member.hostname());
       }
       reply.bulk("role");
-      reply.bulk(topology.isOwner(member) ? "master" : "replica");
+      reply.bulk(member.equals(shard.primary()) ? "master" : "replica");
       reply.bulk("replication-offset");
       reply.integer(member.appliedIndex());
       reply.bulk("health");
@@ -128,13 +136,13 @@ final class ClusterCommands {
   private void nodes(Arguments args, Connection connection, ReplySink reply) {
     Topology topology = node.cluster().topology(connection);
     StringBuilder lines = new StringBuilder();
-    for (ClusterMember member : topology.members()) {
-      lines.append(line(topology, member)).append('\n');
+    for (Shard shard : Shard.of(topology, connection.portKind())) {
+      shard.members().forEach(member -> lines.append(line(topology, shard, member)).append('\n'));
     }
     reply.verbatim("txt", lines.toString());
   }
 
-  /** CLUSTER REPLICAS node-id: the lines of the followers, if the given node is the leader. */
+  /** CLUSTER REPLICAS node-id: the lines of the replicas of a primary. */
   private void replicas(Arguments args, Connection connection, ReplySink reply) {
     Topology topology = node.cluster().topology(connection);
     ClusterMember member = topology.member(args.text(2));
@@ -142,21 +150,19 @@ final class ClusterCommands {
       reply.error("ERR Unknown node " + args.text(2));
       return;
     }
-    if (!topology.isOwner(member)) {
-      reply.error("ERR The specified node is not a master");
-      return;
-    }
-    reply.array(topology.members().size() - 1);
-    for (ClusterMember other : topology.members()) {
-      if (!topology.isOwner(other)) {
-        reply.bulk(line(topology, other));
+    for (Shard shard : Shard.of(topology, connection.portKind())) {
+      if (shard.primary().equals(member)) {
+        reply.array(shard.replicas().size());
+        shard.replicas().forEach(replica -> reply.bulk(line(topology, shard, replica)));
+        return;
       }
     }
+    reply.error("ERR The specified node is not a master");
   }
 
   /** {@code id host:port@bus[,hostname] flags master ping pong epoch link [slots]}. */
-  private static String line(Topology topology, ClusterMember member) {
-    boolean isOwner = topology.isOwner(member);
+  private static String line(Topology topology, Shard shard, ClusterMember member) {
+    boolean isOwner = member.equals(shard.primary());
     StringBuilder line = new StringBuilder(128);
     line.append(member.id()).append(' ');
     line.append(member.host()).append(':').append(member.redirectPort());
@@ -165,17 +171,17 @@ final class ClusterCommands {
     line.append(topology.isSelf(member) ? "myself," : "");
     line.append(isOwner ? "master" : "slave");
     line.append(member.health().flag().isEmpty() ? "" : ",").append(member.health().flag());
-    line.append(' ').append(isOwner ? "-" : topology.owner().id());
+    line.append(' ').append(isOwner ? "-" : shard.primary().id());
     boolean isAwaited = member.lastPingMillis() > member.lastPongMillis();
     line.append(' ').append(isAwaited ? member.lastPingMillis() : 0);
     line.append(' ').append(member.lastPongMillis());
     line.append(' ').append(topology.term());
     line.append(member.isConnected() ? " connected" : " disconnected");
-    line.append(isOwner ? " 0-" + (Slots.COUNT - 1) : "");
+    line.append(isOwner ? " " + shard.firstSlot() + "-" + shard.lastSlot() : "");
     return line.toString();
   }
 
-  /** CLUSTER INFO: one shard, which has all slots; the state is "fail" while there is no leader. */
+  /** CLUSTER INFO: the state is "fail" while there is no leader. */
   private void info(Arguments args, Connection connection, ReplySink reply) {
     Topology topology = node.cluster().topology();
     String text =
@@ -187,7 +193,8 @@ final class ClusterCommands {
             + "\r\ncluster_slots_fail:0"
             + "\r\ncluster_known_nodes:"
             + topology.members().size()
-            + "\r\ncluster_size:1"
+            + "\r\ncluster_size:"
+            + shardsFor(connection).size()
             + "\r\ncluster_current_epoch:"
             + topology.term()
             + "\r\ncluster_my_epoch:"

@@ -84,7 +84,7 @@ final class ClusterSections {
   }
 
   void cluster(Connection connection, InfoLines lines) {
-    lines.put("cluster_enabled", connection.portKind() == PortKind.REDIRECT);
+    lines.put("cluster_enabled", connection.portKind().isCluster());
   }
 
   /**

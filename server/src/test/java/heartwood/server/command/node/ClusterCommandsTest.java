@@ -36,6 +36,18 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void allPrimariesShareTheSlotsOfADeadVoter() {
+    FakeConnection spread = node.connect(PortKind.PRIMARY);
+
+    assertThat(node.send(spread, "CLUSTER NODES"))
+        .contains(" 0-5460\n", " 5461-10921\n", " 10922-16383\n")
+        .doesNotContain("slave");
+    assertThat(node.send(spread, "CLUSTER INFO")).contains("cluster_size:3");
+    node.topology = with(Health.FAILED, "db2");
+    assertThat(node.send(spread, "CLUSTER SLOTS")).startsWith(lines("*1 *3 :0 :16383"));
+  }
+
+  @Test
   void slotsOmitsDeadFollowersAndReportsHostNames() {
     node.topology = with(Health.FAILED, "db2");
 

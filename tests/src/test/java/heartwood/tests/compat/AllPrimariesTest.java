@@ -1,0 +1,36 @@
+package heartwood.tests.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.process.Await;
+import heartwood.tests.process.ClusterRig;
+import heartwood.tests.rig.SteadyFlags;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class AllPrimariesTest {
+  @Test
+  void redisBenchmarkRunsInClusterModeAndNoNodeRedirects() {
+    RedisTool cli = RedisTool.require("redis-cli");
+    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with("--cluster-primaries", "all"))) {
+      rig.awaitLeader();
+      int port = rig.address(rig.follower()).redirectPort();
+      Await.until(
+          "three primaries",
+          Duration.ofSeconds(60),
+          () -> cli.run("-p", port, "CLUSTER", "INFO").contains("cluster_size:3"));
+
+      String output =
+          RedisTool.require("redis-benchmark")
+              .run("-p", port, "--cluster", "-t", "set,get,incr,hset", "-n", 1000, "-q");
+
+      assertThat(output)
+          .contains("3 master nodes", "SET: ", "GET: ", "INCR: ", "HSET: ")
+          .doesNotContain("MOVED", "Error");
+      assertThat(cli.run("-p", port, "SET", "k", "v")).contains("OK");
+      assertThat(cli.run("-p", port, "GET", "k").strip()).isEqualTo("v");
+    }
+  }
+}
