@@ -1,0 +1,70 @@
+{{/* The name of the StatefulSet and of the client Service. It is short enough for the pods' revision label. */}}
+{{- define "heartwood.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-heartwood" .Release.Name) (contains "heartwood" .Release.Name) -}}
+{{- $name | trunc 52 | trimSuffix "-" -}}
+{{- end -}}
+
+{{- define "heartwood.selector" -}}
+app.kubernetes.io/name: heartwood
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "heartwood.labels" -}}
+{{ include "heartwood.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end -}}
+
+{{- define "heartwood.secret" -}}
+{{- required "auth.existingSecret is required: create a Secret with the keys password and admin-token, and set its name" .Values.auth.existingSecret | quote -}}
+{{- end -}}
+
+{{/* A node's ports by name, as YAML. */}}
+{{- define "heartwood.ports" -}}
+redirect: 6379
+proxy: 6380
+peer: 6381
+admin: 7300
+{{- if .Values.sentinel.enabled }}
+replica: 6382
+sentinel: 26379
+{{- end }}
+{{- end -}}
+
+{{/* The directives of all nodes, as YAML. */}}
+{{- define "heartwood.directives" -}}
+{{- $name := include "heartwood.name" . -}}
+{{- $ports := include "heartwood.ports" . | fromYaml -}}
+{{- $namespace := .Release.Namespace -}}
+{{- $domain := printf "%s.svc.%s" $namespace .Values.clusterDomain -}}
+{{- $peers := list -}}
+{{- range until (int .Values.replicas) -}}
+{{- $peers = append $peers (printf "%s-%d.%s-peers.%s:%d" $name . $name $domain (int $ports.peer)) -}}
+{{- end -}}
+{{- $admin := printf "%s-admin" $name -}}
+{{- $hosts := list $admin (printf "%s.%s" $admin $namespace) (printf "%s.%s.svc" $admin $namespace) (printf "%s.%s" $admin $domain) -}}
+cluster-id: {{ printf "%s.%s" $name $namespace | quote }}
+cluster-peers: {{ join " " $peers | quote }}
+node-id: auto
+peer-insecure: "yes"
+# The root of a volume belongs to root, and may hold lost+found.
+dir: /data/node
+bind: "* -::*"
+port: {{ $ports.redirect }}
+proxy-port: {{ $ports.proxy }}
+admin-bind: "* -::*"
+admin-port: {{ $ports.admin }}
+admin-hosts: {{ concat $hosts .Values.adminHosts | join " " | quote }}
+{{- if .Values.sentinel.enabled }}
+sentinel-port: {{ $ports.sentinel }}
+sentinel-replica-port: {{ $ports.replica }}
+{{- end }}
+{{- end -}}
+
+{{/* A directive's value as text. YAML has turned yes into true, and 1000000 into 1e+06. */}}
+{{- define "heartwood.value" -}}
+{{- if kindIs "bool" . }}{{ ternary "yes" "no" . }}
+{{- else if kindIs "float64" . }}{{ int64 . }}
+{{- else }}{{ . }}
+{{- end -}}
+{{- end -}}

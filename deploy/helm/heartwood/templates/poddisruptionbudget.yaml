@@ -1,0 +1,15 @@
+{{- /* With fewer than three nodes none can be spared, and a budget would block every drain. */}}
+{{- if ge (int .Values.replicas) 3 }}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "heartwood.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "heartwood.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      {{- include "heartwood.selector" . | nindent 6 }}
+{{- end }}

@@ -1,0 +1,53 @@
+# Plain clients connect here. Every ready node takes every command on its proxy port.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "heartwood.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "heartwood.labels" . | nindent 4 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  selector:
+    {{- include "heartwood.selector" . | nindent 4 }}
+  ports:
+    - {name: redis, port: 6379, targetPort: proxy}
+---
+# The dashboard. It has a Service of its own, so that a load balancer for clients does not expose it.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "heartwood.name" . }}-admin
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "heartwood.labels" . | nindent 4 }}
+spec:
+  # The dashboard is needed most when no node is ready.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "heartwood.selector" . | nindent 4 }}
+  ports:
+    - {name: http, port: 80, targetPort: admin}
+---
+# Gives each pod its name. Peers must find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "heartwood.name" . }}-peers
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "heartwood.labels" . | nindent 4 }}
+    app.kubernetes.io/component: peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "heartwood.selector" . | nindent 4 }}
+  ports:
+    {{- range $port, $number := include "heartwood.ports" . | fromYaml }}
+    - {name: {{ $port }}, port: {{ $number }}}
+    {{- end }}

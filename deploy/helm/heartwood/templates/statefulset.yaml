@@ -1,0 +1,147 @@
+{{- $name := include "heartwood.name" . }}
+{{- $directives := include "heartwood.directives" . | fromYaml }}
+{{- range $directive, $value := .Values.config }}
+{{- if or (hasKey $directives $directive) (has $directive (list "cluster-self" "requirepass" "admin-token")) }}
+{{- fail (printf "config.%s: the chart sets this directive itself; remove it" $directive) }}
+{{- end }}
+{{- $_ := set $directives $directive $value }}
+{{- end }}
+{{- if not (dig "limits" "memory" "" .Values.resources) }}
+{{- fail "resources.limits.memory is required: without it, a node sizes itself for the whole machine" }}
+{{- end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "heartwood.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-peers
+  replicas: {{ .Values.replicas }}
+  # No node is ready without the others, so all start together. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  selector:
+    matchLabels:
+      {{- include "heartwood.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "heartwood.labels" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      automountServiceAccountToken: false
+      # The variables for a Service named heartwood would look like directives.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: {{ .Values.termination.gracePeriodSeconds }}
+      securityContext:
+        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      affinity:
+        podAntiAffinity:
+          {{- $term := dict "topologyKey" .Values.antiAffinity.topologyKey "labelSelector" (dict "matchLabels" (include "heartwood.selector" . | fromYaml)) }}
+          {{- if eq .Values.antiAffinity.mode "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            {{- list $term | toYaml | nindent 12 }}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- dict "weight" 100 "podAffinityTerm" $term | list | toYaml | nindent 12 }}
+          {{- end }}
+      {{- range $field, $value := pick .Values "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
+      {{- if $value }}
+      {{- dict $field $value | toYaml | nindent 6 }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: heartwood
+          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [/opt/heartwood/bin/heartwood]
+          args: [server]
+          env:
+            - name: HEARTWOOD_CLUSTER_SELF
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: HEARTWOOD_REQUIREPASS
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "heartwood.secret" . }}
+                  key: {{ .Values.auth.passwordKey | quote }}
+            - name: HEARTWOOD_ADMIN_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "heartwood.secret" . }}
+                  key: {{ .Values.auth.adminTokenKey | quote }}
+            {{- range $directive, $value := $directives }}
+            - name: HEARTWOOD_{{ $directive | upper | replace "-" "_" }}
+              value: {{ include "heartwood.value" $value | quote }}
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            {{- range $port, $number := include "heartwood.ports" . | fromYaml }}
+            - name: {{ $port }}
+              containerPort: {{ $number }}
+            {{- end }}
+          startupProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: {{ div .Values.startupSeconds 2 }}
+          # /livez does not depend on the other nodes, so a lost quorum restarts no pod.
+          livenessProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # An election fails /readyz on all nodes, but for less than three periods.
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          # SIGTERM follows. The node then transfers leadership and answers the commands in flight.
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: {{ .Values.termination.drainSeconds }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - name: data
+              mountPath: /data
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: tmp
+          emptyDir: {}
+  # Kubernetes forbids any change to these, so they have no label with a version.
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size }}

@@ -1,0 +1,91 @@
+# docs/kubernetes.md explains installation, scaling and upgrades.
+
+# Number of nodes. Three survive the loss of one, five the loss of two.
+replicas: 3
+
+image:
+  # Build the image with `heartwood dist`, push it, and put its name here.
+  repository: heartwood
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+auth:
+  # Required: a Secret in the release's namespace. The chart creates none.
+  existingSecret: ""
+  passwordKey: password
+  adminTokenKey: admin-token
+
+# Further directives, the same on all nodes. For example: {log-format: json, read-mode: lease}
+config: {}
+
+# Further environment variables, in the form of a container's env.
+extraEnv: []
+
+# Host names under which an Ingress serves the admin port. The Service's names are always allowed.
+adminHosts: []
+
+sentinel:
+  # Opens the Sentinel port 26379 and the replica port 6382.
+  enabled: false
+
+# A node sizes its heap from the memory limit, and leaves the rest to the page cache.
+# There is no CPU limit, because throttling delays heartbeats.
+resources:
+  requests:
+    cpu: "1"
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+persistence:
+  size: 20Gi
+  # Empty: the cluster's default class.
+  storageClass: ""
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+# required: no two nodes share a topology domain. preferred: they may, as in a test cluster of one machine.
+antiAffinity:
+  mode: required
+  topologyKey: kubernetes.io/hostname
+
+networkPolicy:
+  # Peers have no TLS and no password. The policy lets only this release's pods reach the peer port.
+  enabled: true
+
+serviceMonitor:
+  # Needs the Prometheus Operator.
+  enabled: false
+  interval: 15s
+  labels: {}
+
+# Time for the replay of the log, and for a new node's wait for its peers. Then the kubelet restarts the node.
+startupSeconds: 1800
+
+termination:
+  # A pod that is being deleted serves this much longer, while the Service stops sending it new connections.
+  drainSeconds: 5
+  # Includes drainSeconds, the leadership transfer and the last checkpoint.
+  gracePeriodSeconds: 90
+
+clusterDomain: cluster.local
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  # Otherwise the kubelet would make the data readable for the group at each start.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
