@@ -595,6 +595,30 @@ public final class Directives {
 
   public static final Directive<String> LOGFILE =
       add("logfile", text("PATH"), "", AT_START, NODE, "Log file; empty: standard output.");
+  public static final Directive<Long> LOGFILE_MAX_BYTES =
+      add(
+          "logfile-max-bytes",
+          ValueType.memory(0, NO_LIMIT),
+          "0",
+          AT_START,
+          NODE,
+          "Size at which the node renames the logfile and begins a new one; 0: never.");
+  public static final Directive<Integer> LOGFILE_BACKUPS =
+      add(
+          "logfile-backups",
+          integer(1, 100),
+          "5",
+          AT_START,
+          NODE,
+          "Number of renamed log files that the node keeps.");
+  public static final Directive<String> LOG_FORMAT =
+      add(
+          "log-format",
+          ValueType.choice("text", "json"),
+          "text",
+          AT_START,
+          NODE,
+          "Format of the lines in the logfile or on standard output.");
   public static final Directive<String> LOGLEVEL =
       add(
           "loglevel",

@@ -1,6 +1,7 @@
 package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
+import heartwood.server.config.ServerConfig;
 import heartwood.tools.cli.LineEditor;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
@@ -85,7 +86,7 @@ public final class DemoCommand implements Callable<Integer> {
     boolean isNew = !ClusterFiles.exists(directory);
     ClusterFiles files =
         isNew ? ClusterFiles.create(directory, nodeCount, basePort) : ClusterFiles.open(directory);
-    LogSettings.toFile(directory.resolve("demo.log"));
+    LogSettings.toFile(directory.resolve("demo.log"), ServerConfig.defaults());
     DemoClock clock = new DemoClock(isNew ? SampleData.AGE : Duration.ZERO);
     cluster.start(files, clock);
     int proxyPort = cluster.nodes().get(0).proxyPort();

@@ -2,35 +2,34 @@ package heartwood.tools.node;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
-import ch.qos.logback.core.FileAppender;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sets what is logged, and where. {@code logback.xml} has the format of a line, which users cannot
- * change. Stateless.
- */
+/** Sets what is logged, where, and in which format. Stateless. */
 final class LogSettings {
   private LogSettings() {}
 
-  /** Applies the directives loglevel and logfile. */
+  /** Applies the directives for the log. */
   static void apply(ServerConfig config) {
     String file = config.get(Directives.LOGFILE);
     if (!file.isEmpty()) {
-      toFile(Path.of(file));
+      toFile(Path.of(file), config);
     } else {
       Appender<ILoggingEvent> stdout = root().getAppender("stdout");
-      if (stdout != null) {
+      if (stdout instanceof OutputStreamAppender<ILoggingEvent> console) {
+        console.setEncoder(encoder(isJson(config)));
         root().addAppender(loopSafe(stdout));
         root().detachAppender(stdout);
       }
@@ -59,7 +58,7 @@ final class LogSettings {
   }
 
   /** Logs to the end of a file instead of standard output. A new file is private to its owner. */
-  static void toFile(Path file) {
+  static void toFile(Path file, ServerConfig config) {
     try {
       Path parent = file.toAbsolutePath().getParent();
       if (parent != null) {
@@ -70,18 +69,26 @@ final class LogSettings {
     } catch (IOException e) {
       throw Failure.failed("cannot write to logfile: " + FileFault.told(e));
     }
-    LoggerContext context = root().getLoggerContext();
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-    encoder.setContext(context);
-    encoder.setPattern(context.getProperty("line"));
-    encoder.start();
-    FileAppender<ILoggingEvent> appender = new FileAppender<>();
-    appender.setContext(context);
-    appender.setFile(file.toString());
-    appender.setEncoder(encoder);
-    appender.start();
     root().detachAndStopAllAppenders();
+    LogFileAppender appender =
+        new LogFileAppender(
+            file, config.get(Directives.LOGFILE_MAX_BYTES), config.get(Directives.LOGFILE_BACKUPS));
+    appender.setContext(root().getLoggerContext());
+    appender.setEncoder(encoder(isJson(config)));
+    appender.start();
     root().addAppender(loopSafe(appender));
+  }
+
+  private static boolean isJson(ServerConfig config) {
+    return config.get(Directives.LOG_FORMAT).equals("json");
+  }
+
+  static Encoder<ILoggingEvent> encoder(boolean isJson) {
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setLayout(new LogLayout(isJson));
+    encoder.setCharset(StandardCharsets.UTF_8);
+    encoder.start();
+    return encoder;
   }
 
   private static LoopSafeAppender loopSafe(Appender<ILoggingEvent> target) {

@@ -82,8 +82,9 @@ final class LoopSafeAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
       }
       long dropped = droppedCount.getAndSet(0);
       if (dropped > 0) {
-        String text = "log lines dropped because the output was too slow count=" + dropped;
-        target.doAppend(new LoggingEvent(null, LogSettings.root(), Level.WARN, text, null, null));
+        String text = "log lines dropped because the output was too slow count={}";
+        Object[] values = {dropped};
+        target.doAppend(new LoggingEvent(null, LogSettings.root(), Level.WARN, text, null, values));
       }
     }
   }
