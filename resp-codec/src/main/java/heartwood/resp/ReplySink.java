@@ -1,6 +1,7 @@
 package heartwood.resp;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the one reply of a command, value by value, and writes it in the connection's protocol
@@ -74,6 +75,14 @@ public interface ReplySink {
 
   /** Removes everything written since a mark, including incomplete aggregates. */
   void rollback(long mark);
+
+  /**
+   * The start of the message, at least 64 characters of it, if the reply that was written at a mark
+   * is an error. Otherwise null, and always null for a sink that keeps nothing.
+   */
+  default @Nullable String errorAt(long mark) {
+    return null;
+  }
 
   default void ok() {
     simpleString("OK");

@@ -27,7 +27,7 @@ import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.Outboxes;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.socket.Sockets;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.NodeProbe;
@@ -66,7 +66,7 @@ final class NodeCore {
   final Executor raftLoop;
   final CommandTable table = new CommandTable();
   final SlowLog slowLog;
-  final CommandMeter meter;
+  final CommandObserver observer;
   final DiskSpace diskSpace;
   final StateScrub scrub;
   final CommandEngine engine;
@@ -109,7 +109,7 @@ final class NodeCore {
     contacts = new PeerContacts(self.id(), data.configuration());
     probe = new NodeProbe(self.id(), clock);
     slowLog = new SlowLog(config, clock);
-    meter = new CommandMeter(slowLog);
+    observer = new CommandObserver(slowLog);
     replies = new Outboxes(threads.applying());
     diskSpace = newDiskSpace(name);
     scrub = newScrub(name);
@@ -153,7 +153,7 @@ final class NodeCore {
         table,
         data.store(),
         replies,
-        meter,
+        observer,
         nodeClock,
         new EngineThreads(raftLoop, threads.apply(), threads.readers()),
         NodeSettings.dispatch(config, this::leaderWaitMillis),

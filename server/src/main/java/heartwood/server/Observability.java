@@ -42,7 +42,7 @@ final class Observability {
         new NodeCounters(
             parts,
             network,
-            core.meter,
+            core.observer.executed(),
             core.data::stateBytes,
             core.diskSpace::disk,
             core.scrub::present);

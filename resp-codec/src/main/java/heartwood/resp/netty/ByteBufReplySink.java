@@ -8,6 +8,8 @@ import heartwood.resp.RespVersion;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes replies exactly as Redis does in the connection's protocol version. Confined to one thread
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
  * IndexOutOfBoundsException}.
  */
 public class ByteBufReplySink implements ReplySink {
+  private static final int ERROR_HEAD_BYTES = 64;
   private static final long OK_LINE = ascii("+OK\r\n");
   private static final long NULL_BULK = ascii("$-1\r\n");
   private static final long NULL_ARRAY = ascii("*-1\r\n");
@@ -54,6 +57,17 @@ public class ByteBufReplySink implements ReplySink {
   @Override
   public long mark() {
     return out.writerIndex();
+  }
+
+  @Override
+  public @Nullable String errorAt(long mark) {
+    int at = (int) mark;
+    if (at >= out.writerIndex() || out.getByte(at) != '-') {
+      return null;
+    }
+    int limit = Math.min(out.writerIndex(), at + 1 + ERROR_HEAD_BYTES);
+    int end = out.indexOf(at, limit, (byte) '\r');
+    return out.toString(at + 1, (end < 0 ? limit : end) - at - 1, StandardCharsets.ISO_8859_1);
   }
 
   @Override

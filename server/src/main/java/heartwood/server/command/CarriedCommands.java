@@ -1,15 +1,15 @@
 package heartwood.server.command;
 
 /**
- * The commands that the request of an internal command carries. Statistics, the slow log and the
- * audit log show these, since clients do not know the internal one. Stateless.
+ * The commands that the request of an internal command carries, for code that sees the request but
+ * does not run it. They may carry commands themselves. Stateless.
  */
 @FunctionalInterface
 public interface CarriedCommands {
   /** Receives each command in turn. The arguments are valid during the call. */
   @FunctionalInterface
   interface Visitor {
-    void command(CommandSpec spec, Arguments args);
+    void command(CommandSpec spec, Arguments args, int database);
   }
 
   void forEach(Arguments request, Visitor visitor);

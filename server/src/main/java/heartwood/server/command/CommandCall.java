@@ -40,9 +40,12 @@ public final class CommandCall {
   public static void inner(
       CommandSpec spec, Arguments args, int database, Keyspace keyspace, ReplySink reply) {
     keyspace.beginInner(spec.id());
+    keyspace.calls().onCall(spec.id(), args, database);
+    long mark = reply.mark();
     if (!run(spec.keyspaceCommand(), args, database, keyspace, reply)) {
       throw new InnerFailure(spec);
     }
+    keyspace.calls().onReturn(reply.errorAt(mark));
   }
 
   /**

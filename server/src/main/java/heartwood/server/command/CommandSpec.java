@@ -138,6 +138,11 @@ public final class CommandSpec {
     return carried;
   }
 
+  /** Whether this internal command stands only for the command that it carries. */
+  public boolean isOnlyCarrier() {
+    return carried != null && name().isEmpty();
+  }
+
   /** Whether {@link AuditLog} records the command. */
   public boolean isAudited() {
     return isAudited;

@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.keyspace.RevisionMeter;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Charges the reply of a logged command to its budget. So a command whose reply would not fit into
@@ -148,6 +149,11 @@ record MeteredSink(ReplySink sink, RevisionMeter meter) implements ReplySink {
   @Override
   public long mark() {
     return sink.mark();
+  }
+
+  @Override
+  public @Nullable String errorAt(long mark) {
+    return sink.errorAt(mark);
   }
 
   @Override

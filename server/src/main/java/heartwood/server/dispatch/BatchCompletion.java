@@ -7,15 +7,15 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.Slots;
+import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SlicedWrite;
+import heartwood.server.report.CommandObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers operations that were not applied, with either "not executed" or "unknown". Confined to
@@ -24,13 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class BatchCompletion {
   private final ReplicatedKeyspace state;
   private final Replies replies;
+  private final CommandObserver observer;
   private final LeadershipView leadership;
-  private final Arguments arguments = new Arguments();
   private final KeyPositions keys = new KeyPositions();
 
-  BatchCompletion(ReplicatedKeyspace state, Replies replies, LeadershipView leadership) {
+  BatchCompletion(
+      ReplicatedKeyspace state,
+      Replies replies,
+      CommandObserver observer,
+      LeadershipView leadership) {
     this.state = state;
     this.replies = replies;
+    this.observer = observer;
     this.leadership = leadership;
   }
 
@@ -130,11 +135,8 @@ final class BatchCompletion {
       CommandBatch request = sliced.request();
       if (isUnknown || !sliced.hasBegun()) {
         batches.add(request);
-      } else if (request.isSilent(0)) {
-        replies.none(request.client(0));
       } else {
-        replies.begin(request.client(0), request.version(0)).error(ErrorReplies.INTERRUPTED);
-        replies.end();
+        fail(request, 0, ErrorReplies.INTERRUPTED, true);
       }
     }
     return batches;
@@ -168,12 +170,10 @@ final class BatchCompletion {
   /** Gives several clients the same answer. */
   void answer(List<RaftLoopRequest> asks, Consumer<ReplySink> reply) {
     for (RaftLoopRequest ask : asks) {
-      if (ask.isSilent()) {
-        replies.none(ask.client());
-      } else {
-        reply.accept(replies.begin(ask.client(), ask.version()));
-        replies.end();
-      }
+      reply.accept(replies.begin(ask.client(), ask.version()));
+      // The time that a command waits is not counted as work.
+      observer.ran(ask.spec(), ask.args(), ask.client(), ask.database(), 0, replies.error());
+      end(ask.client(), ask.isSilent());
     }
     replies.flush(); // Each flush wakes the event loops.
   }
@@ -191,48 +191,53 @@ final class BatchCompletion {
       replies.ready(batch.client(i), batch.sideBytes(), offset, batch.sideEnd(i) - offset);
       return;
     }
-    if (batch.isSilent(i)) {
-      replies.none(batch.client(i));
-      return;
-    }
-    ReplySink reply = replies.begin(batch.client(i), batch.version(i));
     if (isWrite && isUnknown) {
-      reply.error(ErrorReplies.UNCERTAIN);
-    } else if (batch.isPastRead(i)) {
-      reply.error(notExecuted); // The past is the same on all nodes, so a redirect would not help.
+      fail(batch, i, ErrorReplies.UNCERTAIN, true);
     } else {
-      byte[] bytes = isWrite ? batch.writeBytes() : batch.sideBytes();
-      int offset = batch.commandOffset(i);
-      arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
-      reply.error(
-          EntryFormat.database(bytes, offset) != 0
-              ? notExecuted // A redirect names no database, and the client has selected one.
-              : whereElse((DispatchedClient) batch.client(i), batch.spec(i), notExecuted));
+      fail(batch, i, whereElse(batch, i, notExecuted), false);
     }
-    replies.end();
+  }
+
+  private void fail(CommandBatch batch, int i, String error, boolean mayHaveRun) {
+    Client client = batch.client(i);
+    replies.begin(client, batch.version(i)).error(error);
+    CommandSpec spec = batch.spec(i);
+    if (spec.isOnlyCarrier()) {
+      observer.rejected(null, error);
+    } else if (mayHaveRun) {
+      observer.ran(spec, batch.arguments(i), client, batch.database(i), 0, replies.error());
+    } else {
+      observer.rejected(spec, error);
+    }
+    end(client, batch.isSilent(i));
+  }
+
+  private void end(Client client, boolean isSilent) {
+    if (isSilent) {
+      replies.cancel();
+      replies.none(client);
+    } else {
+      replies.end();
+    }
   }
 
   /**
-   * A redirect to the leader for clients that follow redirects. The command is in {@link
-   * #arguments}.
+   * A redirect to the leader for clients that follow redirects. It would not help a read of the
+   * past, which is the same on all nodes, and it cannot name a database.
    */
-  private String whereElse(DispatchedClient client, CommandSpec spec, String nowhere) {
+  private String whereElse(CommandBatch batch, int i, String nowhere) {
     Leadership present = leadership.present();
-    Member leader = present.leader();
-    if (leader != null && !present.isSelf() && client.mayBeRedirected() && spec.hasKeys()) {
-      Integer slot = slot(spec);
-      if (slot != null) {
-        return ErrorReplies.moved(slot, leader);
-      }
+    Member leader = present.isSelf() ? null : present.leader();
+    boolean mayRedirect = ((DispatchedClient) batch.client(i)).mayBeRedirected();
+    if (leader == null || !mayRedirect || batch.isPastRead(i) || batch.database(i) != 0) {
+      return nowhere;
     }
-    return nowhere;
-  }
-
-  private @Nullable Integer slot(CommandSpec spec) {
-    if (!spec.findKeys(arguments, keys) || keys.count() == 0) {
-      return null;
+    Arguments args = batch.arguments(i);
+    if (!batch.spec(i).findKeys(args, keys) || keys.count() == 0) {
+      return nowhere;
     }
     int key = keys.position(0);
-    return Slots.slotOf(arguments.array(), arguments.offset(key), arguments.length(key));
+    return ErrorReplies.moved(
+        Slots.slotOf(args.array(), args.offset(key), args.length(key)), leader);
   }
 }

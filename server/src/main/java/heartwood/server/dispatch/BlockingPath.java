@@ -12,7 +12,6 @@ import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.dispatch.Waiter.Ending;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.WaitTicket;
-import heartwood.server.report.CommandMeter;
 
 /**
  * Sends blocking commands such as BLPOP to the leader, where they wait, and ends waits for CLIENT
@@ -24,7 +23,6 @@ import heartwood.server.report.CommandMeter;
 final class BlockingPath {
   private final LoopThreads threads;
   private final Routes routes;
-  private final CommandMeter meter;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LocalReplies answers;
@@ -41,7 +39,6 @@ final class BlockingPath {
       PendingBytes backlog) {
     this.threads = threads;
     this.routes = engine.routes();
-    this.meter = engine.meter();
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
     this.answers = answers;
@@ -104,9 +101,8 @@ final class BlockingPath {
     batch.term(client.inFlight().term());
     if (spec.isWrite()) {
       batch.addWrite(client, spec, arguments);
-      meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
     } else {
-      batch.addRead(client, spec, arguments); // A read is counted when it runs.
+      batch.addRead(client, spec, arguments);
     }
     return batch;
   }

@@ -17,7 +17,7 @@ import heartwood.server.replication.LongReads;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SliceQueue;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.version.VersionedStore;
 import java.util.concurrent.Executor;
@@ -37,7 +37,7 @@ public final class CommandEngine {
 
   private final NodeId self;
   private final CommandTable table;
-  private final CommandMeter meter;
+  private final CommandObserver observer;
   private final NodeClock clock;
   private final EngineThreads threads;
   private final DispatchSettings settings;
@@ -78,7 +78,7 @@ public final class CommandEngine {
       CommandTable table,
       VersionedStore store,
       Replies replies,
-      CommandMeter meter,
+      CommandObserver observer,
       NodeClock clock,
       EngineThreads threads,
       DispatchSettings settings,
@@ -87,7 +87,7 @@ public final class CommandEngine {
       Consumer<Throwable> onStateFailure) {
     this.self = self;
     this.table = table;
-    this.meter = meter;
+    this.observer = observer;
     this.clock = clock;
     this.threads = threads;
     this.settings = settings;
@@ -100,7 +100,6 @@ public final class CommandEngine {
             threads.readers(),
             threads.apply(),
             replies,
-            meter,
             counters,
             settings.longReadMaxMillis(),
             onStateFailure);
@@ -110,7 +109,7 @@ public final class CommandEngine {
             table,
             replies,
             logClock::millis,
-            meter,
+            observer,
             counters,
             this::onTimeWanted,
             longReads);
@@ -121,7 +120,7 @@ public final class CommandEngine {
     leadership.onChange(this::maybeForgetCopies);
     logClock.reached(state.stampMillis());
     state.applied().onProgress(() -> logClock.reached(state.applied().present().stampMillis()));
-    ends = new BatchCompletion(state, replies, leadership);
+    ends = new BatchCompletion(state, replies, observer, leadership);
     writes =
         new WritePath(
             threads.apply(),
@@ -377,8 +376,8 @@ public final class CommandEngine {
     return table;
   }
 
-  CommandMeter meter() {
-    return meter;
+  CommandObserver observer() {
+    return observer;
   }
 
   DispatchSettings settings() {

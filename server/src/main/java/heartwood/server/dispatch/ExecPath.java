@@ -49,10 +49,11 @@ final class ExecPath {
   }
 
   /** Takes EXEC of a transaction without errors. Called again while it is held. */
-  Outcome take(DispatchedClient client) {
+  Outcome take(DispatchedClient client, CommandSpec exec) {
     Transaction transaction = client.transaction();
     boolean isAllOnKeyspace = transaction.commands().stream().allMatch(QueuedCommand::isOnKeyspace);
-    Outcome outcome = isAllOnKeyspace ? send(client, transaction) : runBoth(client, transaction);
+    Outcome outcome =
+        isAllOnKeyspace ? send(client, transaction) : runBoth(client, exec, transaction);
     if (outcome == Outcome.TAKEN) {
       transaction.end();
     }
@@ -93,7 +94,7 @@ final class ExecPath {
     }
   }
 
-  private Outcome runBoth(DispatchedClient client, Transaction transaction) {
+  private Outcome runBoth(DispatchedClient client, CommandSpec exec, Transaction transaction) {
     EncodedReply result = transaction.result();
     if (result == null) {
       boolean isAllHere =
@@ -116,6 +117,10 @@ final class ExecPath {
     } else {
       return Outcome.HELD;
     }
+    if (result == NO_REPLIES) { // No internal command has stood for EXEC.
+      answers.begin(client);
+      answers.ran(client, exec, Arguments.of(exec.name()), 0);
+    }
     if (!client.isSilent()) {
       answers.send(client, reply.toByteArray(), reply.size());
     }
@@ -130,6 +135,7 @@ final class ExecPath {
       }
       if (command.spec().action() instanceof InTransaction) {
         answers.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
+        answers.ran(client, command.spec(), command.arguments(), 0);
       } else if (!local.tryRun(client, command.spec(), command.arguments())) {
         return false;
       }

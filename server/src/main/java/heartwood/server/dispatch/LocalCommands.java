@@ -13,7 +13,6 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.AppliedView;
-import heartwood.server.report.CommandMeter;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class LocalCommands {
   private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
 
-  private final CommandMeter meter;
   private final AppliedView applied;
   private final SlotRules slots;
   private final LocalReplies answers;
@@ -37,7 +35,6 @@ final class LocalCommands {
       LocalReplies answers,
       HeldClients held,
       HistoryReadPath past) {
-    this.meter = engine.meter();
     this.applied = engine.routes().applied();
     this.slots = slots;
     this.answers = answers;
@@ -101,7 +98,7 @@ final class LocalCommands {
       answers.begin(client).error(ErrorReplies.INTERNAL);
     }
     client.state().resolved(null);
-    meter.ran(spec, args, client, System.nanoTime() - begin, answers.errorWord());
+    answers.ran(client, spec, args, System.nanoTime() - begin);
     return true;
   }
 

@@ -1,10 +1,13 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.ReplySink;
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +20,17 @@ final class LocalReplies {
   private final ReplyScratch scratch;
   private final BatchAccumulator accumulator;
   private final PendingBytes backlog;
-  private final CommandMeter meter;
+  private final CommandObserver observer;
 
   LocalReplies(
       ReplyScratch scratch,
       BatchAccumulator accumulator,
       PendingBytes backlog,
-      CommandMeter meter) {
+      CommandObserver observer) {
     this.scratch = scratch;
     this.accumulator = accumulator;
     this.backlog = backlog;
-    this.meter = meter;
+    this.observer = observer;
   }
 
   /**
@@ -43,9 +46,10 @@ final class LocalReplies {
     return scratch.begin(client);
   }
 
-  /** The first word of the current reply if it is an error, otherwise null. */
-  @Nullable String errorWord() {
-    return CommandMeter.errorWord(scratch.bytes(), 0, scratch.length());
+  /** Reports the command whose reply is begun to the observer. */
+  void ran(DispatchedClient client, CommandSpec spec, Arguments args, long nanos) {
+    String error = CommandMeter.errorWord(scratch.bytes(), 0, scratch.length());
+    observer.ran(spec, args, client, client.database(), nanos, error);
   }
 
   void sendBegun(DispatchedClient client) {
@@ -71,6 +75,14 @@ final class LocalReplies {
     return simple(client, "OK");
   }
 
+  /**
+   * Replies OK to a command that the dispatcher has run itself. The reply must not have to wait.
+   */
+  Outcome ok(DispatchedClient client, CommandSpec spec, Request request) {
+    observer.ran(spec, Arguments.from(request), client, client.database(), 0, null);
+    return ok(client);
+  }
+
   /** Replies that the command was queued for EXEC. */
   Outcome queued(DispatchedClient client) {
     return simple(client, "QUEUED");
@@ -87,11 +99,17 @@ final class LocalReplies {
     return Outcome.TAKEN;
   }
 
+  /** Answers a request that is no known command with an error. */
   Outcome error(DispatchedClient client, String message) {
+    return reject(client, null, message);
+  }
+
+  /** Answers with an error, and counts the command as rejected. */
+  Outcome reject(DispatchedClient client, @Nullable CommandSpec spec, String message) {
     if (mustWait(client)) {
       return Outcome.HELD;
     }
-    meter.error(message);
+    observer.rejected(spec, message);
     client
         .query()
         .end(); // If this refuses the dispatcher's question, the client's command ends too.
@@ -100,14 +118,5 @@ final class LocalReplies {
       sendBegun(client);
     }
     return Outcome.TAKEN;
-  }
-
-  /** Answers with an error, and counts the command as rejected. */
-  Outcome reject(DispatchedClient client, CommandSpec spec, String message) {
-    Outcome outcome = error(client, message);
-    if (outcome == Outcome.TAKEN) {
-      meter.rejected(spec);
-    }
-    return outcome;
   }
 }

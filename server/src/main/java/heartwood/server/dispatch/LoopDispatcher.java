@@ -24,7 +24,6 @@ import heartwood.server.command.WaitCommand;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.report.CommandMeter;
 
 /**
  * Decides which way each command of an event loop's clients goes. Confined to the loop.
@@ -45,7 +44,6 @@ public final class LoopDispatcher {
 
   private final LoopThreads threads;
   private final CommandTable table;
-  private final CommandMeter meter;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final Routes routes;
@@ -75,7 +73,6 @@ public final class LoopDispatcher {
       PendingBytes backlog) {
     this.threads = threads;
     this.table = engine.table();
-    this.meter = engine.meter();
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
     this.routes = engine.routes();
@@ -84,7 +81,7 @@ public final class LoopDispatcher {
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, routes.applied(), leaderWait);
     slots = new SlotRules(engine.settings().allowsCrossSlot());
-    answers = new LocalReplies(scratch, accumulator, backlog, meter);
+    answers = new LocalReplies(scratch, accumulator, backlog, engine.observer());
     past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding, backlog);
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
@@ -295,12 +292,12 @@ public final class LoopDispatcher {
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD;
     }
-    Arguments arguments = Arguments.from(request);
+    Arguments arguments = Arguments.copyOf(request);
     ReplicationWait wait;
     try {
       wait =
           new ReplicationWait(
-              new RaftLoopRequest(client, client.version(), client.isSilent()),
+              new RaftLoopRequest(client, spec, arguments),
               command,
               command.wanted(arguments),
               leaderWait.nowNanos(),
@@ -310,7 +307,6 @@ public final class LoopDispatcher {
     }
     client.inFlight().enter(Lane.WAIT, 0, backlog);
     client.blocked().begin();
-    meter.ran(spec, arguments, client, 0, null); // The time that it waits is not counted as work.
     threads.raftLoop().execute(() -> routes.waits().add(wait));
     return Outcome.TAKEN;
   }
@@ -324,16 +320,15 @@ public final class LoopDispatcher {
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD;
     }
-    Arguments arguments = Arguments.from(request);
+    Arguments arguments = Arguments.copyOf(request);
     MembershipRequest asked;
     try {
       asked = reader.read(arguments);
     } catch (CommandException e) {
       return reject(client, spec, e.reply());
     }
-    RaftLoopRequest ask = new RaftLoopRequest(client, client.version(), client.isSilent());
+    RaftLoopRequest ask = new RaftLoopRequest(client, spec, arguments);
     client.inFlight().enter(Lane.WAIT, 0, backlog);
-    meter.ran(spec, arguments, client, 0, null);
     threads.raftLoop().execute(() -> routes.membership().submit(ask, asked));
     return Outcome.TAKEN;
   }

@@ -1,6 +1,8 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
 
 /**
  * A client that waits for an answer from the raft loop. Immutable.
@@ -8,4 +10,15 @@ import heartwood.resp.RespVersion;
  * @param version the protocol in which the reply is written
  * @param isSilent whether the client asked for no reply
  */
-public record RaftLoopRequest(DispatchedClient client, RespVersion version, boolean isSilent) {}
+public record RaftLoopRequest(
+    DispatchedClient client,
+    CommandSpec spec,
+    Arguments args,
+    int database,
+    RespVersion version,
+    boolean isSilent) {
+  /** The client's current command. */
+  RaftLoopRequest(DispatchedClient client, CommandSpec spec, Arguments args) {
+    this(client, spec, args, client.database(), client.version(), client.isSilent());
+  }
+}

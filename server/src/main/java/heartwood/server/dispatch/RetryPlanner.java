@@ -106,15 +106,8 @@ final class RetryPlanner {
   }
 
   private void onCommand(CommandSpec spec, Arguments arguments, int database) {
-    CarriedCommands carried = spec.carried();
-    if (carried != null) {
-      carried.forEach(
-          arguments,
-          (inner, innerArgs) -> {
-            for (WaitedKey key : added.keys(inner, innerArgs, database)) {
-              wake(key, inner, innerArgs.count(), false); // A later command may take it again.
-            }
-          });
+    if (spec.carried() != null) {
+      onCarried(spec, arguments, database);
       mayAddAnywhere = true; // The commands may have selected another database.
       return;
     }
@@ -128,6 +121,16 @@ final class RetryPlanner {
     mayAddAnywhere |= spec.has(CommandTrait.ADDS_ANYWHERE);
     if (isGroupWaiting) {
       unsure.addAll(added.allKeys(spec, arguments, database)); // The group may be gone.
+    }
+  }
+
+  private void onCarried(CommandSpec spec, Arguments arguments, int database) {
+    CarriedCommands carried = spec.carried();
+    if (carried != null) {
+      carried.forEach(arguments, this::onCarried);
+    }
+    for (WaitedKey key : added.keys(spec, arguments, database)) {
+      wake(key, spec, arguments.count(), false); // A later command may take it again.
     }
   }
 

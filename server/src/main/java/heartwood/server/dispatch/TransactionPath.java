@@ -104,7 +104,7 @@ final class TransactionPath {
     if (step == Step.EXEC && transaction.isOpen() && !transaction.isSpoiled()) {
       return transaction.hasSeveralSlots() && !slots.mayDiffer()
           ? refuseWhole(client, spec, ErrorReplies.CROSS_SLOT)
-          : exec.take(client);
+          : exec.take(client, spec);
     }
     if (LocalReplies.mustWait(client)) {
       return Outcome.HELD; // These commands take effect at once, so they must not run twice.
@@ -119,7 +119,7 @@ final class TransactionPath {
           yield answers.reject(client, spec, "ERR MULTI calls can not be nested");
         }
         transaction.begin();
-        yield answers.ok(client);
+        yield answers.ok(client, spec, request);
       }
       case EXEC -> {
         if (!transaction.isSpoiled()) {
@@ -134,7 +134,7 @@ final class TransactionPath {
           yield answers.reject(client, spec, "ERR DISCARD without MULTI");
         }
         transaction.end();
-        yield answers.ok(client);
+        yield answers.ok(client, spec, request);
       }
       case WATCH ->
           transaction.isOpen()
@@ -145,7 +145,7 @@ final class TransactionPath {
           yield queue(client, spec, request);
         }
         transaction.unwatch();
-        yield answers.ok(client);
+        yield answers.ok(client, spec, request);
       }
     };
   }

@@ -4,7 +4,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.EntryFormat;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ abstract class Waiter {
 
   private final DispatchedClient client;
   private final long untilNanos;
-  private final Arguments args = new Arguments();
+  private final Arguments args;
   private final int database;
   private final List<WaitedKey> keys = new ArrayList<>();
 
@@ -35,9 +34,8 @@ abstract class Waiter {
   Waiter(CommandBatch batch, BlockingRequest asked, long untilNanos) {
     this.client = (DispatchedClient) batch.client(0);
     this.untilNanos = untilNanos;
-    byte[] bytes = batch.commandBytesOf(0);
-    database = EntryFormat.database(bytes, batch.sideOffset(0));
-    args.decode(bytes, batch.sideOffset(0) + EntryFormat.COMMAND_HEADER_BYTES);
+    this.args = batch.arguments(0);
+    this.database = batch.database(0);
     for (int i = 0; i < asked.keyCount(); i++) {
       keys.add(new WaitedKey(database, args.slice(asked.firstKey() + i)));
     }
@@ -74,6 +72,7 @@ abstract class Waiter {
   }
 
   final RaftLoopRequest request() {
-    return new RaftLoopRequest(client, batch().version(0), batch().isSilent(0));
+    return new RaftLoopRequest(
+        client, spec(), args, database, batch().version(0), batch().isSilent(0));
   }
 }

@@ -72,6 +72,7 @@ public final class Keyspace {
   /** The write transaction, which is also {@link #reads}; null unless a revision is written. */
   private @Nullable WriteTxn writes;
 
+  private CallListener calls = CallListener.NONE;
   private IntSupplier rules = () -> 0;
   private CommandContext context = new CommandContext(0, 0, 0);
   private int foundCount;
@@ -193,6 +194,15 @@ public final class Keyspace {
     }
   }
 
+  /** The listener for inner commands. A view of the past shares that of its present. */
+  public CallListener calls() {
+    return present.calls;
+  }
+
+  public void calls(CallListener listener) {
+    calls = listener;
+  }
+
   public void commit() {
     meter.stop();
     writer.finish();
@@ -214,6 +224,7 @@ public final class Keyspace {
     writer.discard();
     events.discard();
     changes.discard();
+    calls.onDiscard();
     state().discard();
     reads = null;
     writes = null;

@@ -103,13 +103,6 @@ public final class Outboxes implements Replies {
   }
 
   @Override
-  public boolean isNull() {
-    ByteBuf bytes = requireBegun().bytes;
-    byte kind = bytes.writerIndex() == start ? 0 : bytes.getByte(start);
-    return kind == '_' || (kind == '*' && bytes.getByte(start + 1) == '-');
-  }
-
-  @Override
   public void end() {
     Outbox outbox = requireBegun();
     outbox.replaceOverflow(start);

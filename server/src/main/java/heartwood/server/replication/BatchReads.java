@@ -203,9 +203,11 @@ final class BatchReads {
     long begin = System.nanoTime();
     long toldFromMillis = toldFromMillis(late.isStale());
     boolean isOfNow;
+    replies.calls().begin(batch.client(operation));
     try {
       isOfNow = read(batch, operation, toldFromMillis, reply.sink());
     } catch (LongReadException e) {
+      replies.calls().cancel();
       reply.clear();
       readAside(batch, operation, toldFromMillis, reply);
       return;
@@ -244,7 +246,8 @@ final class BatchReads {
                 state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis),
             at,
             limit,
-            reply));
+            reply,
+            replies.newRecorder()));
   }
 
   private void endRead(CommandBatch batch, int operation, long beginNanos, boolean isOfNow) {
@@ -335,7 +338,7 @@ final class BatchReads {
     long[] count = {arguments.count()};
     CarriedCommands carried = spec.carried();
     if (carried != null) {
-      carried.forEach(arguments, (inner, its) -> count[0] += its.count());
+      carried.forEach(arguments, (inner, its, database) -> count[0] += its.count());
     }
     if (count[0] > LongReads.MAX_SHORT_ROWS) {
       throw new LongReadException();

@@ -2,23 +2,41 @@ package heartwood.server.replication;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.command.CommandTable;
+import heartwood.server.report.CallRecorder;
+import heartwood.server.report.CommandObserver;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the replies to a batch's operations, and counts the operations for the statistics.
- * Confined to the apply thread.
+ * Writes the replies to a batch's operations, and reports the operations to the {@link
+ * CommandObserver}. Confined to the apply thread.
  */
 final class BatchReplies {
   private final Replies replies;
-  private final CommandMeter meter;
+  private final CommandObserver observer;
+  private final CommandTable table;
+  private final CallRecorder calls;
 
-  BatchReplies(Replies replies, CommandMeter meter) {
+  BatchReplies(Replies replies, CommandObserver observer, CommandTable table) {
     this.replies = replies;
-    this.meter = meter;
+    this.observer = observer;
+    this.table = table;
+    this.calls = newRecorder();
+  }
+
+  /** The listener for the keyspace of the apply thread. */
+  CallRecorder calls() {
+    return calls;
+  }
+
+  /** A listener for the keyspace of another thread. */
+  CallRecorder newRecorder() {
+    return new CallRecorder(observer, table);
   }
 
   /** Begins a reply; {@link #end} or {@link #cancel} ends it. */
   ReplySink begin(CommandBatch batch, int operation) {
+    calls.begin(batch.client(operation));
     return replies.begin(batch.client(operation), batch.version(operation));
   }
 
@@ -29,6 +47,7 @@ final class BatchReplies {
 
   /** Drops the reply, because the operation will run again, here or on another thread. */
   void cancel() {
+    calls.cancel();
     replies.cancel();
   }
 
@@ -38,13 +57,7 @@ final class BatchReplies {
    * @param arguments of the operation
    */
   void end(CommandBatch batch, int operation, Arguments arguments, long beginNanos) {
-    meter.ran(
-        batch.spec(operation),
-        arguments,
-        batch.client(operation),
-        System.nanoTime() - beginNanos,
-        replies.error(),
-        replies.isNull());
+    ran(batch, operation, arguments, beginNanos, replies.error());
     if (batch.isSilent(operation)) {
       replies.cancel();
       replies.none(batch.client(operation));
@@ -60,33 +73,27 @@ final class BatchReplies {
       Arguments arguments,
       long beginNanos,
       DeferredReply reply) {
-    meter.ran(
-        batch.spec(operation),
-        arguments,
-        batch.client(operation),
-        System.nanoTime() - beginNanos,
-        reply.error());
+    ran(batch, operation, arguments, beginNanos, reply.error());
     replies.end(reply);
   }
 
-  /** Ends the reply to an operation that was counted when it began to wait. */
-  void endWaiting(CommandBatch batch, int operation) {
-    if (batch.isSilent(operation)) {
-      replies.cancel();
-      replies.none(batch.client(operation));
-    } else {
-      replies.end();
-    }
+  /** Ends the reply to a blocking command that a retry has served. */
+  void endWaiting(CommandBatch batch, long beginNanos) {
+    calls.cancel(); // The retry's only call is the client's command itself.
+    end(batch, 0, batch.arguments(0), beginNanos);
   }
 
-  /** Counts an operation whose deferred reply is ended later by {@link #end(DeferredReply)}. */
-  void ran(CommandBatch batch, int operation, Arguments arguments, long beginNanos) {
-    meter.ran(
+  /** Reports an operation without ending its reply. */
+  void ran(
+      CommandBatch batch, int operation, Arguments args, long beginNanos, @Nullable String error) {
+    long nanos = System.nanoTime() - beginNanos;
+    calls.end(
         batch.spec(operation),
-        arguments,
+        args,
         batch.client(operation),
-        System.nanoTime() - beginNanos,
-        null);
+        batch.database(operation),
+        nanos,
+        error);
   }
 
   /** Ends a deferred reply without counting its operation. */
@@ -96,20 +103,18 @@ final class BatchReplies {
 
   /** Answers an operation with an error instead of running it. */
   void reject(CommandBatch batch, int operation, String error) {
-    meter.rejected(batch.spec(operation));
-    meter.error(error);
+    observer.rejected(batch.spec(operation), error);
     if (batch.isSilent(operation)) {
       replies.none(batch.client(operation));
     } else {
-      begin(batch, operation).error(error);
+      replies.begin(batch.client(operation), batch.version(operation)).error(error);
       replies.end();
     }
   }
 
   /** Ends an operation's deferred reply with an error instead of running the operation. */
   void reject(CommandBatch batch, int operation, String error, DeferredReply reply) {
-    meter.rejected(batch.spec(operation));
-    meter.error(error);
+    observer.rejected(batch.spec(operation), error);
     if (!batch.isSilent(operation)) {
       reply.sink().error(error);
     }

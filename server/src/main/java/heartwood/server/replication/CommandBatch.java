@@ -168,6 +168,19 @@ public final class CommandBatch {
     return isWrite(operation) ? writeBytes : sideBytes;
   }
 
+  /** The database of a write or a read. */
+  public int database(int operation) {
+    return EntryFormat.database(commandBytesOf(operation), commandOffset(operation));
+  }
+
+  /** Decodes the arguments of a write or a read. */
+  public Arguments arguments(int operation) {
+    Arguments arguments = new Arguments();
+    arguments.decode(
+        commandBytesOf(operation), commandOffset(operation) + EntryFormat.COMMAND_HEADER_BYTES);
+    return arguments;
+  }
+
   /** Adds a read of the past. The moment must not be relative to this node's clock. */
   public void addPastRead(Client client, HistoryRead read, Moment moment) {
     Request request = read.request();

@@ -3,12 +3,11 @@ package heartwood.server.replication;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandExecutor;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Moment;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CallRecorder;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.concurrent.CountDownLatch;
@@ -32,6 +31,7 @@ final class LongRead {
   private final Moment.@Nullable Resolved at;
   private final ReadLimit limit;
   private final DeferredReply reply;
+  private final CallRecorder calls;
 
   /**
    * The thread that sets this must close the snapshot. That is the reader thread, or the apply
@@ -54,7 +54,8 @@ final class LongRead {
       CommandContext context,
       Moment.@Nullable Resolved at,
       ReadLimit limit,
-      DeferredReply reply) {
+      DeferredReply reply,
+      CallRecorder calls) {
     this.batch = batch;
     this.operation = operation;
     this.present = present;
@@ -63,6 +64,8 @@ final class LongRead {
     this.at = at;
     this.limit = limit;
     this.reply = reply;
+    this.calls = calls;
+    present.calls(calls);
   }
 
   DeferredReply reply() {
@@ -87,17 +90,16 @@ final class LongRead {
    *
    * @param isFull whether there is no memory for another reply
    */
-  void run(CommandMeter meter, KeyspaceCounters counters, BooleanSupplier isFull) {
+  void run(KeyspaceCounters counters, BooleanSupplier isFull) {
     try {
       long begin = System.nanoTime();
-      Arguments arguments = new Arguments();
-      int offset = batch.commandOffset(operation);
-      arguments.decode(batch.sideBytes(), offset + EntryFormat.COMMAND_HEADER_BYTES);
-      Keyspace read = read(arguments, EntryFormat.database(batch.sideBytes(), offset), isFull);
+      Arguments arguments = batch.arguments(operation);
+      int database = batch.database(operation);
+      calls.begin(client());
+      Keyspace read = read(arguments, database, isFull);
       counters.onRead(read.foundCount(), read.missedCount());
       long nanos = System.nanoTime() - begin;
-      CommandSpec spec = batch.spec(operation);
-      meter.ran(spec, arguments, batch.client(operation), nanos, reply.error());
+      calls.end(batch.spec(operation), arguments, client(), database, nanos, reply.error());
     } finally {
       letGo();
     }

@@ -1,7 +1,6 @@
 package heartwood.server.replication;
 
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.report.CommandMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +36,6 @@ public final class LongReads {
   private final Executor readers;
   private final Executor apply;
   private final Replies replies;
-  private final CommandMeter meter;
   private final KeyspaceCounters counters;
   private final LongSupplier maxMillis;
   private final Consumer<Throwable> onFailure;
@@ -61,14 +59,12 @@ public final class LongReads {
       Executor readers,
       Executor apply,
       Replies replies,
-      CommandMeter meter,
       KeyspaceCounters counters,
       LongSupplier maxMillis,
       Consumer<Throwable> onFailure) {
     this.readers = readers;
     this.apply = apply;
     this.replies = replies;
-    this.meter = meter;
     this.counters = counters;
     this.maxMillis = maxMillis;
     this.onFailure = onFailure;
@@ -113,7 +109,7 @@ public final class LongReads {
     running.incrementAndGet();
     begun.increment();
     try {
-      read.run(meter, counters, replies::isFull);
+      read.run(counters, replies::isFull);
     } catch (RuntimeException | Error failure) {
       onFailure.accept(failure);
       return;

@@ -48,7 +48,7 @@ final class PubSubRequests {
       return true;
     }
     DeferredReply reply = replies.defer(batch, operation);
-    replies.ran(batch, operation, arguments, begin); // Waiting time is not counted as work.
+    replies.ran(batch, operation, arguments, begin, null); // Waiting time is not counted as work.
     exchange.ask(
         asked.question(),
         state.revision(),

@@ -16,7 +16,7 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.pubsub.MessageExchange;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
@@ -81,13 +81,13 @@ public final class ReplicatedKeyspace implements StateMachine {
       CommandTable table,
       Replies replies,
       LongSupplier clockMillis,
-      CommandMeter meter,
+      CommandObserver observer,
       KeyspaceCounters counters,
       LongConsumer timeIsWanted,
       LongReads longReads) {
     this.table = table;
     this.retry = new BlockedRetry(table);
-    this.replies = new BatchReplies(replies, meter);
+    this.replies = new BatchReplies(replies, observer, table);
     this.counters = counters;
     this.longReads = longReads;
     this.state = new CurrentState(store);
@@ -104,6 +104,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Loads the state of a store: at the start, and after a snapshot was installed. */
   public void load(VersionedStore newStore) {
     Applied stored = state.load(newStore);
+    state.keyspace().calls(replies.calls());
     state.keyspace().writer().countIn(counters.busiestKeys());
     listeners.onLoaded();
     sweeper.onLoaded();
@@ -377,10 +378,11 @@ public final class ReplicatedKeyspace implements StateMachine {
   private int tryBlocked(EntryProposal proposal, byte[] payload, int start, long seed) {
     int offset = start;
     for (ScheduledRetry blocked : proposal.triesAfter(writeCount)) {
+      long begin = System.nanoTime();
       ReplySink reply = replies.begin(blocked.batch(), 0);
       offset = write(payload, offset, seed, reply);
       if (retry.isDone()) {
-        replies.endWaiting(blocked.batch(), 0);
+        replies.endWaiting(blocked.batch(), begin);
         served.add(blocked);
       } else {
         replies.cancel();

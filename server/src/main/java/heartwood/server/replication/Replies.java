@@ -15,14 +15,6 @@ public interface Replies {
   /** The first word of the error that was written since {@link #begin}, or null. */
   @Nullable String error();
 
-  /**
-   * Whether the reply that was written since {@link #begin} is null. This is used only for
-   * statistics, so an implementation may always return false.
-   */
-  default boolean isNull() {
-    return false;
-  }
-
   /** Completes the reply to one operation. */
   void end();
 

@@ -1,7 +1,6 @@
 package heartwood.server.replication;
 
 import heartwood.resp.Request;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.keyspace.Jobs;
 
@@ -62,10 +61,7 @@ public final class SlicedWrite {
     workNanos += System.nanoTime() - beginNanos;
     queue.onStepEnded(this);
     if (replies.isError() || !Jobs.isRunning(state.store().read(), job, state.stampMillis())) {
-      Arguments arguments = new Arguments();
-      arguments.decode(
-          request.writeBytes(), request.sideOffset(0) + EntryFormat.COMMAND_HEADER_BYTES);
-      replies.end(request, 0, arguments, System.nanoTime() - workNanos);
+      replies.end(request, 0, request.arguments(0), System.nanoTime() - workNanos);
       return;
     }
     replies.cancel();

@@ -1,8 +1,5 @@
 package heartwood.server.report;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.command.Caller;
-import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +15,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures each command on this node: the number of calls, their duration and their errors. Slow
- * commands go to the {@link SlowLog}. Thread-safe. A measurement takes some tens of nanoseconds.
+ * Measures each command on this node: the number of calls, their duration and their errors.
+ * Thread-safe. A measurement takes some tens of nanoseconds.
  */
 public final class CommandMeter {
   private static final int MAX_ID = 1 << 16;
@@ -50,67 +47,16 @@ public final class CommandMeter {
     }
   }
 
-  private final SlowLog slowLog;
+  CommandMeter() {}
 
-  public CommandMeter(SlowLog slowLog) {
-    this.slowLog = slowLog;
-  }
-
-  /**
-   * Called after a command has run. The commands of a transaction count too, but their time is
-   * attributed to EXEC.
-   *
-   * @param error the first word of its error reply, see {@link #errorWord}
-   */
-  public void ran(
-      CommandSpec command, Arguments args, Caller caller, long nanos, @Nullable String error) {
-    ran(command, args, caller, nanos, error, false);
-  }
-
-  /**
-   * Records a command that has run and whose reply may be null.
-   *
-   * @param isNull whether the reply is null, which for a transaction means that none of its
-   *     commands ran
-   */
-  public void ran(
-      CommandSpec command,
-      Arguments args,
-      Caller caller,
-      long nanos,
-      @Nullable String error,
-      boolean isNull) {
-    CarriedCommands carried = command.carried();
-    boolean isOnlyCarrier = carried != null && command.name().isEmpty();
-    if (!isOnlyCarrier) {
-      count(command, args, caller, nanos, error);
-    }
-    if (carried != null && (isOnlyCarrier || (error == null && !isNull))) {
-      carried.forEach(
-          args,
-          (inner, innerArgs) ->
-              ran(
-                  inner,
-                  innerArgs,
-                  caller,
-                  isOnlyCarrier ? nanos : 0,
-                  isOnlyCarrier ? error : null,
-                  isNull));
-    }
-  }
-
-  private void count(
-      CommandSpec command, Arguments args, Caller caller, long nanos, @Nullable String error) {
+  void count(CommandSpec command, long nanos, boolean hasFailed) {
     Meter meter = meter(command);
     meter.calls.increment();
     meter.nanos.add(nanos);
     meter.buckets.incrementAndGet(bucket(nanos / 1000));
-    if (error != null) {
+    if (hasFailed) {
       meter.failed.increment();
-      errors.count(error);
     }
-    slowLog.ran(command, args, caller, nanos);
-    AuditLog.ran(command, args, caller, error);
   }
 
   /** The word under which {@link ErrorCounts} counts an error reply; null for any other reply. */
@@ -129,13 +75,13 @@ public final class CommandMeter {
   }
 
   /** Called when a command was refused before it ran. */
-  public void rejected(CommandSpec command) {
+  void rejected(CommandSpec command) {
     meter(command).rejected.increment();
   }
 
-  /** Counts an error reply that did not come from a command, by its first word. */
-  public void error(String message) {
-    errors.count(ErrorCounts.wordOf(message));
+  /** Counts an error reply by its first word. */
+  void error(String word) {
+    errors.count(word);
   }
 
   public List<CommandStatistics> statistics() {

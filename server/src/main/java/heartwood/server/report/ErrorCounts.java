@@ -29,7 +29,7 @@ public final class ErrorCounts {
    * The first word of an error message, without the characters that structure INFO. Returns ERR
    * unless a space ends the word within the length limit.
    */
-  static String wordOf(String message) {
+  public static String wordOf(String message) {
     int space = message.indexOf(' ');
     return space < 0 || space > MAX_WORD_LENGTH
         ? "ERR"

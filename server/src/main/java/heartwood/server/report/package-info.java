@@ -4,8 +4,8 @@
  *
  * <p>The package has records for the data, and interfaces to read it. {@code server.status}
  * collects the data from the running parts, and {@code command.node} writes it into replies. {@link
- * heartwood.server.report.CommandMeter} counts every command, and passes commands to the slow log
- * and the audit log.
+ * heartwood.server.report.CommandObserver} sees every command, and passes it to the statistics, the
+ * slow log and the audit log.
  *
  * <p>Any thread may read all of this. Begin with {@link heartwood.server.report.ClusterView}.
  */

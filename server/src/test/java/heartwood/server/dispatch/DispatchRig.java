@@ -34,7 +34,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.RecordedReplies;
 import heartwood.server.replication.ReplicatedKeyspace;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.storage.Applied;
 import heartwood.storage.memory.MemoryTables;
@@ -75,8 +75,8 @@ final class DispatchRig implements NodeListener {
   private final List<Message> sent = new ArrayList<>();
 
   final MemoryLog log = new MemoryLog(new NodeIdentity(1, SELF, 1));
-  final CommandMeter meter =
-      new CommandMeter(
+  final CommandObserver observer =
+      new CommandObserver(
           new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC()));
   final List<String> forwarded = new ArrayList<>();
   final List<String> forwardedRequests = new ArrayList<>();
@@ -167,7 +167,7 @@ final class DispatchRig implements NodeListener {
             table,
             store(new Applied(0, 0, 0, 0, 0, ConfigurationCodec.encode(configuration))),
             replies,
-            meter,
+            observer,
             clock,
             new EngineThreads(raftLoop::addLast, apply::addLast, readers::addLast),
             new DispatchSettings(

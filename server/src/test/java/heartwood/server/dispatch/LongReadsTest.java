@@ -303,7 +303,7 @@ class LongReadsTest {
   }
 
   private CommandStatistics statistics(String name) {
-    return rig.meter.statistics().stream()
+    return rig.observer.executed().statistics().stream()
         .filter(each -> each.name().equals(name))
         .findFirst()
         .orElseThrow();

@@ -14,7 +14,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -36,8 +36,8 @@ final class PastReadBenchmark {
   private static final int ROUNDS = 6;
   private static final long NOON = 1_700_000_000_000L;
 
-  private static final CommandMeter METER =
-      new CommandMeter(
+  private static final CommandObserver OBSERVER =
+      new CommandObserver(
           new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC()));
 
   private final VersionedStore store =
@@ -49,14 +49,13 @@ final class PastReadBenchmark {
           Replica.DATA,
           new NoReplies(),
           () -> NOON,
-          METER,
+          OBSERVER,
           new KeyspaceCounters(),
           atLeastMillis -> {},
           new LongReads(
               Runnable::run,
               Runnable::run,
               new NoReplies(),
-              METER,
               new KeyspaceCounters(),
               () -> Long.MAX_VALUE,
               failure -> {}));

@@ -12,7 +12,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -58,8 +58,8 @@ final class Replica {
         VersionedStore.openStepped(
             tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
 
-    CommandMeter meter =
-        new CommandMeter(
+    CommandObserver observer =
+        new CommandObserver(
             new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC()));
     state =
         new ReplicatedKeyspace(
@@ -67,14 +67,13 @@ final class Replica {
             table,
             replies,
             () -> clockMillis,
-            meter,
+            observer,
             counters,
             atLeastMillis -> timeRequests++,
             new LongReads(
                 Runnable::run,
                 Runnable::run,
                 replies,
-                meter,
                 counters,
                 () -> Long.MAX_VALUE,
                 failure -> {

@@ -1,7 +1,6 @@
 package heartwood.server.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -9,12 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.node.FakeNode;
-import heartwood.server.command.transaction.QueuedCommand;
-import heartwood.server.command.transaction.TransactionCommands;
-import heartwood.server.command.transaction.TransactionRequest;
-import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
@@ -59,13 +53,14 @@ class AuditLogTest {
   @Test
   void destructiveAndAdministrativeCommandsAreAudited() throws Exception {
     FakeNode node = new FakeNode();
-    CommandMeter meter = new CommandMeter(new SlowLog(node.config, Clock.systemUTC()));
+    CommandObserver observer = new CommandObserver(new SlowLog(node.config, Clock.systemUTC()));
     Runner runner =
         (error, name, words) ->
-            meter.ran(
+            observer.ran(
                 Objects.requireNonNull(node.table.named(name)),
                 Arguments.of(words),
                 CALLER,
+                0,
                 1000,
                 error);
 
@@ -84,45 +79,6 @@ class AuditLogTest {
                 line("REWIND k TO ~1", "PURGED"),
                 line("FLUSHALL", null),
                 line("RAFT REMOVE n2", null)));
-  }
-
-  @Test
-  void commandsInsideATransactionAreAudited() throws Exception {
-    FakeNode node = new FakeNode();
-    CommandMeter meter = new CommandMeter(new SlowLog(node.config, Clock.systemUTC()));
-    CommandSpec flush = Objects.requireNonNull(node.table.named("flushall"));
-    CommandSpec set = Objects.requireNonNull(node.table.named("set"));
-    List<QueuedCommand> queued =
-        List.of(
-            new QueuedCommand(flush, Arguments.of("FLUSHALL")),
-            new QueuedCommand(set, Arguments.of("SET", "k", "v")));
-
-    meter.ran(
-        TransactionCommands.of(node.table).run(),
-        TransactionRequest.of(List.of(), queued),
-        CALLER,
-        1000,
-        null);
-
-    assertThat(lines.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .containsExactly(line("FLUSHALL", null));
-    assertThat(meter.statistics())
-        .extracting(CommandStatistics::name, CommandStatistics::calls)
-        .containsExactlyInAnyOrder(tuple("exec", 1L), tuple("flushall", 1L), tuple("set", 1L));
-
-    meter.ran(
-        TransactionCommands.of(node.table).run(),
-        TransactionRequest.of(List.of(), queued),
-        CALLER,
-        1000,
-        null,
-        true);
-    assertThat(lines.list).as("a watched key had changed").hasSize(1);
-  }
-
-  private static String line(String command, @Nullable String error) {
-    return "audit command=\"" + command + "\" client=127.0.0.1:1234 name=\"admin\" error=" + error;
   }
 
   private interface Runner {

@@ -23,7 +23,7 @@ import heartwood.server.dispatch.PendingBytes;
 import heartwood.server.dispatch.ReplyScratch;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.ReplicatedKeyspace;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.simulation.SimCrash;
 import heartwood.simulation.SimNode;
@@ -83,7 +83,7 @@ final class KeyspaceProcess {
             TABLE,
             store,
             new SimReplies(threads.apply(), seed),
-            new CommandMeter(
+            new CommandObserver(
                 new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC())),
             NodeClock.of(node::monotonicNanos, node::clockMillis),
             new EngineThreads(

@@ -37,7 +37,7 @@ final class CallReply implements ReplySink {
   private final List<@Nullable Object> written = new ArrayList<>(1);
   private long bytes;
   private int read;
-  private boolean isError;
+  private @Nullable String error;
 
   CallReply(ScriptBudget budget, RespVersion version) {
     this.budget = budget;
@@ -46,7 +46,7 @@ final class CallReply implements ReplySink {
 
   /** Whether the reply as a whole is an error. */
   boolean isError() {
-    return isError;
+    return error != null;
   }
 
   /** Charges the reply to the script's budget and returns it. */
@@ -127,7 +127,7 @@ final class CallReply implements ReplySink {
 
   @Override
   public void error(String message) {
-    isError = written.isEmpty();
+    error = written.isEmpty() ? message : null;
     add(errorTable(message), BYTES_A_VALUE + message.length());
   }
 
@@ -259,6 +259,11 @@ final class CallReply implements ReplySink {
   // ---- Withdrawal ----
 
   @Override
+  public @Nullable String errorAt(long mark) {
+    return error; // A call has one reply.
+  }
+
+  @Override
   public long mark() {
     return written.size();
   }
@@ -272,6 +277,6 @@ final class CallReply implements ReplySink {
     if (mark < written.size()) {
       written.subList((int) mark, written.size()).clear();
     }
-    isError = false;
+    error = null;
   }
 }

@@ -244,8 +244,12 @@ final class ScriptRun {
       long rowsBefore = keyspace.budget().visitedRows(); // In a read, this includes script time.
       CommandCall.inner(spec, args, database, keyspace, reply);
       meter.steps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
+    } else if (spec != null) {
+      keyspace.calls().onCall(spec.id(), args, database);
+      callOwn(args, true, reply);
+      keyspace.calls().onReturn(reply.errorAt(0));
     } else {
-      callOwn(args, spec != null, reply);
+      callOwn(args, false, reply);
     }
     budget.afterCall();
     return reply;

@@ -69,13 +69,9 @@ public record AttributedWrites(CommandSpec adding, CommandSpec freeing) {
   }
 
   private static void visit(CommandTable table, Arguments signed, CarriedCommands.Visitor visitor) {
-    CommandSpec spec = table.requireId(Short.toUnsignedInt(signed.slice(1).getShort(AUTHOR_BYTES)));
-    Arguments arguments = argumentsOf(signed);
-    visitor.command(spec, arguments);
-    CarriedCommands queued = spec.carried();
-    if (queued != null) {
-      queued.forEach(arguments, visitor); // The commands of a transaction.
-    }
+    ByteBuffer head = signed.slice(1).position(AUTHOR_BYTES);
+    CommandSpec spec = table.requireId(Short.toUnsignedInt(head.getShort()));
+    visitor.command(spec, argumentsOf(signed), Short.toUnsignedInt(head.getShort()));
   }
 
   private static Arguments argumentsOf(Arguments signed) {

@@ -64,8 +64,8 @@ public record TransactionCommands(
       }
     }
     reply.array(request.count() - TransactionRequest.FIRST_COMMAND);
-    Arguments arguments = new Arguments();
     for (int i = TransactionRequest.FIRST_COMMAND; i < request.count(); i++) {
+      Arguments arguments = new Arguments(); // The listener for calls keeps it.
       ByteBuffer head = request.slice(i);
       int id = Short.toUnsignedInt(head.getShort());
       int database = Short.toUnsignedInt(head.getShort());
@@ -79,9 +79,10 @@ public record TransactionCommands(
       CommandTable table, Arguments request, CarriedCommands.Visitor visitor) {
     Arguments arguments = new Arguments();
     for (int i = TransactionRequest.FIRST_COMMAND; i < request.count(); i++) {
-      int id = Short.toUnsignedInt(request.slice(i).getShort());
+      ByteBuffer head = request.slice(i);
+      CommandSpec spec = table.requireId(Short.toUnsignedInt(head.getShort()));
       arguments.decode(request.array(), request.offset(i) + TransactionRequest.COMMAND_HEAD_BYTES);
-      visitor.command(table.requireId(id), arguments);
+      visitor.command(spec, arguments, Short.toUnsignedInt(head.getShort()));
     }
   }
 

@@ -1,0 +1,178 @@
+package heartwood.server.report;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.keyspace.CallListener;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the commands that run inside one command of a client, and passes all of them to the
+ * {@link CommandObserver} when that command has ended. Only then is their outcome known: a read may
+ * be cancelled and run again, and a revision may be discarded. Confined to one thread.
+ *
+ * <p>A script may call any number of commands, so a full recorder passes them on early.
+ */
+public final class CallRecorder implements CallListener {
+  private static final int MAX_HELD_BYTES = 4 << 20;
+
+  /** The approximate size of a call without its arguments. */
+  private static final int CALL_BYTES = 256;
+
+  private final CommandObserver observer;
+  private final CommandTable table;
+
+  /** Calls that are not observed yet. A script comes before its calls, and EXEC after them. */
+  private final List<Call> held = new ArrayList<>();
+
+  private long heldBytes;
+
+  /** The client of the current command; null while this node only replicates. */
+  private @Nullable Caller caller;
+
+  /** The innermost call that has not returned. */
+  private @Nullable Call running;
+
+  /** The error of the last call, unless another has begun since. */
+  private @Nullable String lastError;
+
+  private boolean isDiscarded;
+
+  private static final class Call {
+    final CommandSpec spec;
+    final Arguments args;
+    final int database;
+    final @Nullable Call parent;
+    final long beginNanos = System.nanoTime();
+    boolean hasReturned;
+    long nanos;
+    @Nullable String error;
+
+    Call(CommandSpec spec, Arguments args, int database, @Nullable Call parent) {
+      this.spec = spec;
+      this.args = args;
+      this.database = database;
+      this.parent = parent;
+    }
+  }
+
+  /** The errors that the held calls have caused. One that is passed on to a caller counts once. */
+  private final List<String> errors = new ArrayList<>();
+
+  public CallRecorder(CommandObserver observer, CommandTable table) {
+    this.observer = observer;
+    this.table = table;
+  }
+
+  /** A client's command begins. {@link #end} or {@link #cancel} must follow. */
+  public void begin(Caller client) {
+    caller = client;
+  }
+
+  /** Forgets the current command, because it will run again. */
+  public void cancel() {
+    caller = null;
+    isDiscarded = false;
+    if (running != null || heldBytes > 0 || lastError != null) {
+      held.clear();
+      errors.clear();
+      heldBytes = 0;
+      running = null;
+      lastError = null;
+    }
+  }
+
+  /**
+   * Observes the client's command, and the commands inside it. Those of a discarded revision count
+   * as failed.
+   */
+  public void end(
+      CommandSpec spec,
+      Arguments args,
+      Caller client,
+      int database,
+      long nanos,
+      @Nullable String error) {
+    boolean isAborted = isDiscarded || running != null;
+    while (running != null) {
+      onReturn(null);
+    }
+    boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
+    if (isScript) {
+      observer.observe(spec, args, client, nanos, error);
+    }
+    if (!held.isEmpty()) {
+      passOn(client, isAborted ? error : null);
+    }
+    if (!isScript && !spec.isOnlyCarrier()) {
+      observer.observe(spec, args, client, nanos, error);
+    }
+    if (error != null && !error.equals(lastError)) {
+      observer.executed().error(error);
+    }
+    cancel();
+  }
+
+  @Override
+  public void onCall(int commandId, Request request, int database) {
+    Caller client = caller;
+    if (client == null) {
+      return;
+    }
+    if (heldBytes > MAX_HELD_BYTES) {
+      passOn(client, null);
+    }
+    Call call = new Call(table.requireId(commandId), Arguments.from(request), database, running);
+    running = call;
+    lastError = null;
+    if (call.spec.has(CommandTrait.RUNS_SCRIPT)) {
+      held.add(call);
+    }
+  }
+
+  @Override
+  public void onReturn(@Nullable String error) {
+    Call call = running;
+    if (call == null) {
+      return;
+    }
+    running = call.parent;
+    call.hasReturned = true;
+    call.nanos = System.nanoTime() - call.beginNanos;
+    call.error = error == null ? null : ErrorCounts.wordOf(error);
+    if (call.error != null && !call.error.equals(lastError)) {
+      errors.add(call.error);
+    }
+    lastError = call.error;
+    heldBytes += CALL_BYTES + Arguments.encodedBytes(call.args);
+    if (!call.spec.has(CommandTrait.RUNS_SCRIPT)) {
+      held.add(call);
+    }
+  }
+
+  @Override
+  public void onDiscard() {
+    isDiscarded = caller != null;
+  }
+
+  /**
+   * @param abort the error that has undone the calls; null if they count as they are
+   */
+  private void passOn(Caller client, @Nullable String abort) {
+    for (Call call : held) {
+      if (call.hasReturned) {
+        observer.observe(
+            call.spec, call.args, client, call.nanos, abort == null ? call.error : abort);
+      }
+    }
+    held.removeIf(call -> call.hasReturned);
+    errors.forEach(observer.executed()::error);
+    errors.clear();
+    heldBytes = 0;
+  }
+}
