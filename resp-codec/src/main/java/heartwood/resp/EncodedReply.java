@@ -21,7 +21,7 @@ public final class EncodedReply {
 
   /** The message of a simple error; null for any other reply. */
   public @Nullable String error() {
-    return bytes[begin] == '-' ? line() : null;
+    return begin < end && bytes[begin] == '-' ? line() : null;
   }
 
   /** The value of an integer reply. */

@@ -42,7 +42,7 @@ final class Observability {
         new NodeCounters(
             parts,
             network,
-            core.observer.executed(),
+            core.observer,
             core.data::stateBytes,
             core.diskSpace::disk,
             core.scrub::present);

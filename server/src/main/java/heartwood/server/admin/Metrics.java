@@ -181,7 +181,7 @@ final class Metrics {
     text.counter("keyspace_misses_total", "Reads of missing keys", traffic.keyspaceMisses());
     text.counter("expired_keys_total", "Expired keys", traffic.expiredKeys());
     text.counters("errors_total", "Error replies, by their first word");
-    statistics.errors().forEach((word, count) -> text.sample(count, "error", word));
+    statistics.executedErrors().forEach((word, count) -> text.sample(count, "error", word));
     text.gauges("keys", "Keys, by database");
     statistics
         .databases()
@@ -189,7 +189,7 @@ final class Metrics {
   }
 
   private void commands(MetricsText text) {
-    List<CommandStatistics> commands = statistics.commands();
+    List<CommandStatistics> commands = statistics.executedCommands();
     text.histograms("command_duration_seconds", "Duration of commands on this node, by name");
     for (CommandStatistics command : commands) {
       long upTo = 0;

@@ -46,7 +46,7 @@ public final class BlockedRetry {
   public static void register(CommandTable table) {
     KeyspaceCommand alone =
         (args, keyspace, reply) -> new BlockedRetry(table).run(args, keyspace, reply);
-    EnumSet<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE);
+    EnumSet<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.SKIP_MONITOR);
     table.internal(ID, 2, "blocked", flags, new Write(alone));
   }
 

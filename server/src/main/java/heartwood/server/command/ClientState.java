@@ -33,6 +33,7 @@ public final class ClientState {
   private volatile boolean isAuthenticated;
   private volatile int database;
   private volatile boolean isReadonly;
+  private volatile boolean isMonitoring;
   private volatile boolean isNoEvict;
   private volatile boolean isNoTouch;
   private volatile String name = "";
@@ -154,6 +155,15 @@ public final class ClientState {
   public void transaction(int queued, int watched) {
     queuedCount = queued;
     watchedCount = watched;
+  }
+
+  /** Whether the client has sent MONITOR. */
+  public boolean isMonitoring() {
+    return isMonitoring;
+  }
+
+  public void monitoring(boolean isNow) {
+    isMonitoring = isNow;
   }
 
   public boolean isNoEvict() {

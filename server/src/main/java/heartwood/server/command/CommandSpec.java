@@ -95,6 +95,19 @@ public final class CommandSpec {
     return action instanceof Read read ? read.blocking() : null;
   }
 
+  /**
+   * Whether a request may wait for elements. Also true for a blocking command with invalid
+   * arguments.
+   */
+  public boolean mayWait(Request request) {
+    BlockingRequest.Reader reader = blocking();
+    try {
+      return reader != null && reader.read(Arguments.from(request)) != null;
+    } catch (CommandException e) {
+      return true;
+    }
+  }
+
   public boolean isRead() {
     return action instanceof Read;
   }

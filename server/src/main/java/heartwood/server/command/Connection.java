@@ -57,6 +57,11 @@ public interface Connection extends Caller {
   /** The settings that commands read and change. The same object for the connection's life. */
   ClientState state();
 
+  /** Sends the lines of MONITOR until {@link #leaveModes}. Only a socket can receive them. */
+  default void beginMonitoring() {
+    throw new CommandException("ERR MONITOR is not available on this connection");
+  }
+
   /** Ends MULTI, WATCH, subscriptions and similar modes. RESET calls it. */
   void leaveModes();
 

@@ -4,6 +4,8 @@ import heartwood.resp.Request;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandAction.OnKeyspace;
+import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.spec.CommandFlag;
@@ -121,6 +123,10 @@ public final class Admission {
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this"
           + " context";
     }
+    if (state.isMonitoring()
+        && (spec.action() instanceof OnKeyspace || spec.action() instanceof ReadPast)) {
+      return "ERR Replica can't interact with the keyspace"; // Redis takes a monitor for a replica.
+    }
     return null;
   }
 
@@ -132,6 +138,7 @@ public final class Admission {
     if (client.isForwarded()) {
       return answers.reject(client, spec, ErrorReplies.NOT_EXECUTED);
     }
+    client.transaction().spoil();
     Outcome outcome = answers.reject(client, spec, ErrorReplies.needsVersion(spec));
     if (outcome == Outcome.TAKEN && RefusedMulti.isWord(request, "multi")) {
       client.refusedMulti().begin(System.nanoTime());

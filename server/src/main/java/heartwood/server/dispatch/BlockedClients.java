@@ -108,6 +108,12 @@ final class BlockedClients extends Waiters<BlockedClient> {
     return clients.size() + readers.clients.size();
   }
 
+  /** Adds the keys that clients wait for to a set. Any thread. */
+  void addKeysTo(Set<WaitedKey> keys) {
+    List.copyOf(clients.values()).forEach(each -> keys.addAll(each.keys()));
+    List.copyOf(readers.clients.values()).forEach(each -> keys.addAll(each.keys()));
+  }
+
   /**
    * Adds a blocked client.
    *

@@ -1,16 +1,20 @@
 package heartwood.server.dispatch;
 
 import heartwood.server.dispatch.Waiter.Ending;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a client waits for, as its own node knows it. A wait for elements outlasts a change of
- * leader. Confined to the client's event loop, except for {@link #number}.
+ * leader. Confined to the client's event loop, except for its volatile fields.
  */
 final class BlockedState {
   /** The sequence number of the current wait, or 0 if there is none. */
   private volatile long number;
+
+  /** The keys of a wait that is forwarded to the leader; null for any other state. */
+  volatile @Nullable List<WaitedKey> forwardedKeys;
 
   private long lastNumber;
   private boolean isForElements;
@@ -53,6 +57,7 @@ final class BlockedState {
     isForElements = false;
     if (number != 0) { // Writing a volatile field costs more than reading it.
       number = 0;
+      forwardedKeys = null;
     }
   }
 

@@ -12,6 +12,7 @@ import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.dispatch.Waiter.Ending;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.WaitTicket;
+import heartwood.server.report.CommandObserver;
 
 /**
  * Sends blocking commands such as BLPOP to the leader, where they wait, and ends waits for CLIENT
@@ -23,6 +24,7 @@ import heartwood.server.replication.WaitTicket;
 final class BlockingPath {
   private final LoopThreads threads;
   private final Routes routes;
+  private final CommandObserver observer;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LocalReplies answers;
@@ -39,6 +41,7 @@ final class BlockingPath {
       PendingBytes backlog) {
     this.threads = threads;
     this.routes = engine.routes();
+    this.observer = engine.observer();
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
     this.answers = answers;
@@ -48,20 +51,7 @@ final class BlockingPath {
   }
 
   /**
-   * Whether a request may wait for elements. Also true for a blocking command with invalid
-   * arguments.
-   */
-  static boolean mayWait(CommandSpec spec, Request request) {
-    BlockingRequest.Reader reader = spec.blocking();
-    try {
-      return reader != null && reader.read(Arguments.from(request)) != null;
-    } catch (CommandException e) {
-      return true;
-    }
-  }
-
-  /**
-   * Dispatches a request for which {@link #mayWait} is true.
+   * Dispatches a request for which {@link CommandSpec#mayWait} is true.
    *
    * @param isLeader whether it waits on this node; if not, it is forwarded
    */
@@ -86,7 +76,10 @@ final class BlockingPath {
         .enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request), backlog);
     if (!client.isWaitingForElements()) {
       client.blocked().beginForElements(now, asked.timeoutMillis());
+      observer.blocked(spec, arguments, client, client.database());
     }
+    client.blocked().forwardedKeys =
+        isLeader ? null : WaitedKey.all(asked, arguments, client.database());
     if (isLeader) {
       CommandBatch batch = batchOf(client, spec, arguments);
       threads.raftLoop().execute(() -> routes.blocked().add(batch, asked, ticket, now));

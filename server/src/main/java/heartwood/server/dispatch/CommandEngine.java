@@ -9,6 +9,7 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.keyspace.JobLimits;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.pubsub.MessageExchange;
@@ -18,8 +19,12 @@ import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SliceQueue;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.version.VersionedStore;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandEngine {
   private static final int SWEEP_TICKS = 10;
+
+  /** The most tracked keys that one tick evicts. */
+  private static final int MAX_EVICTED_KEYS = 1000;
 
   private final NodeId self;
   private final CommandTable table;
@@ -214,6 +222,9 @@ public final class CommandEngine {
     routes.waits().check();
     routes.blocked().tick(clock.monotonicNanos());
     writes.maybePropose();
+    if (copies.isOverfull()) { // CONFIG SET has lowered the limit.
+      threads.apply().execute(() -> copies.evict(MAX_EVICTED_KEYS));
+    }
     boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.sweeper().isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {
       asksForSweep = true;
@@ -365,6 +376,23 @@ public final class CommandEngine {
   /** The number of clients that are blocked on this leader. */
   public int waitingCount() {
     return routes.waits().count() + routes.blocked().count();
+  }
+
+  /** Counts the clients that wait on this leader, and this node's own that wait on another. */
+  public Blocking blocking(ClientRegistry own) {
+    int[] count = {waitingCount()};
+    Set<WaitedKey> keys = new HashSet<>();
+    routes.blocked().addKeysTo(keys);
+    own.forEach(
+        connection -> {
+          List<WaitedKey> forwarded =
+              connection instanceof DispatchedClient client ? client.blocked().forwardedKeys : null;
+          if (forwarded != null) {
+            count[0]++;
+            keys.addAll(forwarded);
+          }
+        });
+    return new Blocking(count[0], keys.size());
   }
 
   /** How many reads after READONLY were refused because the state was too old. */

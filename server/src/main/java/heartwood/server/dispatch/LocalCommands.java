@@ -10,6 +10,7 @@ import heartwood.server.command.HeldException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.MomentFinder;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.AppliedView;
@@ -108,6 +109,8 @@ final class LocalCommands {
    */
   private static boolean mustComeAlone(DispatchedClient client, CommandSpec spec) {
     return client.lane() != Lane.NONE
-        && (spec.has(CommandFlag.PUBSUB) || client.state().subscriptions().isAny());
+        && (spec.has(CommandFlag.PUBSUB)
+            || spec.has(CommandTrait.STARTS_PUSHES)
+            || client.state().subscriptions().isAny());
   }
 }

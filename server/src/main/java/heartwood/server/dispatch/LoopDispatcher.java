@@ -24,6 +24,8 @@ import heartwood.server.command.WaitCommand;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.report.CommandObserver;
+import java.util.List;
 
 /**
  * Decides which way each command of an event loop's clients goes. Confined to the loop.
@@ -44,6 +46,7 @@ public final class LoopDispatcher {
 
   private final LoopThreads threads;
   private final CommandTable table;
+  private final CommandObserver observer;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final Routes routes;
@@ -73,6 +76,7 @@ public final class LoopDispatcher {
       PendingBytes backlog) {
     this.threads = threads;
     this.table = engine.table();
+    this.observer = engine.observer();
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
     this.routes = engine.routes();
@@ -81,7 +85,7 @@ public final class LoopDispatcher {
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, routes.applied(), leaderWait);
     slots = new SlotRules(engine.settings().allowsCrossSlot());
-    answers = new LocalReplies(scratch, accumulator, backlog, engine.observer());
+    answers = new LocalReplies(scratch, accumulator, backlog, observer);
     past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding, backlog);
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
@@ -111,6 +115,11 @@ public final class LoopDispatcher {
     }
     client.onCommandEnded();
     return Outcome.TAKEN;
+  }
+
+  /** Any thread. */
+  public CommandObserver observer() {
+    return observer;
   }
 
   /** The memory that every member can afford for one command. Any thread. */
@@ -169,7 +178,7 @@ public final class LoopDispatcher {
     if (client.isForwarded()) {
       return reject(client, spec, ErrorReplies.NOT_EXECUTED);
     }
-    boolean isWaiting = BlockingPath.mayWait(spec, request);
+    boolean isWaiting = spec.mayWait(request);
     boolean mayBeStale = !client.isAsking() && !client.transaction().hasWatched() && !isWaiting;
     if (client.isReadOnly() && spec.isRead() && mayBeStale) {
       return stale(client, spec, request);
@@ -202,6 +211,7 @@ public final class LoopDispatcher {
     }
     if (spec.action() instanceof AwaitNodes) {
       client.blocked().begin();
+      client.blocked().forwardedKeys = List.of();
     }
     if (tracking.mustSign(client, spec)) {
       forwarding.forward(client, tracking.carrierOf(spec), tracking.sign(client, spec, request));
@@ -216,7 +226,7 @@ public final class LoopDispatcher {
     CommandAction action = spec.action();
     if (action instanceof Write) {
       return write(client, spec, request);
-    } else if (action instanceof Read && BlockingPath.mayWait(spec, request)) {
+    } else if (action instanceof Read && spec.mayWait(request)) {
       return blocking.take(client, spec, request, true);
     } else if (action instanceof Read || action instanceof AskNodes) {
       return read(client, spec, request);
@@ -240,7 +250,7 @@ public final class LoopDispatcher {
     if (refusal != null) {
       return reject(client, spec, refusal);
     }
-    if (BlockingPath.mayWait(spec, request)) {
+    if (spec.mayWait(request)) {
       return blocking.take(client, spec, request, true);
     }
     if (sliced.takes(spec)) {

@@ -4,7 +4,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.replication.CommandBatch;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ abstract class Waiter {
   private final long untilNanos;
   private final Arguments args;
   private final int database;
-  private final List<WaitedKey> keys = new ArrayList<>();
+  private final List<WaitedKey> keys;
 
   /** How the wait must end if the pending check, read or retry finds nothing. */
   @Nullable Ending ending;
@@ -36,9 +35,7 @@ abstract class Waiter {
     this.untilNanos = untilNanos;
     this.args = batch.arguments(0);
     this.database = batch.database(0);
-    for (int i = 0; i < asked.keyCount(); i++) {
-      keys.add(new WaitedKey(database, args.slice(asked.firstKey() + i)));
-    }
+    this.keys = WaitedKey.all(asked, args, database);
   }
 
   /** A batch with only the client's command. */

@@ -51,6 +51,7 @@ public final class Keyspace {
   private final CommandRandom random = new CommandRandom();
   private final KeyspaceEvents events = new KeyspaceEvents(this);
   private final KeyspaceChanges changes = new KeyspaceChanges();
+  final ScriptCount scripts = new ScriptCount();
 
   /** Null until an initialized store is loaded. */
   private @Nullable KeyspaceState state;
@@ -91,6 +92,7 @@ public final class Keyspace {
   /** Loads the present of a store, together with its {@link #past}. */
   public boolean load(Store store) {
     boolean isInitialized = load(store.read());
+    scripts.load(store.read());
     past = store.past();
     rules = store::rules;
     return isInitialized;
@@ -215,6 +217,7 @@ public final class Keyspace {
     writes = null;
     events.keep();
     changes.keep();
+    scripts.keep();
   }
 
   /** Undoes all writes since {@link #begin}, in the store and in memory. */
@@ -224,6 +227,7 @@ public final class Keyspace {
     writer.discard();
     events.discard();
     changes.discard();
+    scripts.discard();
     calls.onDiscard();
     state().discard();
     reads = null;

@@ -69,11 +69,17 @@ public final class ScriptBodies {
     return row.get(row.position() + 1) == LOADED;
   }
 
+  /** The number of scripts. Only the keyspace that applies the log counts them. */
+  public long count() {
+    return keyspace.scripts.get();
+  }
+
   /** Keeps a script until {@link #clear}. */
   public void load(byte[] sha1, byte[] text) {
     ByteBuffer stored = row(sha1);
     if (stored == null || !isLoaded(stored)) {
       put(sha1, LOADED, text);
+      keyspace.scripts.add(stored == null ? 1 : 0);
     }
   }
 
@@ -94,12 +100,14 @@ public final class ScriptBodies {
     KeyLayout.putInt(following, 0, (place + 1) % MAX_PASSING);
     keyspace.writer().putRow(nextKey, following);
     put(sha1, PASSING, text);
+    keyspace.scripts.add(1);
   }
 
   private void removePassing(byte[] sha1) {
     ByteBuffer stored = row(sha1);
     if (stored != null && !isLoaded(stored)) {
       keyspace.writer().deleteRow(KeyLayout.scriptKey(sha1));
+      keyspace.scripts.add(-1);
     }
   }
 
@@ -122,5 +130,6 @@ public final class ScriptBodies {
       }
     }
     keys.forEach(keyspace.writer()::deleteRow);
+    keyspace.scripts.add(-count());
   }
 }

@@ -1,13 +1,18 @@
 package heartwood.server.net;
 
+import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction.AskNodes;
+import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.WaitTicket;
+import heartwood.server.report.CommandObserver;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
@@ -28,6 +33,7 @@ final class ForwardedCommand {
   /** The command in the format of a log entry, kept so that it can be sent again. */
   private byte[] bytes;
 
+  private final long beginNanos = System.nanoTime();
   final boolean isSilent;
   State state = State.UNSENT;
 
@@ -75,6 +81,16 @@ final class ForwardedCommand {
   /** If the command must be sent again, it is sent in this form. */
   void resolve(byte[] resolved) {
     bytes = resolved;
+  }
+
+  /** Reports the command to this node's observer. The time that it was blocked does not count. */
+  void onReply(NettyClient client, EncodedReply reply) {
+    Arguments args = new Arguments();
+    args.decode(bytes, EntryFormat.COMMAND_HEADER_BYTES);
+    boolean hasWaited = client.isWaitingForElements() || spec.action() instanceof AwaitNodes;
+    long nanos = hasWaited ? 0 : System.nanoTime() - beginNanos;
+    CommandObserver observer = client.context().dispatcher().observer();
+    observer.forwarded(spec, args, client, EntryFormat.database(bytes, 0), nanos, reply);
   }
 
   int frameBytes() {

@@ -1,15 +1,13 @@
 package heartwood.server.net;
 
 import heartwood.raft.message.MalformedException;
-import heartwood.resp.ProtocolException;
-import heartwood.resp.netty.ReplyDecoder;
+import heartwood.resp.EncodedReplies;
+import heartwood.resp.EncodedReply;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.net.ForwardedCommand.State;
 import heartwood.server.net.peer.PeerLink;
 import heartwood.server.replication.WaitOutcomes.Outcome;
 import heartwood.server.replication.WaitTicket;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -191,29 +189,32 @@ final class ForwardingClient {
       return;
     }
     if (!endsWith(replies, NOT_EXECUTED) && silentCount == 0) {
+      int start = 0;
       for (int i = 0; i < count; i++) {
-        takeSent();
+        int end = i == count - 1 ? replies.length : endOf(replies, start);
+        takeSent().onReply(client, new EncodedReply(replies, start, end));
+        start = end;
       }
       client.deliverArrived(replies, 0, replies.length, count);
       return;
     }
-    ByteBuf rest = Unpooled.wrappedBuffer(replies);
-    ReplyDecoder decoder = new ReplyDecoder();
+    int start = 0;
     for (int i = 0; i < count; i++) {
-      int start = rest.readerIndex();
-      requireReply(decoder, rest);
-      onReply(Arrays.copyOfRange(replies, start, rest.readerIndex()));
+      int end = endOf(replies, start);
+      onReply(Arrays.copyOfRange(replies, start, end));
+      start = end;
     }
     maybeGiveBack();
   }
 
-  private static void requireReply(ReplyDecoder decoder, ByteBuf rest) {
+  private static int endOf(byte[] replies, int start) {
     try {
-      if (decoder.decode(rest) != null) {
-        return;
+      int end = EncodedReplies.endOf(replies, start);
+      if (end > start && end <= replies.length) {
+        return end;
       }
-    } catch (ProtocolException e) {
-      throw new MalformedException("forwarded reply: " + e.getMessage());
+    } catch (IndexOutOfBoundsException e) {
+      // Handled below.
     }
     throw new MalformedException("forwarded reply is incomplete");
   }
@@ -251,6 +252,7 @@ final class ForwardingClient {
   }
 
   private void answer(ForwardedCommand command, byte[] reply) {
+    command.onReply(client, new EncodedReply(reply, 0, reply.length));
     client.deliverArrived(reply, 0, command.isSilent ? 0 : reply.length, 1);
   }
 

@@ -48,6 +48,11 @@ final class PushQueue {
     return true;
   }
 
+  /** Whether half of the queue is in use. The other half is kept from the lines of MONITOR. */
+  boolean isHalfFull() {
+    return bytes.get() > MAX_BYTES / 2;
+  }
+
   private void wake() {
     if (isWoken.compareAndSet(false, true)) {
       context.loop().execute(this::send);

@@ -14,6 +14,7 @@ import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.HeldInvalidations;
 import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.server.report.Monitors.Monitor;
 import heartwood.server.tracking.Invalidation;
 import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.FileFault;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * A client that is connected to this node. Confined to its event loop, except for the methods of
  * {@link Connection} that any thread may call.
  */
-final class SocketClient extends NettyClient implements Connection {
+final class SocketClient extends NettyClient implements Connection, Monitor {
   private static final Logger logger = LoggerFactory.getLogger(SocketClient.class);
 
   /**
@@ -139,6 +140,32 @@ final class SocketClient extends NettyClient implements Connection {
       ReplyBuffer scratch = context.pushScratch();
       push.accept(scratch.begin(this));
       write(scratch.bytes(), 0, scratch.length());
+    }
+  }
+
+  @Override
+  public void show(String line, long maxUnreadBytes) {
+    if (context.pushes().isHalfFull()) {
+      dropMonitor();
+    } else {
+      push(line.length(), () -> sendLine(line, maxUnreadBytes));
+    }
+  }
+
+  private void sendLine(String line, long maxUnreadBytes) {
+    if (replyBytes() > maxUnreadBytes) {
+      dropMonitor();
+    } else if (state.isMonitoring()) {
+      sendPush(sink -> sink.simpleString(line));
+    }
+  }
+
+  /** Any thread. */
+  private void dropMonitor() {
+    if (context.dispatcher().observer().monitors().remove(this)) {
+      statistics.onOutputLimit();
+      logger.warn("monitor disconnected, it reads too slowly client={}", address);
+      channel.close();
     }
   }
 
@@ -304,7 +331,7 @@ final class SocketClient extends NettyClient implements Connection {
 
   /**
    * Disconnects the client if it is idle or reads too slowly. A client that waits for a reply is
-   * not idle until it has it, and a subscriber never is.
+   * not idle until it has it, and a subscriber or monitor never is.
    *
    * @param idleMillis how long it may be idle; 0: no limit
    */
@@ -323,6 +350,7 @@ final class SocketClient extends NettyClient implements Connection {
     }
     if (idleMillis > 0
         && !state.subscriptions().isAny()
+        && !state.isMonitoring()
         && nowMillis - Math.max(lastRequestMillis, lastOwedMillis) > idleMillis) {
       cut("it was idle");
     }
@@ -470,7 +498,15 @@ final class SocketClient extends NettyClient implements Connection {
   }
 
   @Override
+  public void beginMonitoring() {
+    state.monitoring(true);
+    context.dispatcher().observer().monitors().add(this);
+  }
+
+  @Override
   public void leaveModes() {
+    state.monitoring(false);
+    context.dispatcher().observer().monitors().remove(this);
     hub.leave(state.subscriptions());
     copies.stop(state.tracking());
   }

@@ -203,7 +203,7 @@ final class BatchReads {
     long begin = System.nanoTime();
     long toldFromMillis = toldFromMillis(late.isStale());
     boolean isOfNow;
-    replies.calls().begin(batch.client(operation));
+    replies.calls().begin(batch.spec(operation), batch.client(operation));
     try {
       isOfNow = read(batch, operation, toldFromMillis, reply.sink());
     } catch (LongReadException e) {

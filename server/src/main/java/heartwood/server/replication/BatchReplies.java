@@ -36,7 +36,7 @@ final class BatchReplies {
 
   /** Begins a reply; {@link #end} or {@link #cancel} ends it. */
   ReplySink begin(CommandBatch batch, int operation) {
-    calls.begin(batch.client(operation));
+    calls.begin(batch.spec(operation), batch.client(operation));
     return replies.begin(batch.client(operation), batch.version(operation));
   }
 

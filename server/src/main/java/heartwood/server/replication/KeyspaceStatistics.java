@@ -2,6 +2,7 @@ package heartwood.server.replication;
 
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceSizes;
+import heartwood.server.keyspace.ScriptBodies;
 import heartwood.server.keyspace.TtlSampler;
 import heartwood.storage.Past;
 import heartwood.storage.version.VersionedStore;
@@ -17,6 +18,7 @@ public final class KeyspaceStatistics {
   private final TtlSampler ttlSampler = new TtlSampler();
   private volatile List<KeyspaceSizes> sizes = List.of();
   private volatile Map<Integer, Long> averageTtls = Map.of();
+  private volatile long scriptCount;
   private volatile HorizonPoint horizon = HorizonPoint.BEGINNING;
 
   KeyspaceStatistics(CurrentState state, LongSupplier clockMillis) {
@@ -39,7 +41,13 @@ public final class KeyspaceStatistics {
     return horizon;
   }
 
+  /** The number of scripts after the last entry. */
+  public long scriptCount() {
+    return scriptCount;
+  }
+
   void countKeys() {
+    scriptCount = new ScriptBodies(state.keyspace()).count();
     sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
   }
 

@@ -95,7 +95,7 @@ final class LongRead {
       long begin = System.nanoTime();
       Arguments arguments = batch.arguments(operation);
       int database = batch.database(operation);
-      calls.begin(client());
+      calls.begin(batch.spec(operation), client());
       Keyspace read = read(arguments, database, isFull);
       counters.onRead(read.foundCount(), read.missedCount());
       long nanos = System.nanoTime() - begin;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs commands with effects on all users: on the history (PURGE, REWIND, settings, pins), on whole
  * databases, and on the members of the cluster. Each command is one line in the log of the node
- * that ran it. Stateless.
+ * that ran it, and one in the log of a follower that forwarded it. Stateless.
  */
 public final class AuditLog {
   private static final Logger logger = LoggerFactory.getLogger("heartwood.audit");
@@ -22,8 +22,7 @@ public final class AuditLog {
   private AuditLog() {}
 
   /**
-   * @param error the first word of the error reply; null if there is none, or if it is not known
-   *     yet
+   * @param error the first word of the error reply; null if there is none
    */
   static void ran(CommandSpec command, Arguments args, Caller caller, @Nullable String error) {
     if (!command.isAudited() || !logger.isInfoEnabled()) {

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.CallListener;
+import heartwood.server.report.CommandObserver.Origin;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class CallRecorder implements CallListener {
   /** The error of the last call, unless another has begun since. */
   private @Nullable String lastError;
 
+  private boolean isInScript;
   private boolean isDiscarded;
 
   private static final class Call {
@@ -70,7 +72,8 @@ public final class CallRecorder implements CallListener {
   }
 
   /** A client's command begins. {@link #end} or {@link #cancel} must follow. */
-  public void begin(Caller client) {
+  public void begin(CommandSpec spec, Caller client) {
+    isInScript = spec.has(CommandTrait.RUNS_SCRIPT);
     caller = client;
   }
 
@@ -104,13 +107,13 @@ public final class CallRecorder implements CallListener {
     }
     boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
     if (isScript) {
-      observer.observe(spec, args, client, nanos, error);
+      observer.observe(spec, args, client, database, nanos, error, Origin.CLIENT);
     }
     if (!held.isEmpty()) {
       passOn(client, isAborted ? error : null);
     }
     if (!isScript && !spec.isOnlyCarrier()) {
-      observer.observe(spec, args, client, nanos, error);
+      observer.observe(spec, args, client, database, nanos, error, Origin.CLIENT);
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);
@@ -167,12 +170,24 @@ public final class CallRecorder implements CallListener {
     for (Call call : held) {
       if (call.hasReturned) {
         observer.observe(
-            call.spec, call.args, client, call.nanos, abort == null ? call.error : abort);
+            call.spec,
+            call.args,
+            client,
+            call.database,
+            call.nanos,
+            abort == null ? call.error : abort,
+            originOf(call));
       }
     }
     held.removeIf(call -> call.hasReturned);
     errors.forEach(observer.executed()::error);
     errors.clear();
     heldBytes = 0;
+  }
+
+  private Origin originOf(Call call) {
+    boolean isOfScript =
+        call.parent == null ? isInScript : call.parent.spec.has(CommandTrait.RUNS_SCRIPT);
+    return isOfScript ? Origin.SCRIPT : Origin.TRANSACTION;
   }
 }

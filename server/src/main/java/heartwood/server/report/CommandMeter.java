@@ -3,11 +3,10 @@ package heartwood.server.report;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -44,6 +43,16 @@ public final class CommandMeter {
 
     Meter(String name) {
       this.name = name;
+    }
+
+    void add(Meter other) {
+      calls.add(other.calls.sum());
+      nanos.add(other.nanos.sum());
+      rejected.add(other.rejected.sum());
+      failed.add(other.failed.sum());
+      for (int i = 0; i < BUCKETS; i++) {
+        buckets.addAndGet(i, other.buckets.get(i));
+      }
     }
   }
 
@@ -85,20 +94,29 @@ public final class CommandMeter {
   }
 
   public List<CommandStatistics> statistics() {
-    List<CommandStatistics> all = new ArrayList<>();
-    for (Meter meter : new LinkedHashSet<>(Arrays.asList(meters))) {
-      if (meter != null && meter.calls.sum() + meter.rejected.sum() > 0) {
-        all.add(statistics(meter));
-      }
+    return statisticsOf(List.of(this));
+  }
+
+  /** The sums of several meters, by the name of the command. */
+  static List<CommandStatistics> statisticsOf(List<CommandMeter> parts) {
+    Map<String, Meter> sums = new TreeMap<>();
+    for (CommandMeter part : parts) {
+      Arrays.stream(part.meters)
+          .filter(Objects::nonNull)
+          .distinct()
+          .forEach(meter -> sums.computeIfAbsent(meter.name, Meter::new).add(meter));
     }
-    return all;
+    return sums.values().stream()
+        .filter(meter -> meter.calls.sum() + meter.rejected.sum() > 0)
+        .map(CommandMeter::statistics)
+        .toList();
   }
 
   public Map<String, Long> errors() {
     return errors.byWord();
   }
 
-  public void reset() {
+  void reset() {
     Arrays.fill(meters, null);
     byName.clear();
     errors.reset();

@@ -1,24 +1,50 @@
 package heartwood.server.report;
 
+import heartwood.resp.EncodedReply;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
+import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.report.NodeStatistics.CommandStatistics;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place that sees every command of a node, and feeds the statistics, the slow log and the
- * audit log. Thread-safe. A command takes some tens of nanoseconds, and allocates nothing.
+ * The one place that sees every command of a node, and feeds the statistics, the slow log, the
+ * audit log and MONITOR. Thread-safe. A command takes some tens of nanoseconds, and allocates
+ * nothing.
  *
  * <p>A node observes the commands that it runs for a client, including those inside scripts and
- * transactions (see {@link CallRecorder}). It does not observe entries that it only replicates.
- * Every command is observed once, when it has ended.
+ * transactions (see {@link CallRecorder}). A follower also observes the commands that it forwards.
+ * It does not observe entries that it only replicates. Every command is observed once, when it has
+ * ended.
  */
 public final class CommandObserver {
+  /** Where a command came from. */
+  enum Origin {
+    CLIENT,
+    TRANSACTION,
+    SCRIPT,
+    /** The follower's view of a client's command. */
+    FORWARDED,
+    FORWARDED_TRANSACTION;
+
+    boolean isForwarded() {
+      return this == FORWARDED || this == FORWARDED_TRANSACTION;
+    }
+  }
+
   private final CommandMeter executed = new CommandMeter();
+  private final CommandMeter forwarded = new CommandMeter();
   private final SlowLog slowLog;
+  private final Monitors monitors;
 
   public CommandObserver(SlowLog slowLog) {
     this.slowLog = slowLog;
+    this.monitors = new Monitors(slowLog.clock());
   }
 
   /**
@@ -33,18 +59,81 @@ public final class CommandObserver {
       int database,
       long nanos,
       @Nullable String error) {
-    observe(spec, args, caller, nanos, error);
+    observe(spec, args, caller, database, nanos, error, Origin.CLIENT);
     if (error != null) {
       executed.error(error);
     }
   }
 
-  /** Like {@link #ran}, but does not count the error reply. */
+  /** A blocking command begins. MONITOR shows it now, because it may never end. */
+  public void blocked(CommandSpec spec, Arguments args, Caller caller, int database) {
+    if (monitors.isAny()) {
+      monitors.show(spec, args, database, caller.address());
+    }
+  }
+
+  /**
+   * The leader has answered a command that this node forwarded. The reply tells which commands of a
+   * transaction ran or failed. Only the leader observes the commands inside a script.
+   *
+   * @param nanos the time since this node took the command
+   */
+  public void forwarded(
+      CommandSpec spec,
+      Arguments args,
+      Caller caller,
+      int database,
+      long nanos,
+      EncodedReply reply) {
+    CarriedCommands carried = spec.carried();
+    if (carried != null && spec.isOnlyCarrier()) {
+      carried.forEach(args, (inner, its, db) -> forwarded(inner, its, caller, db, nanos, reply));
+      return;
+    }
+    if (carried != null && reply.isArray()) {
+      Iterator<EncodedReply> replies = reply.elements().iterator();
+      carried.forEach(
+          args,
+          (inner, its, db) ->
+              observe(
+                  inner,
+                  its,
+                  caller,
+                  db,
+                  0,
+                  countError(replies.next()),
+                  Origin.FORWARDED_TRANSACTION));
+    }
+    observe(spec, args, caller, database, nanos, countError(reply), Origin.FORWARDED);
+  }
+
+  private @Nullable String countError(EncodedReply ofLeader) {
+    String message = ofLeader.error();
+    String word = message == null ? null : ErrorCounts.wordOf(message);
+    if (word != null) {
+      forwarded.error(word);
+    }
+    return word;
+  }
+
+  /** Every command that has ended passes here. The caller counts its error reply. */
   void observe(
-      CommandSpec spec, Arguments args, Caller caller, long nanos, @Nullable String error) {
-    executed.count(spec, nanos, error != null);
+      CommandSpec spec,
+      Arguments args,
+      Caller caller,
+      int database,
+      long nanos,
+      @Nullable String error,
+      Origin origin) {
+    (origin.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
     slowLog.ran(spec, args, caller, nanos);
     AuditLog.ran(spec, args, caller, error);
+    if (monitors.isAny()) {
+      boolean isTopLevel = origin == Origin.CLIENT || origin == Origin.FORWARDED;
+      if (!isTopLevel || !spec.mayWait(args)) { // Otherwise blocked() has shown it.
+        monitors.show(spec, args, database, origin == Origin.SCRIPT ? "lua" : caller.address());
+      }
+    }
   }
 
   /**
@@ -59,7 +148,28 @@ public final class CommandObserver {
     }
   }
 
-  /** The statistics of the commands that this node has run or refused. */
+  public Monitors monitors() {
+    return monitors;
+  }
+
+  /** The statistics of all observed commands, for INFO. */
+  public List<CommandStatistics> statistics() {
+    return CommandMeter.statisticsOf(List.of(executed, forwarded));
+  }
+
+  /** The counts of all observed errors, for INFO. */
+  public Map<String, Long> errors() {
+    Map<String, Long> all = new TreeMap<>(executed.errors());
+    forwarded.errors().forEach((word, count) -> all.merge(word, count, Long::sum));
+    return all;
+  }
+
+  public void reset() {
+    executed.reset();
+    forwarded.reset();
+  }
+
+  /** Only the commands that this node has run or refused, so that sums over nodes are right. */
   public CommandMeter executed() {
     return executed;
   }

@@ -35,6 +35,17 @@ public interface NodeStatistics {
   /** The number of error replies, by the first word of the error. */
   Map<String, Long> errors();
 
+  /** Like {@link #commands}, without those that this node has forwarded. */
+  List<CommandStatistics> executedCommands();
+
+  /** Like {@link #errors}, without the errors that the leader has sent. */
+  Map<String, Long> executedErrors();
+
+  Blocking blocking();
+
+  /** How many scripts the cluster knows. */
+  long cachedScripts();
+
   Listeners listeners();
 
   /** Sets the counters of traffic, commands and errors to zero, for CONFIG RESETSTAT. */
@@ -215,4 +226,7 @@ public interface NodeStatistics {
       long failedCalls,
       double[] percentileMicros,
       Map<Long, Long> callsUpToMicros) {}
+
+  /** The blocked clients, including forwarded ones, and the distinct keys that they wait for. */
+  record Blocking(int clients, int keys) {}
 }

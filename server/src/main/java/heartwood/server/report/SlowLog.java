@@ -51,6 +51,10 @@ public final class SlowLog {
     maxEntries = config.get(Directives.SLOWLOG_MAX_LEN);
   }
 
+  Clock clock() {
+    return clock;
+  }
+
   /** Stores a command if it took at least {@code slowlog-log-slower-than}. */
   public void ran(CommandSpec command, Arguments args, Caller caller, long nanos) {
     if (nanos < thresholdNanos || command.has(CommandFlag.SKIP_SLOWLOG)) {

@@ -8,7 +8,7 @@ import heartwood.server.net.TrafficCounters;
 import heartwood.server.replication.HorizonPoint;
 import heartwood.server.replication.LongReads;
 import heartwood.server.replication.ReplicatedKeyspace;
-import heartwood.server.report.CommandMeter;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.version.VersionedStore;
@@ -39,7 +39,7 @@ public final class NodeCounters implements NodeStatistics {
   private final RaftNode node;
   private final NodeNetwork network;
   private final TrafficCounters traffic;
-  private final CommandMeter commands;
+  private final CommandObserver commands;
   private final KeyspaceCounters keyspace;
   private final LongSupplier stateBytes;
   private final Supplier<Disk> disk;
@@ -58,7 +58,7 @@ public final class NodeCounters implements NodeStatistics {
   public NodeCounters(
       NodeParts parts,
       NodeNetwork network,
-      CommandMeter commands,
+      CommandObserver commands,
       LongSupplier stateBytes,
       Supplier<Disk> disk,
       Supplier<Scrub> scrub) {
@@ -243,6 +243,26 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public Map<String, Long> errors() {
     return commands.errors();
+  }
+
+  @Override
+  public List<CommandStatistics> executedCommands() {
+    return commands.executed().statistics();
+  }
+
+  @Override
+  public Map<String, Long> executedErrors() {
+    return commands.executed().errors();
+  }
+
+  @Override
+  public Blocking blocking() {
+    return engine.blocking(network.clients());
+  }
+
+  @Override
+  public long cachedScripts() {
+    return state.statistics().scriptCount();
   }
 
   @Override

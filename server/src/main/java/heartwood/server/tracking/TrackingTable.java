@@ -149,7 +149,12 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
    */
   public void remember(Tracking client, byte[] key, boolean isElsewhere) {
     add(client, ByteBuffer.wrap(key), isElsewhere ? System.nanoTime() + MAX_LAG_NANOS : 0);
-    for (int i = 0; i < MAX_FORGOTTEN && isOverfull(); i++) {
+    evict(MAX_FORGOTTEN);
+  }
+
+  /** Evicts up to this many keys while the table is over its limit, and notifies their readers. */
+  public void evict(int maxCount) {
+    for (int i = 0; i < maxCount && isOverfull(); i++) {
       ByteBuffer forgotten = nextKey();
       if (forgotten != null) {
         tellReaders(forgotten, KeyspaceChanges.NO_AUTHOR, true);
@@ -187,7 +192,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     return more;
   }
 
-  private boolean isOverfull() {
+  public boolean isOverfull() {
     long most = maxKeys.getAsLong();
     return (most > 0 && readers.mappingCount() > most)
         || keyBytes.get() + READER_BYTES * readerCount.get() > MAX_BYTES;

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import heartwood.resp.RespVersion;
+import heartwood.server.tracking.TrackingOptions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +28,7 @@ class ObservedCommandsTest {
   void listen() {
     audited.start();
     auditLog.setLevel(Level.INFO);
+    auditLog.setAdditive(false);
     auditLog.addAppender(audited);
   }
 
@@ -35,13 +36,16 @@ class ObservedCommandsTest {
   void stopListening() {
     auditLog.detachAppender(audited);
     auditLog.setLevel(null);
+    auditLog.setAdditive(true);
   }
 
   @Test
   void commandInsideAScriptIsAudited() {
     send("CLIENT SETNAME me", "EVAL return(redis.call('FLUSHDB')) 0");
 
-    assertThat(auditLines()).containsExactly("FLUSHDB from " + client.address() + " me");
+    assertThat(auditLines())
+        .containsExactly(
+            "audit command=\"FLUSHDB\" client=" + client.address() + " name=\"me\" error=null");
   }
 
   @Test
@@ -75,7 +79,7 @@ class ObservedCommandsTest {
             "flushall 1",
             "exec 1");
     assertThat(errors()).containsOnly(entry("ERR", 1L));
-    assertThat(auditLines()).singleElement().asString().startsWith("FLUSHALL from");
+    assertThat(auditLines()).singleElement().asString().contains("FLUSHALL");
   }
 
   @Test
@@ -95,12 +99,11 @@ class ObservedCommandsTest {
 
   @Test
   void writesOfANoloopClientAreCountedOnce() {
-    client.state().version(RespVersion.RESP3);
-    send("CLIENT TRACKING ON NOLOOP", "SET k v", "INCR k", "MULTI", "DEL k", "EXEC");
+    TrackingOptions noLoop = new TrackingOptions(TrackingOptions.Mode.READ, true, 0, List.of());
+    rig.engine.copies().start(client.state().tracking(), noLoop);
+    send("SET k v", "INCR k", "MULTI", "DEL k", "EXEC");
 
-    assertThat(counts())
-        .containsOnly(
-            "client|tracking 1", "set 1", "incr 1 failed 1", "multi 1", "del 1", "exec 1");
+    assertThat(counts()).containsOnly("set 1", "incr 1 failed 1", "multi 1", "del 1", "exec 1");
     assertThat(errors()).containsOnly(entry("ERR", 1L));
   }
 
@@ -125,7 +128,7 @@ class ObservedCommandsTest {
 
     assertThat(counts()).containsOnly("eval 1 failed 1", "flushdb 1 failed 1");
     assertThat(errors().values()).containsExactly(1L);
-    assertThat(auditLines()).singleElement().asString().matches("FLUSHDB from .*: [A-Z]+");
+    assertThat(auditLines()).singleElement().asString().matches(".*FLUSHDB.* error=[A-Z]+");
   }
 
   @Test
@@ -157,9 +160,10 @@ class ObservedCommandsTest {
     rig.isPeerUp = false;
     send("FLUSHALL");
 
+    rig.follow();
     rig.giveUpOnOpenProposals();
 
-    assertThat(auditLines()).singleElement().asString().endsWith(": UNCERTAIN");
+    assertThat(auditLines()).singleElement().asString().endsWith("error=UNCERTAIN");
     assertThat(errors()).containsOnly(entry("UNCERTAIN", 1L));
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.ScriptBodies;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -98,5 +99,27 @@ class ScriptsTest {
 
     assertThat(ask("HISTORY a")).contains(" set ");
     assertThat(ask("HISTORY b")).contains(" incr ");
+  }
+
+  @Test
+  void cachedScriptsAreCountedOnceAndNotWhenDiscarded() {
+    ask("EVAL return(1) 0");
+    ask("SCRIPT LOAD return(1)");
+    ask("SCRIPT LOAD return(2)");
+    assertThat(ask("EVAL string.rep('x',2^30) 0")).startsWith("-");
+    assertThat(rig.state.statistics().scriptCount()).isEqualTo(2);
+
+    for (int i = 0; i <= ScriptBodies.MAX_PASSING; i++) {
+      client.send("EVAL return(-" + i + ") 0");
+    }
+    rig.settle();
+    client.heard.clear();
+    assertThat(rig.state.statistics().scriptCount()).isEqualTo(2 + ScriptBodies.MAX_PASSING);
+
+    rig.state.load(rig.state.store());
+    assertThat(rig.state.statistics().scriptCount()).isEqualTo(2 + ScriptBodies.MAX_PASSING);
+
+    ask("SCRIPT FLUSH");
+    assertThat(rig.state.statistics().scriptCount()).isZero();
   }
 }

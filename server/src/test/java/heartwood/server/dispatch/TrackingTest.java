@@ -125,6 +125,19 @@ class TrackingTest {
   }
 
   @Test
+  void loweringTheLimitEvictsKeysWithoutAnotherRead() {
+    ScriptedClient client = tracking(Mode.READ, false);
+    client.send("GET a", "GET b", "GET c");
+    rig.settle();
+
+    rig.maxTrackedKeys = 1;
+    rig.tick();
+
+    assertThat(rig.engine.copies().keyCount()).isEqualTo(1);
+    assertThat(client.heard).filteredOn(line -> line.startsWith("! ")).hasSize(2);
+  }
+
+  @Test
   void losingTheLeaderInvalidatesAllKeys() {
     ScriptedClient client = tracking(Mode.READ, false);
     client.send("GET k");

@@ -227,4 +227,21 @@ class TransactionTest {
     assertThat(client.heard.get(2)).startsWith("-EXECABORT");
     assertThat(client.heard.get(3)).isEqualTo("$-1");
   }
+
+  @Test
+  void commandOfALaterClusterVersionAbortsItsTransaction() {
+    DispatchRig older = new DispatchRig().lead();
+    older.engine.onGossip(DispatchRig.PEER, older.clockMillis, 1, older.budgetBytes);
+    older.engine.onGossip(DispatchRig.RIVAL, older.clockMillis, 1, older.budgetBytes);
+    older.tick();
+
+    ScriptedClient sender = older.client().send("MULTI", "SET k v", "BLPOP q 0", "EXEC");
+    older.settle();
+
+    assertThat(sender.heard)
+        .startsWith("+OK", "+QUEUED")
+        .last()
+        .asString()
+        .startsWith("-EXECABORT");
+  }
 }

@@ -81,6 +81,10 @@ class AuditLogTest {
                 line("RAFT REMOVE n2", null)));
   }
 
+  private static String line(String command, @Nullable String error) {
+    return "audit command=\"" + command + "\" client=127.0.0.1:1234 name=\"admin\" error=" + error;
+  }
+
   private interface Runner {
     void ran(@Nullable String error, String name, String... words);
   }

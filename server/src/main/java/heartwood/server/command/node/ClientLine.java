@@ -65,6 +65,7 @@ final class ClientLine {
   private static String flags(Connection client) {
     ClientState state = client.state();
     StringBuilder flags = new StringBuilder();
+    flags.append(state.isMonitoring() ? "O" : "");
     if (client.clientClass() != ClientClass.NORMAL) {
       flags.append(ClientFilter.flagOf(client.clientClass()));
     }

@@ -4,6 +4,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.Directives;
 import heartwood.server.report.ClusterMember;
+import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.report.NodeStatistics.Listeners;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -68,7 +69,9 @@ final class NodeSections {
     lines.put("connected_clients", node.clients().count());
     lines.put("cluster_connections", node.cluster().topology().members().size() - 1);
     lines.put("maxclients", node.config().get(Directives.MAXCLIENTS));
-    lines.put("blocked_clients", node.statistics().traffic().blockedClients());
+    Blocking blocking = node.statistics().blocking();
+    lines.put("blocked_clients", blocking.clients());
+    lines.put("total_blocking_keys", blocking.keys());
     lines.put("tracking_clients", listeners.tracking());
     lines.put("pubsub_clients", listeners.subscribers());
     lines.put("watching_clients", listeners.watching());

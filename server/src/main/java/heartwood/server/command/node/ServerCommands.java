@@ -2,6 +2,8 @@ package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
@@ -22,8 +24,18 @@ final class ServerCommands {
   void register(CommandTable table) {
     table.connection("time", this::time);
     table.connection("role", this::role);
+    table.connection("monitor", ServerCommands::monitor);
     table.connection("lastsave", this::lastSave);
     table.connection("module|list", (args, connection, reply) -> reply.array(0));
+  }
+
+  /** MONITOR: from now on, the client gets a line for each command that this node observes. */
+  private static void monitor(Arguments args, Connection connection, ReplySink reply) {
+    if (connection.state().queuedCount() != ClientState.NO_TRANSACTION) {
+      throw new CommandException("ERR MONITOR isn't allowed for DENY BLOCKING client");
+    }
+    connection.beginMonitoring();
+    reply.ok();
   }
 
   /** TIME: replies with seconds and microseconds of this node's clock. */

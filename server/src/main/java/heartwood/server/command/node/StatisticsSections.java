@@ -81,6 +81,7 @@ final class StatisticsSections {
     lines.putBytes("total_system_memory", memory.systemTotal());
     lines.putBytes("used_memory_lua", 0);
     lines.putBytes("used_memory_scripts", 0);
+    lines.put("number_of_cached_scripts", statistics.cachedScripts());
     lines.putBytes("maxmemory", 0);
     lines.put("maxmemory_policy", "noeviction");
     lines.put("mem_fragmentation_ratio", RedisText.fixed(ratio(memory.resident(), memory.used())));

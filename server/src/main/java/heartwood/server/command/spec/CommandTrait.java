@@ -37,6 +37,8 @@ public enum CommandTrait {
   WHILE_SUBSCRIBED,
   /** Runs at once after MULTI, and discards the transaction. */
   ENDS_TRANSACTION,
+  /** Lines that no request asks for follow its reply, so earlier replies must leave first. */
+  STARTS_PUSHES,
   /** Its argument is the database of the following commands. */
   SELECTS_DATABASE,
   /** Client libraries begin a connection with it; redis-cli by default does not. */

@@ -300,6 +300,26 @@ public final class FakeNode
   }
 
   @Override
+  public List<CommandStatistics> executedCommands() {
+    return commands();
+  }
+
+  @Override
+  public Map<String, Long> executedErrors() {
+    return errors();
+  }
+
+  @Override
+  public Blocking blocking() {
+    return new Blocking(1, 2);
+  }
+
+  @Override
+  public long cachedScripts() {
+    return 3;
+  }
+
+  @Override
   public List<CommandStatistics> commands() {
     return commandStatistics;
   }
