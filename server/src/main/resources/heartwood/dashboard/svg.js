@@ -29,7 +29,7 @@ export function set(element, attributes) {
   }
 }
 
-/** Sets a text if it differs: a reader aloud announces each change. */
+/** Sets a text if it differs: a screen reader announces each change. */
 export function say(element, text) {
   if (element.textContent !== text) {
     element.textContent = text;
