@@ -15,4 +15,12 @@
     <!-- Tests run scripts on their own thread. It needs the stack that Sandbox.STACK_BYTES asks for. -->
     <test.stack>-Xss16m</test.stack>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

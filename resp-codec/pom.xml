@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-redis</artifactId>
     </dependency>

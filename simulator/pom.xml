@@ -19,6 +19,11 @@
   <dependencies>
     <dependency>
       <groupId>heartwood</groupId>
+      <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>heartwood</groupId>
       <artifactId>simulation</artifactId>
     </dependency>
     <dependency>
@@ -46,6 +51,20 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The page shares the dashboard's theme. It gets a copy, so that its folder works alone. -->
+        <directory>../server/src/main/resources/heartwood/dashboard</directory>
+        <includes>
+          <include>theme.js</include>
+          <include>tokens.css</include>
+        </includes>
+        <targetPath>heartwood/simulator</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.teavm</groupId>

@@ -9,7 +9,7 @@
     <version>0.2.0</version>
   </parent>
   <artifactId>test-support</artifactId>
-  <description>For the tests of other modules: sends logs to files, and shows them when a test fails.</description>
+  <description>For the tests of other modules: log files, and launchers of Redis and Chromium.</description>
 
   <dependencies>
     <dependency>

@@ -1,5 +1,6 @@
 package heartwood.lua;
 
+import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.io.BufferedInputStream;
@@ -43,13 +44,7 @@ final class RealLua implements Lua {
 
   /** Starts it, or skips the test where it is not installed; where CI=true, that fails. */
   static RealLua start() {
-    boolean isInstalled =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(part -> Files.isExecutable(Path.of(part, "lua5.1")));
-    if (!isInstalled && "true".equals(System.getenv("CI"))) {
-      fail("lua5.1 is not installed");
-    }
-    Assumptions.assumeTrue(isInstalled, "lua5.1 is not installed");
+    Installed.require("lua5.1");
     String loop = LOOP.replace("%s", Lua.resource("runner.lua"));
     try {
       return new RealLua(

@@ -1,5 +1,7 @@
 package heartwood.simulator;
 
+import heartwood.testsupport.ScratchDirectory;
+import heartwood.testsupport.ChromiumProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -15,7 +17,6 @@ import java.util.stream.Stream;
 /** A headless Chromium that opens one page from disk, and ends. Stateless. */
 final class Chromium {
   private static final Path PRODUCT = Path.of("target/classes/heartwood/simulator");
-  private static final long LIMIT_MINUTES = 8;
 
   private static final String SAID = "<pre id=\"said\">";
   private static final String LISTENER =
@@ -64,59 +65,13 @@ final class Chromium {
   }
 
   private static List<String> open(String page, String fragment) throws Exception {
-    requireChromium();
-    Path directory = Files.createTempDirectory("heartwood-simulator");
-    try {
-      Path file = directory.resolve("page.html");
+    try (ScratchDirectory directory = ScratchDirectory.create("heartwood-simulator")) {
+      Path file = directory.path().resolve("page.html");
       String head = "<head><meta charset=\"utf-8\"><base href=\"" + PRODUCT.toUri() + "\">";
       Files.writeString(file, page.replace("<head>", head));
-      String shown = show(directory, file.toUri() + "#" + fragment);
+      String shown = ChromiumProcess.document(file.toUri() + "#" + fragment);
       int from = shown.indexOf(SAID) + SAID.length();
       return shown.substring(from, shown.indexOf("</pre>", from)).strip().lines().toList();
-    } finally {
-      try (Stream<Path> files = Files.walk(directory)) {
-        files.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());
-      }
-    }
-  }
-
-  /** Skips the test where Chromium is not installed; on CI that is a failure. */
-  private static void requireChromium() {
-    boolean isInstalled =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(part -> Files.isExecutable(Path.of(part, "chromium")));
-    if ("true".equals(System.getenv("CI"))) {
-      assertThat(isInstalled).as("chromium is installed").isTrue();
-    }
-    assumeTrue(isInstalled, "chromium is not installed");
-  }
-
-  /** The document as it is once all scripts have run. */
-  private static String show(Path directory, String address)
-      throws IOException, InterruptedException {
-    Path document = directory.resolve("document");
-    Process process =
-        new ProcessBuilder(
-                "chromium",
-                "--headless=new",
-                "--no-sandbox", // It refuses to run as root with one, and loads only our own page.
-                "--disable-gpu",
-                "--disable-dev-shm-usage",
-                "--disable-background-networking",
-                "--disable-component-update",
-                "--no-first-run",
-                "--user-data-dir=" + directory.resolve("profile"),
-                "--dump-dom",
-                address)
-            .redirectOutput(document.toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    try {
-      assertThat(process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).as("chromium ends").isTrue();
-      return Files.readString(document);
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
     }
   }
 }

@@ -1,5 +1,7 @@
 package heartwood.resp.netty;
 
+import java.util.Objects;
+import heartwood.testsupport.RedisProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -31,50 +33,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same bytes to a real redis-server, if one is installed, and compares the replies. */
 class RealRedisTest {
-  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
-
   @SuppressWarnings("unused") // by name
   static final List<String> WRONG = Corpus.WRONG;
 
   @SuppressWarnings("unused") // by name
   static final List<String> VALID = Corpus.VALID;
 
-  private static @Nullable Process server;
-
-  @SuppressWarnings("NullAway.Init") // startServer sets it.
-  private static UnixDomainSocketAddress address;
+  private static @Nullable RedisProcess server;
 
   @BeforeAll
-  static void startServer(@TempDir Path directory) throws Exception {
-    Optional<Path> binary = findOnPath("redis-server");
-    boolean isCi = "true".equals(System.getenv("CI"));
-    assumeTrue(binary.isPresent() || isCi, "redis-server is not installed");
-    Path socket = directory.resolve("s");
-    address = UnixDomainSocketAddress.of(socket);
-    Process process =
-        new ProcessBuilder(
-                binary.get().toString(),
-                "--port",
-                "0",
-                "--unixsocket",
-                socket.toString(),
-                "--enable-debug-command",
-                "local",
-                "--save",
-                "")
-            .directory(directory.toFile())
-            .redirectOutput(directory.resolve("log").toFile())
-            .redirectErrorStream(true)
-            .start();
-    server = process;
-    awaitServer(process);
+  static void startServer() {
+    server = RedisProcess.start("--enable-debug-command", "local");
   }
 
   @AfterAll
-  static void stopServer() throws Exception {
+  static void stopServer() {
     if (server != null) {
-      server.destroy();
-      server.waitFor();
+      server.close();
     }
   }
 
@@ -159,7 +134,7 @@ class RealRedisTest {
 
   /** The replies of Redis until it closes the connection. */
   private static List<Reply> repliesUntilClosed(String stream) throws IOException {
-    try (SocketChannel socket = SocketChannel.open(address)) {
+    try (SocketChannel socket = Objects.requireNonNull(server).connect()) {
       Channels.newOutputStream(socket).write(Decoded.latin1(stream));
       ReplyDecoder decoder = new ReplyDecoder();
       ByteBuf cumulation = Unpooled.buffer();
@@ -178,26 +153,5 @@ class RealRedisTest {
 
   private static String spaced(String text) {
     return text.replace('\r', ' ').replace('\n', ' ');
-  }
-
-  private static Optional<Path> findOnPath(String name) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .map(folder -> Path.of(folder, name))
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
-
-  private static void awaitServer(Process process) throws Exception {
-    long deadline = System.nanoTime() + START_NANOS;
-    while (true) {
-      try {
-        SocketChannel.open(address).close();
-        return;
-      } catch (IOException notYet) {
-        assertThat(process.isAlive()).isTrue();
-        assertThat(System.nanoTime()).isLessThan(deadline);
-        Thread.onSpinWait();
-      }
-    }
   }
 }

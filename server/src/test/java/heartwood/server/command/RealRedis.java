@@ -1,5 +1,6 @@
 package heartwood.server.command;
 
+import heartwood.testsupport.RedisProcess;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.io.File;
@@ -20,66 +21,22 @@ import org.junit.jupiter.api.Assumptions;
 
 /** The redis-server that is installed, on a socket of its own, to compare ourselves with. */
 public final class RealRedis implements Server {
-  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
-
-  private final Path dir;
-  private final Process process;
+  private final RedisProcess process;
   private final SocketChannel channel;
   private final StringBuilder received = new StringBuilder();
   private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
 
-  private RealRedis(Path dir, Process process, SocketChannel channel) {
-    this.dir = dir;
+  private RealRedis(RedisProcess process) throws IOException {
     this.process = process;
-    this.channel = channel;
+    this.channel = process.connect();
   }
 
-  /** Starts it, or skips the test where it is not installed; where CI=true, that fails. */
+  /** See {@link RedisProcess#start}. */
   public static RealRedis start(String... flags) {
-    boolean isInstalled =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(part -> Files.isExecutable(Path.of(part, "redis-server")));
-    if (!isInstalled && "true".equals(System.getenv("CI"))) {
-      fail("redis-server is not installed");
-    }
-    Assumptions.assumeTrue(isInstalled, "redis-server is not installed");
     try {
-      return launch(flags);
+      return new RealRedis(RedisProcess.start(flags));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static RealRedis launch(String... flags) throws IOException {
-    Path dir = Files.createTempDirectory("redis");
-    Path socket = dir.resolve("s");
-    List<String> command =
-        Stream.concat(
-                Stream.of("redis-server", "--port", "0", "--unixsocket", socket.toString()),
-                Stream.concat(Stream.of("--save", "", "--dir", dir.toString()), Stream.of(flags)))
-            .toList();
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(dir.resolve("log").toFile())
-            .start();
-    return new RealRedis(dir, process, connect(socket));
-  }
-
-  private static SocketChannel connect(Path socket) throws IOException {
-    long deadline = System.nanoTime() + START_NANOS;
-    while (true) {
-      SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-      try {
-        channel.connect(UnixDomainSocketAddress.of(socket));
-        return channel;
-      } catch (IOException e) {
-        channel.close();
-        if (System.nanoTime() > deadline) {
-          throw e;
-        }
-        Thread.onSpinWait();
-      }
     }
   }
 
@@ -197,22 +154,10 @@ public final class RealRedis implements Server {
 
   @Override
   public void close() {
-    try {
+    try (process) {
       channel.close();
-      process.destroy();
-      process.onExit().join();
-      deleteFiles();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private void deleteFiles() throws IOException {
-    try (Stream<Path> files = Files.list(dir)) {
-      for (Path file : files.toList()) {
-        Files.delete(file);
-      }
-    }
-    Files.delete(dir);
   }
 }

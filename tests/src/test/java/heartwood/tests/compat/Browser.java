@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import heartwood.testsupport.ChromiumProcess;
 import heartwood.tests.process.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,28 +23,22 @@ import org.json.JSONObject;
  * A headless Chromium with one page. Confined to one thread.
  *
  * <p>It is steered over its DevTools protocol: JSON messages, each ended by a zero byte, over a
- * pair of pipes. Chromium ends when they close, so it does not outlive this JVM.
+ * pair of pipes.
  */
 final class Browser implements AutoCloseable {
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final Duration END = Duration.ofSeconds(10);
 
-  /** Chromium reads file 3 and writes file 4; what it prints is not wanted. */
-  private static final String SHELL = "exec chromium \"$@\" 3<&0 4>&1 >/dev/null 2>&1";
-
-  private final Path profile;
-  private final Process process;
+  private final ChromiumProcess process;
   private final InputStream in;
   private final OutputStream out;
   private final String session;
   private final List<String> errors = new ArrayList<>();
   private int lastId;
 
-  private Browser(Path profile, Process process) {
-    this.profile = profile;
+  private Browser(ChromiumProcess process) {
     this.process = process;
-    this.in = process.getInputStream();
-    this.out = process.getOutputStream();
+    this.in = process.input();
+    this.out = process.output();
     session =
         send(
                 "Target.attachToTarget",
@@ -55,31 +50,9 @@ final class Browser implements AutoCloseable {
 
   /** Opens a page. Skips the test where there is no Chromium; on CI that is a failure. */
   static Browser open(String url) {
-    Installed.require("chromium");
-    try {
-      Path profile = Files.createTempDirectory("heartwood-browser");
-      List<String> command =
-          List.of(
-              "sh",
-              "-c",
-              SHELL,
-              "chromium",
-              "--headless=new",
-              "--no-sandbox", // It refuses to run as root with one, and loads only our own page.
-              "--disable-gpu",
-              "--disable-dev-shm-usage",
-              "--disable-background-networking",
-              "--disable-component-update",
-              "--no-first-run",
-              "--remote-debugging-pipe",
-              "--user-data-dir=" + profile,
-              "about:blank");
-      Browser browser = new Browser(profile, new ProcessBuilder(command).start());
-      browser.ask("Page.navigate", new JSONObject().put("url", url));
-      return browser;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Browser browser = new Browser(ChromiumProcess.withDevTools());
+    browser.ask("Page.navigate", new JSONObject().put("url", url));
+    return browser;
   }
 
   /** Installed extensions have targets too, and Chromium lists them in any order. */
@@ -199,17 +172,6 @@ final class Browser implements AutoCloseable {
 
   @Override
   public void close() {
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly();
-    try {
-      process.waitFor(END.toSeconds(), TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    try (Stream<Path> files = Files.walk(profile)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    process.close();
   }
 }

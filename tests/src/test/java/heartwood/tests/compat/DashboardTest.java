@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;

@@ -1,11 +1,11 @@
 package heartwood.tests.compat;
 
+import heartwood.testsupport.RedisProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.process.FreePorts;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.RedisServer;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,9 +40,10 @@ class DialogueTest {
 
   @Test
   void redisGivesTheScriptedReplies() throws IOException {
-    Installed.require("redis-server");
-    try (RedisServer redis = RedisServer.start(FreePorts.find(1).get(0))) {
-      assertSame(redis.port(), TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB, TRACKING);
+    int port = FreePorts.find(1).get(0);
+    RedisProcess redis = RedisProcess.start("--port", "" + port);
+    try (redis) {
+      assertSame(port, TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB, TRACKING);
     }
   }
 

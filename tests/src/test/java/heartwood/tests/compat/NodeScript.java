@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import heartwood.testsupport.Installed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;

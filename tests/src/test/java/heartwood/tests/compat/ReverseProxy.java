@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import heartwood.testsupport.Installed;
 import heartwood.server.config.MemberAddress;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.FreePorts;

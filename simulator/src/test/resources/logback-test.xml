@@ -1,0 +1,4 @@
+<configuration>
+  <!-- Simulated nodes log their injected faults. -->
+  <root level="off" />
+</configuration>

@@ -1,0 +1,85 @@
+package heartwood.testsupport;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A real Redis for tests to compare with. It listens on a Unix socket of its own and saves nothing.
+ * {@code -Dredis.server=PATH} runs another program than the installed one. Thread-safe.
+ */
+public final class RedisProcess implements AutoCloseable {
+  private static final String PROGRAM = System.getProperty("redis.server", "redis-server");
+  private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private final ScratchDirectory directory = ScratchDirectory.create("redis");
+  private final Path log = directory.path().resolve("log");
+  private final Process process;
+
+  private RedisProcess(String... flags) throws IOException {
+    List<String> command = new ArrayList<>(List.of(PROGRAM, "--port", "0", "--bind", "127.0.0.1"));
+    command.addAll(List.of("--unixsocket", socket().toString(), "--save", ""));
+    command.addAll(List.of(flags));
+    process =
+        new ProcessBuilder(command)
+            .directory(directory.path().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+  }
+
+  /**
+   * Returns once the server accepts connections. See {@link Installed} if there is none.
+   *
+   * @param flags override the defaults: {@code --port} opens a TCP port on loopback
+   */
+  public static RedisProcess start(String... flags) {
+    Installed.require(PROGRAM);
+    try {
+      RedisProcess redis = new RedisProcess(flags);
+      redis.awaitStart();
+      return redis;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void awaitStart() throws IOException {
+    long deadline = System.nanoTime() + START_NANOS;
+    while (true) {
+      try {
+        connect().close();
+        return;
+      } catch (IOException e) {
+        if (!process.isAlive() || System.nanoTime() - deadline > 0) {
+          String output = Files.readString(log);
+          close();
+          throw new IOException(PROGRAM + " does not start:\n" + output, e);
+        }
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
+  }
+
+  public Path socket() {
+    return directory.path().resolve("s");
+  }
+
+  public SocketChannel connect() throws IOException {
+    return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+    directory.close();
+  }
+}
