@@ -1,19 +1,12 @@
 package heartwood.lua;
 
 import heartwood.testsupport.Installed;
-import static org.assertj.core.api.Assertions.fail;
-
 import java.io.BufferedInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** The lua5.1 that is installed. It gets programs and answers through its standard streams. */
 final class RealLua implements Lua {

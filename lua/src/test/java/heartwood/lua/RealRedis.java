@@ -1,20 +1,12 @@
 package heartwood.lua;
 
-import heartwood.testsupport.RedisProcess;
 import heartwood.testsupport.Installed;
-import static org.assertj.core.api.Assertions.fail;
-
-import java.io.File;
+import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** The redis-server that is installed, on a socket of its own; redis-cli speaks with it. */
 final class RealRedis implements AutoCloseable {
@@ -31,7 +23,8 @@ final class RealRedis implements AutoCloseable {
 
   /** The reply as redis-cli prints it. */
   String call(String... words) {
-    List<String> command = new ArrayList<>(List.of("redis-cli", "-s", process.socket().toString(), "--raw"));
+    List<String> command =
+        new ArrayList<>(List.of("redis-cli", "-s", process.socket().toString(), "--raw"));
     command.addAll(List.of(words));
     try {
       Process client = new ProcessBuilder(command).redirectErrorStream(true).start();

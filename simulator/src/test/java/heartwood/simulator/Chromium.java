@@ -1,18 +1,10 @@
 package heartwood.simulator;
 
-import heartwood.testsupport.ScratchDirectory;
 import heartwood.testsupport.ChromiumProcess;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.io.File;
-import java.io.IOException;
+import heartwood.testsupport.ScratchDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A headless Chromium that opens one page from disk, and ends. Stateless. */
 final class Chromium {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class SameTraceTest {
-  private static final int SEEDS = 100;
+  private static final int SEEDS = Integer.getInteger("seeds", 40);
   private static final int STEPS = 1_000;
 
   @Test

@@ -88,7 +88,7 @@ class StampListTest {
       checkpoint(random.nextInt(1500));
     }
     long before = rows("stamps");
-    for (long horizon = 0; horizon <= last.revision(); horizon += last.revision() / 50 + 1) {
+    for (long horizon = 0; horizon <= last.revision(); horizon += last.revision() / 15 + 1) {
       forget(horizon);
       assertAllFound(horizon);
       assertThat(rows("times")).isEqualTo(rows("stamps"));

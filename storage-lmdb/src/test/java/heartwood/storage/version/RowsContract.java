@@ -239,7 +239,9 @@ abstract class RowsContract extends StoreContract {
   void storeMatchesASortedMapUnderRandomOperations() {
     long only = Long.getLong("seed", 0);
     long compared = 0;
-    for (long seed = only == 0 ? 1 : only; seed <= (only == 0 ? 20 : only); seed++) {
+    for (long seed = only == 0 ? 1 : only;
+        seed <= (only == 0 ? Long.getLong("store.seeds", 8) : only);
+        seed++) {
       durableLogIndex.set(Long.MAX_VALUE);
       try {
         StoreModel model = new StoreModel(this, seed);

@@ -1,9 +1,9 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.docs.DocPages;
+import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

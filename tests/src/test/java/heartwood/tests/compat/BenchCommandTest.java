@@ -2,7 +2,7 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.SteadyFlags;
 import heartwood.tools.bench.BenchCommand;
 import java.io.PrintWriter;
@@ -28,8 +28,8 @@ class BenchCommandTest {
   @Test
   void everyWorkloadRunsWithoutErrorsOnHeartwoodAndRedis(@TempDir Path out) throws Exception {
     RedisTool.require("redis-server");
-    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
-      int port = rig.address(rig.awaitLeader()).proxyPort();
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      int port = cluster.address(cluster.awaitLeader()).proxyPort();
       run(
           "--port=" + port,
           "--against=redis",
@@ -52,8 +52,8 @@ class BenchCommandTest {
   @Test
   void redisIsMeasuredOnceItsReplicasAreConnected() throws Exception {
     RedisTool.require("redis-server");
-    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
-      int port = rig.address(rig.awaitLeader()).proxyPort();
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      int port = cluster.address(cluster.awaitLeader()).proxyPort();
       run("--port=" + port, "--against=replicas", "--loads=set", "--warm-up=1ms", "--for=100ms");
     }
 
@@ -63,8 +63,8 @@ class BenchCommandTest {
   @Test
   void etcdIsMeasuredWithTheSameLoads() throws Exception {
     RedisTool.require("etcd");
-    try (ClusterRig rig = ClusterRig.start(1, SteadyFlags.with())) {
-      int port = rig.address(rig.awaitLeader()).proxyPort();
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      int port = cluster.address(cluster.awaitLeader()).proxyPort();
       run(
           "--port=" + port,
           "--nodes=1",

@@ -1,21 +1,16 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.ChromiumProcess;
 import heartwood.tests.process.Await;
+import heartwood.testsupport.ChromiumProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.json.JSONArray;
 import org.json.JSONObject;
 

@@ -1,11 +1,11 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.process.Await;
 import heartwood.tests.process.FreePorts;
 import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.Installed;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -1,6 +1,5 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -8,15 +7,18 @@ import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterLayout;
 import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
+import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page of the admin port, in a browser, over a cluster of processes. */
 @Tag("slow")
+@Order(1)
 class DashboardTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

@@ -1,11 +1,11 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.RedisProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.process.FreePorts;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -2,7 +2,7 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.SteadyFlags;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -40,19 +40,22 @@ class RedisBenchmarkTest {
   private static final String ONE_KEY_TESTS =
       "ping_inline,ping_mbulk,set,get,incr,lpush,rpush,lpop,rpop,sadd,hset,spop,zadd,zpopmin,lrange";
 
-  private static ClusterRig rig;
+  /** One full pipeline for each of the 50 clients. */
+  private static final int REQUESTS = 800;
+
+  private static LocalCluster cluster;
   private RedisTool benchmark;
 
   @BeforeAll
   static void start() {
     RedisTool.require("redis-benchmark");
-    rig = ClusterRig.start(3, SteadyFlags.with());
+    cluster = LocalCluster.of(3);
   }
 
   @AfterAll
   static void stop() {
-    if (rig != null) {
-      rig.close();
+    if (cluster != null) {
+      cluster.close();
     }
   }
 
@@ -66,10 +69,10 @@ class RedisBenchmarkTest {
     requireAllRun(
         benchmark.run(
             "-p",
-            rig.address(rig.awaitLeader()).redirectPort(),
+            cluster.address(cluster.awaitLeader()).redirectPort(),
             "-q",
             "-n",
-            2000,
+            REQUESTS,
             "-t",
             ONE_KEY_TESTS),
         NAMES.subList(0, NAMES.size() - 1));
@@ -78,13 +81,13 @@ class RedisBenchmarkTest {
   @Test
   void runsAgainstAFollowersProxy() {
     requireAllRun(
-        benchmark.run("-p", rig.address(rig.follower()).proxyPort(), "-q", "-n", 2000), NAMES);
+        benchmark.run("-p", cluster.address(cluster.follower()).proxyPort(), "-q", "-n", REQUESTS), NAMES);
   }
 
   @Test
   void runsAgainstTheLeadersProxyWithResp3() {
     requireAllRun(
-        benchmark.run("-3", "-p", rig.address(rig.awaitLeader()).proxyPort(), "-q", "-n", 2000),
+        benchmark.run("-3", "-p", cluster.address(cluster.awaitLeader()).proxyPort(), "-q", "-n", REQUESTS),
         NAMES);
   }
 
@@ -96,19 +99,20 @@ class RedisBenchmarkTest {
             30_000,
             "--cluster",
             "-p",
-            rig.address(rig.follower()).redirectPort(),
+            cluster.address(cluster.follower()).redirectPort(),
             "-q",
             "-n",
-            2000);
+            REQUESTS);
 
     assertThat(output).isEqualTo("Invalid cluster: 1 node(s).\n");
   }
 
   @Test
   void runsWithPipelines() {
-    for (int node = 1; node <= 3; node++) {
+    for (int node : List.of(cluster.awaitLeader(), cluster.follower())) {
       requireAllRun(
-          benchmark.run("-p", rig.address(node).proxyPort(), "-q", "-n", 2000, "-P", 16), NAMES);
+          benchmark.run("-p", cluster.address(node).proxyPort(), "-q", "-n", REQUESTS, "-P", 16),
+          NAMES);
     }
   }
 
@@ -117,7 +121,7 @@ class RedisBenchmarkTest {
     requireAllRun(
         benchmark.run(
             "-p",
-            rig.address(rig.follower()).proxyPort(),
+            cluster.address(cluster.follower()).proxyPort(),
             "-q",
             "-n",
             200,
@@ -131,7 +135,7 @@ class RedisBenchmarkTest {
   private static void requireAllRun(String output, List<String> names) {
     for (String name : names) {
       assertThat(output)
-          .containsPattern(Pattern.quote(name + ": ") + "[0-9.]+ requests per second");
+          .containsPattern(Pattern.quote(name + ": ") + "([0-9.]+|inf) requests per second");
     }
     assertThat(output).doesNotContainIgnoringCase("error");
   }

@@ -2,7 +2,7 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.SteadyFlags;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -15,19 +15,19 @@ import org.junit.jupiter.api.Test;
 /** redis-cli in the ways in which people use it. */
 @Tag("slow")
 class RedisCliTest {
-  private static ClusterRig rig;
+  private static LocalCluster cluster;
   private RedisTool cli;
 
   @BeforeAll
   static void start() {
     RedisTool.require("redis-cli");
-    rig = ClusterRig.start(3, SteadyFlags.with());
+    cluster = LocalCluster.of(3);
   }
 
   @AfterAll
   static void stop() {
-    if (rig != null) {
-      rig.close();
+    if (cluster != null) {
+      cluster.close();
     }
   }
 
@@ -64,12 +64,12 @@ class RedisCliTest {
 
   @Test
   void redirectIsShownWithoutClusterMode() {
-    int follower = rig.follower();
+    int follower = cluster.follower();
 
-    String answer = cli.run("-p", rig.address(follower).redirectPort(), "SET", "foo", "bar");
+    String answer = cli.run("-p", cluster.address(follower).redirectPort(), "SET", "foo", "bar");
 
     assertThat(answer)
-        .startsWith("MOVED 12182 127.0.0.1:" + rig.address(rig.awaitLeader()).redirectPort());
+        .startsWith("MOVED 12182 127.0.0.1:" + cluster.address(cluster.awaitLeader()).redirectPort());
   }
 
   @Test
@@ -80,7 +80,7 @@ class RedisCliTest {
             .collect(Collectors.joining("\r\n"));
     for (int node = 1; node <= 3; node++) {
       String output =
-          cli.runWithInput(commands + "\r\n", "-p", rig.address(node).proxyPort(), "--pipe");
+          cli.runWithInput(commands + "\r\n", "-p", cluster.address(node).proxyPort(), "--pipe");
       assertThat(output).contains("errors: 0, replies: 3000");
     }
     assertThat(proxy(1, "DBSIZE")).isEqualTo("3000\n");
@@ -92,9 +92,9 @@ class RedisCliTest {
         IntStream.range(0, 500)
             .mapToObj(i -> "SET s" + i + " x")
             .collect(Collectors.joining("\r\n"));
-    cli.runWithInput(commands + "\r\n", "-p", rig.address(1).proxyPort(), "--pipe");
+    cli.runWithInput(commands + "\r\n", "-p", cluster.address(1).proxyPort(), "--pipe");
     for (int node = 1; node <= 3; node++) {
-      for (int port : new int[] {rig.address(node).proxyPort(), rig.address(node).redirectPort()}) {
+      for (int port : new int[] {cluster.address(node).proxyPort(), cluster.address(node).redirectPort()}) {
         assertThat(cli.run("-p", port, "--scan").lines().distinct()).hasSize(500);
         assertThat(cli.run("-p", port, "--scan", "--pattern", "s49?").lines()).hasSize(10);
       }
@@ -105,7 +105,7 @@ class RedisCliTest {
   void bigKeysAreFound() {
     proxy(1, "HSET", "hash", "f", "v");
     proxy(1, "SET", "string", "value");
-    assertThat(cli.run("-p", rig.address(1).proxyPort(), "--bigkeys"))
+    assertThat(cli.run("-p", cluster.address(1).proxyPort(), "--bigkeys"))
         .contains("Sampled 2 keys", "1 hashs with 1 fields", "1 strings with 5 bytes");
   }
 
@@ -113,7 +113,7 @@ class RedisCliTest {
   void statisticsAndLatencyAreShown() {
     RedisTool live = cli.unbuffered();
     for (int node = 1; node <= 3; node++) {
-      for (int port : new int[] {rig.address(node).proxyPort(), rig.address(node).redirectPort()}) {
+      for (int port : new int[] {cluster.address(node).proxyPort(), cluster.address(node).redirectPort()}) {
         assertThat(live.runUntil("\n[0-9]+ .*\n", "-p", port, "--stat", "-i", "0.1"))
             .contains("requests", "connections")
             .doesNotContain("ERR");
@@ -125,8 +125,8 @@ class RedisCliTest {
 
   @Test
   void resp3ReturnsMapsAndDoubles() {
-    int leader = rig.awaitLeader();
-    for (int port : new int[] {rig.address(1).proxyPort(), rig.address(leader).redirectPort()}) {
+    int leader = cluster.awaitLeader();
+    for (int port : new int[] {cluster.address(1).proxyPort(), cluster.address(leader).redirectPort()}) {
       cli.run("-3", "-p", port, "HSET", "h", "f", "1");
       assertThat(cli.run("-3", "--no-raw", "-p", port, "HGETALL", "h"))
           .isEqualTo("1# \"f\" => \"1\"\n");
@@ -137,7 +137,7 @@ class RedisCliTest {
   @Test
   void clusterCheckFindsNoProblems() {
     for (int node = 1; node <= 3; node++) {
-      assertThat(cli.run("--cluster", "check", "127.0.0.1:" + rig.address(node).redirectPort()))
+      assertThat(cli.run("--cluster", "check", "127.0.0.1:" + cluster.address(node).redirectPort()))
           .contains("[OK] All 16384 slots covered.", "[OK] All nodes agree about slots")
           .doesNotContain("[ERR]", "[WARNING]");
     }
@@ -145,16 +145,16 @@ class RedisCliTest {
 
   @Test
   void commandsFromStandardInputAreRunInOrder() {
-    assertThat(cli.runWithInput("SET k 1\nINCR k\nGET k\n", "-p", rig.address(2).proxyPort()))
+    assertThat(cli.runWithInput("SET k 1\nINCR k\nGET k\n", "-p", cluster.address(2).proxyPort()))
         .isEqualTo("OK\n2\n2\n");
   }
 
   private String cluster(int node, Object... command) {
-    return cli.run(join(new Object[] {"-c", "-p", rig.address(node).redirectPort()}, command));
+    return cli.run(join(new Object[] {"-c", "-p", cluster.address(node).redirectPort()}, command));
   }
 
   private String proxy(int node, Object... command) {
-    return cli.run(join(new Object[] {"-p", rig.address(node).proxyPort()}, command));
+    return cli.run(join(new Object[] {"-p", cluster.address(node).proxyPort()}, command));
   }
 
   private static Object[] join(Object[] flags, Object[] command) {

@@ -1,8 +1,8 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Installed;
 import java.io.File;
 import java.io.IOException;
 import java.io.Reader;

@@ -3,7 +3,7 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.tests.process.ClusterRig;
+import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.SteadyFlags;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -22,14 +22,14 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /** Programs that know nothing of the past, sent there by nothing but a user name. */
 @Tag("slow")
 class TimeTravelClientTest {
-  private static ClusterRig rig;
+  private static LocalCluster cluster;
   private static long revision;
 
   /** A past of a string and a hash, which are now something else. */
   @BeforeAll
   static void start() {
-    rig = ClusterRig.start(3, SteadyFlags.with());
-    try (Jedis jedis = new Jedis("127.0.0.1", rig.address(rig.awaitLeader()).redirectPort())) {
+    cluster = LocalCluster.of(3);
+    try (Jedis jedis = new Jedis("127.0.0.1", cluster.address(cluster.awaitLeader()).redirectPort())) {
       jedis.set("k", "old");
       jedis.hset("h", Map.of("a", "1", "b", "2"));
       List<?> now = (List<?>) jedis.sendCommand(() -> new byte[] {'A', 'T'}, "now", "WITHREV");
@@ -42,19 +42,19 @@ class TimeTravelClientTest {
 
   @AfterAll
   static void stop() {
-    if (rig != null) {
-      rig.close();
+    if (cluster != null) {
+      cluster.close();
     }
   }
 
   private static List<Integer> ports() {
-    int follower = rig.follower();
-    int leader = rig.awaitLeader();
+    int follower = cluster.follower();
+    int leader = cluster.awaitLeader();
     return List.of(
-        rig.address(leader).redirectPort(),
-        rig.address(leader).proxyPort(),
-        rig.address(follower).redirectPort(),
-        rig.address(follower).proxyPort());
+        cluster.address(leader).redirectPort(),
+        cluster.address(leader).proxyPort(),
+        cluster.address(follower).redirectPort(),
+        cluster.address(follower).proxyPort());
   }
 
   @Test

@@ -1,12 +1,12 @@
 package heartwood.tests.compat;
 
-import heartwood.testsupport.Installed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
+import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

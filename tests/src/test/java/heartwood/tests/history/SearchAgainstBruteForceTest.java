@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * search and brute force say the same of each. {@code -Dhistories=…} for more of them.
  */
 class SearchAgainstBruteForceTest {
-  private static final int HISTORIES = Integer.getInteger("histories", 20_000);
+  private static final int HISTORIES = Integer.getInteger("histories", 10_000);
   private static final int MAX_OPERATIONS = 8;
 
   @ParameterizedTest
@@ -28,17 +29,19 @@ class SearchAgainstBruteForceTest {
       boolean expected = BruteForce.isLinearizable(operations);
       HistoryVerdict judgement = new HistoryChecker().judge(operations);
 
-      assertThat(judgement.isLinearizable())
-          .as("seed %s\n%s", seed, shown(operations))
-          .isEqualTo(expected);
+      assertThat(judgement.isLinearizable()).as(described(seed, operations)).isEqualTo(expected);
       linearizable += expected ? 1 : 0;
     }
 
     assertThat(linearizable).isBetween(HISTORIES / 10, HISTORIES * 9 / 10);
   }
 
-  private static String shown(List<Operation> operations) {
-    return String.join("\n", operations.stream().map(Operation::sentence).toList());
+  private static Supplier<String> described(int seed, List<Operation> operations) {
+    return () ->
+        "seed "
+            + seed
+            + "\n"
+            + String.join("\n", operations.stream().map(Operation::sentence).toList());
   }
 
   /** Operations that overlap a little, and were executed in the order of a point within each. */

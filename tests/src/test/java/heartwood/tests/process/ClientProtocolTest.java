@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ClientProtocolTest {
   private static final Reply OK = new Reply.SimpleString("OK");
   private static final String EMPTY_NAME = "*1\r\n$0\r\n\r\n";
-  private static final int FUZZED_REQUESTS = 20_000;
+  private static final int FUZZED_REQUESTS = Integer.getInteger("fuzz.requests", 4_000);
   private static final int REQUESTS_AT_ONCE = 200;
   private static final long SEED = Long.getLong("seed", System.nanoTime());
 

@@ -190,6 +190,13 @@ class HeavyCommandsSoak {
     assertThat(Replied.number(reply)).isEqualTo(100_000);
   }
 
+  @Test
+  void backtrackingPatternExhaustsTheStepBudget() throws IOException {
+    Reply reply = eval("redis.call('INCR', 'n') return ('a'):rep(500):find(('.-'):rep(20) .. 'b')");
+
+    assertThat(RawConnection.errorOf(reply)).startsWith("ERR script used up its budget of");
+  }
+
   // ---- Large keys ----
 
   @Test

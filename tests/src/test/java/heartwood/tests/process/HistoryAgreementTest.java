@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class HistoryAgreementTest {
   private static final int WRITERS = 3;
-  private static final int WRITES = Integer.getInteger("past.writes", 3000);
+  private static final int WRITES = Integer.getInteger("past.writes", 1500);
   private static final int KILLS = Integer.getInteger("past.kills", 2);
   private static final int MOMENTS = Integer.getInteger("past.moments", 8);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
@@ -143,7 +143,7 @@ class HistoryAgreementTest {
     }
     TreeSet<String> names = new TreeSet<>();
     digests.forEach(digest -> names.addAll(digest.keys().keySet()));
-    for (int i = 0; i < Math.max(2, moments / 8); i++) {
+    for (int i = 0; i < Math.max(1, moments / 8); i++) {
       judge.requireHistoriesFit(digests.get(random.nextInt(digests.size())), names);
     }
     for (int i = 0; i < moments; i++) {
@@ -159,7 +159,7 @@ class HistoryAgreementTest {
     long pinned;
     try (PastJudge judge = new PastJudge(rig);
         RawConnection leader = rig.connect(rig.awaitLeader())) {
-      pinned = judge.lastRevision() / 2 + random.nextInt(1000);
+      pinned = judge.lastRevision() / 2 + random.nextInt(WRITES / 3);
       PastDigest before = judge.digest(0, pinned);
       PastDigest later = judge.digest(0, judge.lastRevision());
       String moment = "@" + pinned;

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,11 +29,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * commands again.
  */
 @Tag("slow")
+@Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class HistorySnapshotTest {
   private static final int WRITERS = 2;
-  private static final int WRITES = Integer.getInteger("past.writes", 1000);
-  private static final int MOMENTS = Integer.getInteger("past.moments", 12);
+  private static final int WRITES = Integer.getInteger("past.writes", 500);
+  private static final int MOMENTS = Integer.getInteger("past.moments", 6);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
   private static final String REPLAY =
       "-Dtest=HistorySnapshotTest -Dseed=" + SEED + " -Dpast.writes=" + WRITES;

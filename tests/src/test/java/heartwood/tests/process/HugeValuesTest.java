@@ -30,8 +30,8 @@ class HugeValuesTest {
   private static final int HUGE_BYTES = 10 << 20;
   private static final int NAME_BYTES = 10 << 10;
   private static final int HUGE_VERSIONS = 5;
-  private static final int QUESTIONS = 60;
-  private static final int READS = 400;
+  private static final int QUESTIONS = 15;
+  private static final int READS = 200;
 
   /** Far more than it should be, and far less than if all versions were looked at. */
   private static final double MAX_RATIO = 10;

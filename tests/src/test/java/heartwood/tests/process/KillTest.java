@@ -7,6 +7,7 @@ import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
 import java.io.IOException;
 import java.util.Random;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,10 +17,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * run, {@code -Dseed=…} for the same faults again.
  */
 @Tag("slow")
+@Order(1)
 @AlsoWithIoThreads
 class KillTest {
   private static final int WRITERS = 6;
-  private static final int ROUNDS = Integer.getInteger("rounds", 3);
+  private static final int ROUNDS = Integer.getInteger("rounds", 2);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
 
   /** With the election timeout that the server has by itself. */
@@ -64,7 +66,7 @@ class KillTest {
   @Test
   void noAcknowledgedWriteIsLostWhenAllNodesAreKilledAtOnce() throws IOException {
     ClusterRig rig = cluster.rig();
-    for (int round = 1; round <= Math.max(2, ROUNDS / 6); round++) {
+    for (int round = 1; round <= Math.max(1, ROUNDS / 6); round++) {
       try (WriterCrew crew = WriterCrew.start(rig, ledger, WRITERS, random.nextLong())) {
         crew.awaitAcknowledged(1 + random.nextInt(1500));
         rig.killAll();

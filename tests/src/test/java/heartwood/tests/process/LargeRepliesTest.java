@@ -10,8 +10,11 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * order, and no node ends.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeRepliesTest {
   /** Several times the heap of a node. */
   private static final int GETS = 150;
@@ -27,9 +31,9 @@ class LargeRepliesTest {
   private static final int KEYS = 3;
   private static final Duration REPLY = Duration.ofMinutes(2);
 
-  /** Each test has its own: the heap is so small that the values of other tests could fill it. */
   @RegisterExtension
-  final RunningCluster cluster = new RunningCluster(3, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
+  static final RunningCluster cluster =
+      new RunningCluster(3, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
 
   private static String value(int number) {
     return ("" + (char) ('a' + number % KEYS)).repeat(VALUE_BYTES + number % KEYS);
@@ -111,6 +115,7 @@ class LargeRepliesTest {
 
   /** A read must not see what its own client wrote after it, however late it runs. */
   @Test
+  @Order(Integer.MAX_VALUE) // Its values would take heap from the other tests.
   void largeReadsSeeEarlierWritesOfTheirPipeline() throws IOException {
     try (RawConnection connection = toLeader()) {
       int rounds = 60;

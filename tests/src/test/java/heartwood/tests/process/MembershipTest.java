@@ -9,6 +9,7 @@ import heartwood.tests.rig.WriterCrew;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * for the same writers again.
  */
 @Tag("slow")
+@Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {
   private static final int WRITERS = 4;

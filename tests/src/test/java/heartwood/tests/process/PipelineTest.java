@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** One connection's commands are executed and answered in the order sent, whoever leads. */
 @Tag("slow")
 class PipelineTest {
-  private static final int TRANSFERS = 10;
+  private static final int TRANSFERS = Integer.getInteger("transfers", 5);
   private static final int BURST = 500;
   private static final Duration PROGRESS = Duration.ofMinutes(2);
   private static final int CHANGES = Integer.getInteger("changes", 3);

@@ -58,7 +58,8 @@ class ReadModesTest {
 
   @Test
   void followerWithoutALeaderRefusesPossiblyStaleReads() throws IOException {
-    try (LocalCluster cluster = LocalCluster.of(3, "--read-staleness-max", "200")) {
+    try (LocalCluster cluster =
+        LocalCluster.of(3, "--read-staleness-max", "200", "--leader-wait-ms", "1000")) {
       int leader = cluster.awaitLeader();
       int follower = leader % 3 + 1;
       int other = follower % 3 + 1;

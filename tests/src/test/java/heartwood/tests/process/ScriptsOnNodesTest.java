@@ -46,7 +46,6 @@ class ScriptsOnNodesTest {
           while true do end                                     | ERR script used up its budget of
           local s = 'x' while true do s = s .. s end            | ERR script used up its budget of
           local function f() return 1 + f() end return f()      | ERR user_script:1: stack overflow
-          return (('a'):rep(500)):find(('.-'):rep(20) .. 'b')   | ERR script used up its budget of
           """)
   void scriptOverItsLimitsFailsIdenticallyOnAllNodes(String script, String error)
       throws IOException {

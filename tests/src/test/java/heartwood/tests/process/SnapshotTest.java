@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * while clients write.
  */
 @Tag("slow")
+@Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class SnapshotTest {
   private static final int WRITERS = 4;

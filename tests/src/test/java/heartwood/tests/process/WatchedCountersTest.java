@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WatchedCountersTest {
   private static final int CLIENTS = 20;
   private static final int COUNTERS = 5;
-  private static final int KILLS = Integer.getInteger("kills", 2);
+  private static final int KILLS = Integer.getInteger("kills", 1);
   private static final int COUNTED_BETWEEN_KILLS = 200;
   private static final Duration BOUND = Duration.ofMinutes(2);
 

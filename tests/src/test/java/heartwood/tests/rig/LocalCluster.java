@@ -107,6 +107,11 @@ public final class LocalCluster implements AutoCloseable {
     return leader();
   }
 
+  /** A node that is not the leader. */
+  public int follower() {
+    return awaitLeader() % clocks.size() + 1;
+  }
+
   /** Waits until the nodes have agreed on the latest version of the cluster. */
   public void awaitVersion() {
     String latest = Integer.toString(ClusterVersion.LATEST);

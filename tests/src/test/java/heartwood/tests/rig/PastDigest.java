@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.tests.process.RawConnection;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -100,10 +101,14 @@ public record PastDigest(int database, long revision, Map<String, List<Reply>> k
       scanned.addAll(Replied.texts(page.get(1)));
     } while (!cursor.equals("0"));
     assertThat(scanned).as("SCAN " + moment).isEqualTo(keys.keySet());
+    List<String[]> commands =
+        keys.keySet().stream()
+            .map(key -> new String[] {"AT", moment, "WITHREV", "PTTL", key})
+            .toList();
+    Iterator<Reply> replies = Replied.pipelined(connection, commands).iterator();
     for (Map.Entry<String, List<Reply>> key : keys.entrySet()) {
       long expiry = Replied.number(key.getValue().get(1));
-      List<Reply> left =
-          Replied.elements(connection.call("AT", moment, "WITHREV", "PTTL", key.getKey()));
+      List<Reply> left = Replied.elements(replies.next());
       long expected = expiry < 0 ? expiry : expiry - Replied.number(left.get(1));
       assertThat(Replied.number(left.get(2)))
           .as("PTTL " + key.getKey() + " " + moment)

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public final class PastJudge implements AutoCloseable {
   private final List<RawConnection> nodes = new ArrayList<>();
   private final long lastRevision;
   private long asked;
+  private int selected;
 
   /** Of the past up to now: all nodes have come so far, or this waits for them. */
   public PastJudge(ClusterRig rig) throws IOException {
@@ -69,32 +72,39 @@ public final class PastJudge implements AutoCloseable {
   }
 
   void select(int database) throws IOException {
-    for (RawConnection node : nodes) {
-      node.call("SELECT", "" + database);
+    if (database != selected) {
+      ask("SELECT", "" + database);
+      selected = database;
     }
   }
 
-  /** What all nodes answer. */
+  /** The reply of all nodes. Fails if they differ. */
   public Reply ask(String... words) throws IOException {
-    Reply first = nodes.get(0).call(words);
-    for (int i = 1; i < nodes.size(); i++) {
-      Reply other = nodes.get(i).call(words);
-      if (!first.equals(other)) {
-        throw new AssertionError(
-            String.join(" ", words)
-                + ": node 1 says\n"
-                + first
-                + "\nand node "
-                + (i + 1)
-                + "\n"
-                + other);
-      }
+    return askAll(List.<String[]>of(words)).get(0);
+  }
+
+  /** Like {@link #ask}, for a pipeline. The nodes work on it at the same time. */
+  private List<Reply> askAll(List<String[]> commands) throws IOException {
+    for (RawConnection node : nodes) {
+      commands.forEach(node::send);
+      node.flush();
     }
-    asked++;
-    return first;
+    List<Reply> replies = new ArrayList<>();
+    for (String[] words : commands) {
+      Reply first = nodes.get(0).receive();
+      for (int i = 1; i < nodes.size(); i++) {
+        assertThat(nodes.get(i).receive())
+            .as("node %d against node 1: %s", i + 1, List.of(words))
+            .isEqualTo(first);
+      }
+      replies.add(first);
+    }
+    asked += commands.size();
+    return replies;
   }
 
   public PastDigest digest(int database, long revision) throws IOException {
+    select(database);
     PastDigest first = PastDigest.of(nodes.get(0), database, revision);
     for (int i = 1; i < nodes.size(); i++) {
       assertThat(PastDigest.of(nodes.get(i), database, revision).keys())
@@ -107,14 +117,22 @@ public final class PastJudge implements AutoCloseable {
 
   /** What a client was told once is told still, by every node. */
   public void requireStillTrue(List<Note> notes) throws IOException {
-    for (Note note : notes) {
-      select(note.database());
-      List<String> words = new ArrayList<>(List.of("AT", note.moment()));
-      words.addAll(note.command());
-      assertThat(ask(words.toArray(String[]::new)))
-          .as("database " + note.database() + ": " + words)
-          .isEqualTo(note.reply());
+    for (int database = 0; database < PastWriter.DATABASES; database++) {
+      select(database);
+      List<Note> ofDatabase = notes.stream().filter(note -> note.database() == selected).toList();
+      List<Reply> replies = askAll(ofDatabase.stream().map(PastJudge::commandOf).toList());
+      for (int i = 0; i < replies.size(); i++) {
+        Note note = ofDatabase.get(i);
+        assertThat(replies.get(i))
+            .as("database %d: %s", database, List.of(commandOf(note)))
+            .isEqualTo(note.reply());
+      }
     }
+  }
+
+  private static String[] commandOf(Note note) {
+    return Stream.concat(Stream.of("AT", note.moment()), note.command().stream())
+        .toArray(String[]::new);
   }
 
   /** One event of a key's history. */
@@ -132,27 +150,30 @@ public final class PastJudge implements AutoCloseable {
     }
   }
 
-  /** The last 1000 events of a key up to the last revision, the youngest first. */
-  List<Event> history(int database, String... keyAndOptions) throws IOException {
-    select(database);
+  /** Asks for the last 1000 events of a key up to the last revision, the newest first. */
+  private String[] history(String... keyAndOptions) {
     List<String> words = new ArrayList<>();
     words.add("HISTORY");
     words.addAll(List.of(keyAndOptions));
     words.addAll(List.of("TO", "@" + lastRevision, "COUNT", "1000"));
-    Reply reply = ask(words.toArray(String[]::new));
-    assertThat(RawConnection.errorOf(reply)).as(words.toString()).isNull();
-    return Replied.elements(reply).stream().map(Event::of).toList();
+    return words.toArray(String[]::new);
+  }
+
+  private static List<Event> events(Reply history) {
+    assertThat(RawConnection.errorOf(history)).isNull();
+    return Replied.elements(history).stream().map(Event::of).toList();
   }
 
   /**
    * The histories of the keys, and of the fields of hashes, say of the moment what the digest says.
    */
   public void requireHistoriesFit(PastDigest digest, Iterable<String> names) throws IOException {
+    select(digest.database());
     long stamp =
         Replied.number(
             Replied.elements(ask("AT", "@" + digest.revision(), "WITHREV", "DBSIZE")).get(1));
     for (String name : names) {
-      List<Event> events = history(digest.database(), name);
+      List<Event> events = events(ask(history(name)));
       Event last =
           events.stream().filter(e -> e.revision() <= digest.revision()).findFirst().orElse(null);
       List<Reply> told = digest.keys().get(name);
@@ -163,9 +184,9 @@ public final class PastJudge implements AutoCloseable {
                 || last.type().equals("none")
                 || last.type().equals("hash")
                 || (last.expiry() >= 0 && last.expiry() <= stamp);
-        assertThat(isGone).as(where + " is gone, " + last).isTrue();
+        assertThat(isGone).as(() -> where + " is gone, " + last).isTrue();
       } else if (last != null || events.size() < 1000) {
-        assertThat(last).as(where + " is " + told + ": " + events).isNotNull();
+        assertThat(last).as(() -> where + " is " + told + ": " + events).isNotNull();
         Event event = Objects.requireNonNull(last);
         assertThat(told.get(0)).as(where).isEqualTo(new Reply.SimpleString(event.type()));
         assertThat(told.get(1))
@@ -187,18 +208,23 @@ public final class PastJudge implements AutoCloseable {
     for (int i = 0; i < flat.size(); i += 2) {
       values.put(Replied.text(flat.get(i)), flat.get(i + 1));
     }
+    List<Reply> histories =
+        askAll(
+            IntStream.range(0, PastWriter.FIELDS)
+                .mapToObj(i -> history(name, "FIELD", "f" + i))
+                .toList());
     for (int i = 0; i < PastWriter.FIELDS; i++) {
       String field = "f" + i;
-      List<Event> events = history(digest.database(), name, "FIELD", field);
+      List<Event> events = events(histories.get(i));
       Event last =
           events.stream().filter(e -> e.revision() <= digest.revision()).findFirst().orElse(null);
       String where = name + " " + field + " in " + digest.database() + " @" + digest.revision();
       Reply value = values.get(field);
       if (value == null) {
         boolean isGone = last == null || !last.type().equals("hash") || last.expiry() >= 0;
-        assertThat(isGone).as(where + " is gone, " + last).isTrue();
+        assertThat(isGone).as(() -> where + " is gone, " + last).isTrue();
       } else if (last != null || events.size() < 1000) {
-        assertThat(last).as(where + ": " + events).isNotNull();
+        assertThat(last).as(() -> where + ": " + events).isNotNull();
         assertThat(Objects.requireNonNull(last).value()).as(where).isEqualTo(value);
       }
     }

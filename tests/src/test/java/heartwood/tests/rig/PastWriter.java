@@ -24,7 +24,7 @@ public final class PastWriter implements AutoCloseable {
 
   private static final Duration REPLY = Duration.ofMinutes(1);
   private static final long END_MILLIS = 120_000;
-  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MAX_DEPTH = 12;
   private static final List<String> EXPECTED_ERRORS =

@@ -10,12 +10,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that writes without pause, alone or a few commands at a time, and records what it hears.
+ * A client that writes continuously, alone or a few commands at a time, and records what it hears.
  * It follows redirects like a cluster client, or stays with one proxy until that is gone. A thread
  * of its own.
  */
 final class Writer implements Runnable {
-  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MAX_DEPTH = 8;
 
@@ -53,8 +52,7 @@ final class Writer implements Runnable {
       if (open != null) {
         write(open, 1 + random.nextInt(MAX_DEPTH));
       }
-      // So that the nodes have some of the processors too.
-      LockSupport.parkNanos(open == null ? RETRY_NANOS : REST_NANOS);
+      LockSupport.parkNanos(open == null ? RETRY_NANOS : crew.pauseNanos());
     }
     disconnect();
   }

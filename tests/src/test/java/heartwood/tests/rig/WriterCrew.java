@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class WriterCrew implements AutoCloseable {
   private static final Duration REPLY = Duration.ofMinutes(1);
   private static final Duration PROGRESS = Duration.ofMinutes(2);
+  private static final Duration BUSY = Duration.ofSeconds(1);
+  private static final Duration SHORT_PAUSE = Duration.ofMillis(5);
+  private static final Duration LONG_PAUSE = Duration.ofMillis(100);
 
   private final Ledger ledger;
   private final List<Thread> threads = new ArrayList<>();
@@ -20,6 +23,7 @@ public final class WriterCrew implements AutoCloseable {
   private final AtomicLong faultNanos = new AtomicLong(Long.MAX_VALUE);
   private final AtomicLong firstAfterFaultNanos = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean isStopped;
+  private volatile long lastAwaitedNanos = System.nanoTime();
 
   private WriterCrew(Ledger ledger) {
     this.ledger = ledger;
@@ -39,6 +43,15 @@ public final class WriterCrew implements AutoCloseable {
 
   boolean isStopped() {
     return isStopped;
+  }
+
+  /**
+   * The pause between two writes. It is short while the test waits for writes and just afterwards,
+   * when the test injects its fault. Otherwise the writers leave the CPU to starting nodes.
+   */
+  long pauseNanos() {
+    boolean isBusy = System.nanoTime() - lastAwaitedNanos < BUSY.toNanos();
+    return (isBusy ? SHORT_PAUSE : LONG_PAUSE).toNanos();
   }
 
   Duration replyTimeout() {
@@ -70,6 +83,7 @@ public final class WriterCrew implements AutoCloseable {
         PROGRESS,
         () -> {
           requireNoFailure();
+          lastAwaitedNanos = System.nanoTime();
           return ledger.acknowledged() >= wanted;
         });
   }

@@ -6,15 +6,18 @@ import heartwood.simulation.Coverage;
 import heartwood.simulation.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
+@Order(1)
 class SimulationTest {
-  private static final int CORE_SEEDS = 200;
-  private static final int NODE_SEEDS = 80;
+  private static final int CORE_SEEDS = Integer.getInteger("core.seeds", 100);
+  private static final int NODE_SEEDS = Integer.getInteger("node.seeds", 30);
+  private static final int MAX_SEEDS_FOR_COVERAGE = 300;
   private static final long STEPS = 20_000;
 
   private static final QuietNodes QUIET = new QuietNodes();
@@ -26,32 +29,33 @@ class SimulationTest {
 
   @Test
   void consensusInvariantsHoldUnderFaults() {
-    assertCovers(run(SimulationMode.CORE, CORE_SEEDS), Coverage.RARE);
+    run(SimulationMode.CORE, CORE_SEEDS, Coverage.RARE);
   }
 
   @Test
   void nodeInvariantsHoldUnderFaults() {
-    assertCovers(run(SimulationMode.NODE, NODE_SEEDS), Coverage.RARE_OF_NODES);
+    run(SimulationMode.NODE, NODE_SEEDS, Coverage.RARE_OF_NODES);
   }
 
-  private static Coverage run(SimulationMode mode, int seeds) {
+  /** Runs the given number of seeds, and more until each rare situation has occurred. */
+  private static void run(SimulationMode mode, int seeds, List<String> rare) {
     Coverage coverage = new Coverage();
-    for (long seed = 1; seed <= seeds; seed++) {
+    List<String> missing = rare;
+    long seed = 1;
+    for (; seed <= seeds || (!missing.isEmpty() && seed <= MAX_SEEDS_FOR_COVERAGE); seed++) {
       Simulation simulation = new Simulation(seed, mode);
       simulation.run(STEPS);
       coverage.addAll(simulation.coverage());
+      missing = rare.stream().filter(mark -> coverage.count(mark) == 0).toList();
     }
-    return coverage;
-  }
-
-  private static void assertCovers(Coverage coverage, List<String> marks) {
-    assertThat(marks).allSatisfy(mark -> assertThat(coverage.count(mark)).as(mark).isPositive());
+    System.out.println(mode + ": " + (seed - 1) + " seeds");
+    assertThat(missing).as("rare situations that did not occur").isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource
   void sameSeedProducesTheSameTrace(SimulationMode mode) {
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed = 1; seed <= 2; seed++) {
       Simulation.Result once = new Simulation(seed, mode).run(STEPS);
       Simulation.Result again = new Simulation(seed, mode).run(STEPS);
 

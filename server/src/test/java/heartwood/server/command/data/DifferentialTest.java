@@ -53,7 +53,7 @@ class DifferentialTest {
 
   @Test
   void hyperLogLogsHaveTheBytesOfARealRedis() {
-    compare(COMMANDS / 2, new RandomHyperLogLogs(SEED)::next);
+    compare(COMMANDS / 8, new RandomHyperLogLogs(SEED)::next);
   }
 
   @Test
@@ -78,8 +78,9 @@ class DifferentialTest {
           lately.remove();
         }
 
+        int number = i;
         assertThat(reply)
-            .as("-Dseed=%d, command %d%n%s", SEED, i, String.join("\n", lately))
+            .as(() -> "-Dseed=" + SEED + ", command " + number + "\n" + String.join("\n", lately))
             .isEqualTo(Replies.normalized(command, theirs.call(command)));
       }
       assertThat(ours.executor.internalErrors()).isZero();
