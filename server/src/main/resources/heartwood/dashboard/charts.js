@@ -1,4 +1,4 @@
-// The last 15 minutes: one time and one cursor for all charts. The first strip says who led; a gap
+// The last 15 minutes: one time and one cursor for all charts. The first strip shows the leader; a gap
 // is time without a leader.
 
 import { SECONDS } from './history.js';
@@ -11,7 +11,7 @@ const STEP_SECONDS = { ArrowLeft: -5, ArrowRight: 5, PageUp: -60, PageDown: 60, 
 /** series: the first is drawn strongest. least: the top of a chart is never lower. */
 const CHARTS = [
   { name: 'Writes', unit: '/s', series: ['writes'], least: 10 },
-  { name: 'Write takes', what: 'p99 · p50', unit: 'ms', series: ['writeP99Millis', 'writeP50Millis'], least: 5, tell: tenths },
+  { name: 'Write latency', what: 'p99 · p50', unit: 'ms', series: ['writeP99Millis', 'writeP50Millis'], least: 5, tell: tenths },
   { name: 'Disk sync', what: 'p99', unit: 'ms', series: ['syncP99Millis'], least: 5, tell: tenths },
   { name: 'Furthest behind', series: ['behind'], least: 10, tell: entries }
 ];
@@ -43,7 +43,7 @@ export class Charts {
 
   /**
    * @param drawing an SVG that can have the focus
-   * @param time where the moment is told that the values are of
+   * @param time shows the time of the displayed values
    */
   constructor(drawing, time, history) {
     this.#drawing = drawing;

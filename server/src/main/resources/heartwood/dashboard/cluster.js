@@ -1,4 +1,4 @@
-// What every node says, as it says it: nothing is weighed here.
+// Each node's own reports, unchanged. picture.js combines them.
 
 import { History } from './history.js';
 import { Stream } from './stream.js';
@@ -67,13 +67,13 @@ function isServedDirectlyBy({ host, adminPort }) {
     && new URL('.', location.href).pathname === '/' && (isLoopback(host) || !isLoopback(location.hostname));
 }
 
-/** Listens to every member, and keeps what each says. */
+/** Listens to every member, and keeps its reports. */
 export class Cluster {
   /** The node that sent the page; null until it has answered. */
   home = null;
   views = new Map();
   history = new History();
-  /** Entries whose way some leader has told, by index. */
+  /** Traces of entries that a leader has reported, by index. */
   followed = new Map();
 
   #streams = new Map();
@@ -95,7 +95,7 @@ export class Cluster {
     this.#listen(HOME_EVENTS, null);
   }
 
-  /** Lets go of all connections. What was heard stays, and is told to be old. */
+  /** Closes all connections. The last reports stay, marked as stale. */
   close() {
     this.#streams.forEach(stream => stream.close());
     this.#streams.clear();

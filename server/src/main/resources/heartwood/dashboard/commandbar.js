@@ -4,17 +4,17 @@ import { quoted, wordsOf } from './bytes.js';
 import { lineOf, run } from './commands.js';
 import { say, set } from './svg.js';
 
-/** Longer replies stand above the line, over its whole width. */
+/** Longer replies are shown above the input, at full width. */
 const SHORT_REPLY = 60;
 
-/** What REWIND says of a key, in words about what has not happened yet. */
+/** The wording of REWIND's outcomes in a preview. */
 const WOULD = { restored: 'would be what it was', deleted: 'would be deleted', unchanged: 'would stay as it is' };
 
 export class CommandBar {
   #line;
   #reply;
   #onDone;
-  /** The command whose preview stands in the line; null: there is none. */
+  /** The command whose preview is shown; null: there is none. */
   #offered = null;
 
   /**

@@ -29,7 +29,7 @@ export const database = () => sessionStorage.getItem(DATABASE) ?? '0';
  * Runs a command and returns its reply, whose strings are bytes; an error reply is thrown.
  *
  * @param {string[]} words the command's name and its arguments, as bytes
- * @param {string | null} at a moment, to read the past; null: the present
+ * @param {string | null} at a moment, for a historical read; null: the current data
  */
 export async function run(words, at = null) {
   const name = words[0].toUpperCase();

@@ -1,9 +1,9 @@
-// What happened of late, as the nodes tell it.
+// Recent events, as the nodes report them.
 
 import { html, say, set } from './svg.js';
 import { clock } from './words.js';
 
-/** Several nodes tell of the same thing, each when it has noticed. */
+/** Several nodes report the same event, each at its own time. */
 const SAME_MILLIS = 5000;
 const FEW = 8;
 
@@ -27,7 +27,7 @@ export class Events {
     });
   }
 
-  /** @param all as eventsOf tells them */
+  /** @param all as eventsOf returns them */
   draw(all) {
     const shown = this.#showsAll ? all : all.slice(0, FEW);
     this.#button.hidden = all.length <= FEW;
@@ -52,7 +52,7 @@ export class Events {
   }
 }
 
-/** The events of all nodes, the newest first; what several tell of is there once. */
+/** The events of all nodes, the newest first; duplicates are removed. */
 export function eventsOf(cluster) {
   const kept = [];
   const all = [...cluster.views.values()].flatMap(view => view.report?.events ?? []);
@@ -74,7 +74,7 @@ function isSame(one, other) {
       && (one.kind === 'leaderless' || subject(one) === subject(other));
 }
 
-/** Without what only the node knows that tells it. */
+/** Omits the details that only the reporting node knows. */
 const headline = event => event.text.split(',', 1)[0];
 
 /** The first word: which node it is about. */

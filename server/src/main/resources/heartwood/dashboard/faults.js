@@ -1,4 +1,4 @@
-// Failures on request, to see what the cluster does. Nodes offer them only with --dev.
+// Fault injection, to see what the cluster does. Nodes offer it only with --dev.
 
 import { originOf } from './cluster.js';
 import { html, say, set } from './svg.js';
@@ -153,7 +153,7 @@ export class Faults {
 
   async #leader() {
     if (!this.#picture.leader) {
-      say(this.#said, 'Waits for a leader.');
+      say(this.#said, 'Waiting for a leader.');
       await this.#until(() => this.#picture.leader);
     }
     return this.#picture.leader;
@@ -178,7 +178,7 @@ export class Faults {
 
   /** A node that was just started or reconnected is no help to the others yet. */
   async #allAgree() {
-    say(this.#said, 'Waits until all nodes agree.');
+    say(this.#said, 'Waiting until all nodes agree.');
     await this.#until(() => this.#picture.health.state === 'healthy');
   }
 

@@ -17,16 +17,16 @@ const SERIES = {
 };
 
 /**
- * Of each second the highest value that any node told: only the leader knows how long writes take,
- * and of the rest the worst is what one looks for. Writes are the leader's, since a node that
+ * For each second, the highest value that any node reported: only the leader knows write latency,
+ * and for other series the worst value matters. Writes are the leader's, since a node that
  * catches up applies many old ones at once.
  */
 export class History {
   #seconds = new Map();
-  /** Of each node the last second that it told of. */
+  /** The last second that each node has reported. */
   #told = new Map();
 
-  /** What a node remembers. */
+  /** Adds a node's stored samples. */
   addPast(node, past) {
     const length = past.writes.length;
     for (let i = 0; i < length; i++) {
@@ -37,7 +37,7 @@ export class History {
     }
   }
 
-  /** What a node had to do in the last second. */
+  /** Adds a node's load of the last second. */
   add(report) {
     const values = Object.fromEntries(
       Object.entries(SERIES).map(([name, value]) => [name, value(report.load)]));
@@ -73,12 +73,12 @@ export class History {
     this.#seconds.set(key, second);
   }
 
-  /** The values of a second since 1970; undefined: nobody told any. */
+  /** The values of a second since 1970; undefined: no node reported any. */
   at(second) {
     return this.#seconds.get(second);
   }
 
-  /** The newest second that every node had the time to tell of; 0: there is none. */
+  /** The newest second that every node has had time to report; 0: there is none. */
   end() {
     return Math.max(1, ...this.#seconds.keys()) - 1;
   }

@@ -1,4 +1,4 @@
-// The keys, by what stands before their first colon.
+// The keys, grouped by the prefix before their first colon.
 
 import { bytesOf, quoted, wordsOf } from './bytes.js';
 import { run } from './commands.js';
@@ -123,7 +123,7 @@ function searchOf(typed) {
   return { name, pattern: `${name.replace(/[*?[\\]/g, '\\$&')}*` };
 }
 
-/** "cart:9" stands before "cart:10". */
+/** "cart:9" sorts before "cart:10". */
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 async function scan(pattern) {

@@ -7,10 +7,10 @@ import { count, duration, entries } from './words.js';
 const CELLS = 56;
 const MAX_CELLS_PER_SECOND = 2;
 
-/** Of the cells around the place where logs part, so many stand before it. */
+/** The number of cells shown before the point where logs diverge. */
 const CELLS_BEFORE_PARTING = 32;
 
-/** What "term 12" takes. */
+/** The width of "term 12". */
 const TERM_WIDTH = 52;
 
 /** A follower that lacks no more, or no more than a second of writes, is in step. */
@@ -26,8 +26,8 @@ export class Lanes {
 
   /**
    * @param table that gets a row for each node
-   * @param axis that tells the entries' numbers
-   * @param scale that tells how many entries a cell stands for
+   * @param axis shows the entry indexes
+   * @param scale shows the number of entries per cell
    * @param onEntries gets the first and the last entry of a cell that is clicked
    */
   constructor(table, axis, scale, onEntries) {
@@ -37,7 +37,7 @@ export class Lanes {
     this.#onEntries = onEntries;
   }
 
-  /** Shows or hides what else is known of a node. */
+  /** Shows or hides a node's details. */
   toggle(name) {
     const row = this.#rows.get(name);
     const isOpen = row.more.hidden;
@@ -200,12 +200,12 @@ function stepOf(node, picture) {
   return behind < 0 ? 'no leader' : behind > secondOfWrites ? 'catches up' : 'in step';
 }
 
-/** How many entries a node lacks; -1: it leads, or nobody knows. */
+/** How many entries a node lacks; -1: it leads, or the lag is unknown. */
 function behindOf({ isLeader, isRunning, member, log }, { teller, leader }) {
   if (isLeader || !leader) {
     return -1;
   }
-  // A new leader does not know what a node has that it cannot reach; the page does.
+  // A new leader does not know the log of an unreachable node; the page does.
   const isReached = isRunning && member.health === 'online';
   return isReached || !log ? member.behind : Math.max(0, teller.report.log.last - log.last);
 }

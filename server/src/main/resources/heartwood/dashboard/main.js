@@ -1,4 +1,4 @@
-// The dashboard. It listens to every node (cluster.js), makes one picture of what they say
+// The dashboard. It listens to every node (cluster.js), combines their reports
 // (picture.js), and has each part of the page draw its share of it.
 
 import { Charts } from './charts.js';
@@ -117,7 +117,7 @@ $('token').addEventListener('submit', event => {
 // A browser allows six connections to a node, all tabs together: hidden ones let go.
 document.addEventListener('visibilitychange', () => (document.hidden ? cluster.close() : cluster.open()));
 
-/** Not while somebody uses this part of the page: buttons that are drawn again lose the focus. */
+/** Skipped while this part of the page is in use: buttons that are drawn again lose the focus. */
 function freshen() {
   const revision = cluster.home && cluster.view(cluster.home).report?.history.revision;
   const { top, bottom } = $('data').getBoundingClientRect();

@@ -32,7 +32,7 @@ export class Messages {
     this.#ring = ring;
   }
 
-  /** Draws what a node has sent; its receiver tells of the same messages again. */
+  /** Draws what a node has sent; the receiver reports the same messages again. */
   show(node, messages) {
     if (STILL.matches || document.hidden) {
       return;
@@ -60,7 +60,7 @@ export class Messages {
     this.#ring.messages.append(mark);
     this.#onTheWay.add(way);
     const end = this.#ring.isCut(from, to) ? 0.42 : 1 - edge;
-    // An answer starts when what it answers has arrived.
+    // A reply starts when its request has arrived.
     const isAnswer = ['stored', 'refused', 'granted', 'denied'].includes(kind);
     mark.animate([{ transform: at(edge) }, { transform: at(end) }], {
       duration: TRAVEL_MILLIS, delay: isAnswer ? TRAVEL_MILLIS : 0, fill: 'backwards',

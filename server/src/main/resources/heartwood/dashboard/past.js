@@ -55,7 +55,7 @@ export class Past {
     }
   }
 
-  /** Whether the present is shown, which changes. */
+  /** Whether the current value is shown, which may change. */
   get isNow() {
     return this.#at === null;
   }
@@ -192,7 +192,7 @@ export class Past {
   }
 }
 
-/** Of a collection the history tells how many parts it had. */
+/** For a collection, the history has its number of elements. */
 function versionText(command, type, value) {
   const name = command.toUpperCase().replace('|', ' ');
   if (value === null || type === 'string') {

@@ -1,7 +1,7 @@
-// One picture of the cluster, made of what each node says of itself and of the others.
+// One picture of the cluster, combined from all nodes' reports.
 //
-// Nodes may disagree: a leader that is cut off still takes itself for the leader. The leader of the
-// highest term is believed, and the picture shows who says otherwise.
+// Nodes may disagree: a partitioned leader still believes that it leads. The leader of the
+// highest term is believed, and the picture shows the nodes that disagree.
 
 import { clock, list } from './words.js';
 
@@ -38,7 +38,7 @@ function lastHeard(cluster) {
 /**
  * A node as it is drawn.
  *
- * role: leader, candidate, follower or stopped. term: null if nobody knows it. label: both in
+ * role: leader, candidate, follower or stopped. term: null if unknown. label: both in
  * words. more: a few words about it. log: as it said last;
  * null: it never did. heardMillis: how long ago the leader heard it; -1: unknown.
  */
@@ -102,7 +102,7 @@ function isCutOff(node, leader, now) {
     && node.member.health === 'failed' && node.view.report.raft.leader !== leader;
 }
 
-/** The leader's own words, unless the page knows better because it hears every node. */
+/** The leader's health summary, unless the other nodes' reports contradict it. */
 function health(nodes, teller, leader, cutOff, cluster) {
   if (!teller) {
     const last = lastHeard(cluster);
@@ -110,7 +110,7 @@ function health(nodes, teller, leader, cutOff, cluster) {
       state: 'waiting',
       title: last ? 'No node answers this page.' : 'Waiting for the node’s first answer.',
       cause: last ? `${last.report.node} was heard last, at ${clock(last.receivedAt)}. What you see is from then.` : '',
-      advice: last ? 'Look whether the nodes run, and whether this browser reaches their admin ports.' : '',
+      advice: last ? 'Check that the nodes run, and that this browser can reach their admin ports.' : '',
       mayFail: 0
     };
   }
@@ -124,7 +124,7 @@ function health(nodes, teller, leader, cutOff, cluster) {
       state: 'attention',
       title: `Split in two. ${list(others.map(node => node.name))} go on; ${areCut}.`,
       cause: stale
-        ? `${stale.name} still takes itself for the leader of term ${stale.term}, but it reaches no majority, so nothing it accepts can commit.`
+        ? `${stale.name} still believes that it leads term ${stale.term}, but it reaches no majority, so nothing it accepts can commit.`
         : `${leader} leads, and does not reach ${list(cutOff)}.`,
       advice: `Check the network between ${list(cutOff)} and the others.`
     };

@@ -1,4 +1,4 @@
-// The nodes as a ring: shape says the role, colour the term, the arc how long a node still waits
+// The nodes as a ring: shape shows the role, colour the term, the arc how long a node still waits
 // for its leader.
 
 import { set, svg, say, termClass } from './svg.js';
@@ -6,7 +6,7 @@ import { clock } from './words.js';
 
 const NARROW = matchMedia('(max-width: 640px)');
 
-/** Where up to three nodes stand; more stand on an ellipse. */
+/** Positions for up to three nodes; more are placed on an ellipse. */
 const PLACES = [
   [],
   [[240, 180]],
@@ -168,7 +168,7 @@ export class Ring {
     const dy = up * (a[0] - b[0]) / length;
     const isFlat = Math.abs(dy) < 0.2;
     const isLeft = x + dx * 128 < 240;
-    // The label stands beside the upper end, or above it where there is no room beside it.
+    // The label is beside the upper end, or above it if there is no space.
     const [anchor, right, down] = isFlat ? ['end', 0, -12] : isLeft ? ['middle', 0, -8] : ['start', 10, 4];
     const ends = { x1: x - dx * 128, y1: y - dy * 128, x2: x + dx * 128, y2: y + dy * 128 };
     const course = side => svg('line', {

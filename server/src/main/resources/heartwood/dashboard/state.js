@@ -1,4 +1,4 @@
-// How the cluster does: a sentence, its cause, what to do, and four figures.
+// The cluster's health: a sentence, its cause, what to do, and four figures.
 
 import { html, say, set } from './svg.js';
 import { count, duration, tenths } from './words.js';
@@ -13,7 +13,7 @@ export class State {
     this.#title = title;
     this.#cause = cause;
     this.#advice = advice;
-    this.#figures = ['May fail', 'Writes', 'Write takes, p50 · p99 · p99.9', 'History'].map(name => {
+    this.#figures = ['May fail', 'Writes', 'Write latency, p50 · p99 · p99.9', 'History'].map(name => {
       const value = html('span');
       const unit = html('small');
       figures.append(html('div', {}, html('dt', {}, name), html('dd', {}, value, ' ', unit)));

@@ -9,7 +9,7 @@ const LAST_RETRY_MILLIS = 2000;
 /**
  * Reads a node's events until it is closed, and connects again whenever the node is lost.
  *
- * Not an EventSource: that sends no token, and does not tell a node that is lost from one that is
+ * Not an EventSource: that sends no token, and does not distinguish a lost node from one that is
  * slow.
  */
 export class Stream {

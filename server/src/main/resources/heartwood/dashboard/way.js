@@ -31,14 +31,14 @@ export class Way {
     if (chosen?.length === 0) {
       const { first, last } = this.#chosen;
       const which = first === last ? `entry ${count(first)}` : `the entries ${count(first)} to ${count(last)}`;
-      say(this.#name, `The way of ${which} was not recorded: the leader follows a few entries a second.`);
+      say(this.#name, `There is no trace of ${which}: the leader samples a few entries a second.`);
       this.#steps.replaceChildren();
       this.#text = '';
       return;
     }
     const newest = (chosen ?? known).at(-1);
     if (!newest) {
-      say(this.#name, 'The next write’s way will be told here.');
+      say(this.#name, 'The trace of the next write will appear here.');
       return;
     }
     const isRead = Date.now() - this.#shownAt > READING_MILLIS;

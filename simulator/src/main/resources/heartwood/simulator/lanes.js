@@ -1,8 +1,8 @@
-// The logs, one row a node. A solid cell is committed, a hollow one only stored; its colour says the term.
+// The logs, one row a node. A solid cell is committed, a hollow one only stored; its colour shows the term.
 'use strict';
 
 const CELL_HEIGHT = 25;
-/** What the columns before the cells take in a wide window. */
+/** The width of the columns before the cells in a wide window. */
 const NAMES_WIDTH = 272;
 const WIDE_SNAPSHOT = 130;
 

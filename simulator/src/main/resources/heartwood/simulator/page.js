@@ -17,7 +17,7 @@ class Page {
   #lanes = new Lanes(byId('lanes'));
   #seedRun;
   #isPlaying = false;
-  /** Until when time stands still, so that a person can read. */
+  /** The end of a pause that gives the user time to read. */
   #holdUntil = 0;
   /** The part of the next millisecond that has passed. */
   #ahead = 0;
@@ -118,7 +118,7 @@ class Page {
     this.#draw();
   }
 
-  // ---- What a person does to the nodes ----
+  // ---- The user's actions ----
 
   #byHand(name, ...args) {
     this.#world.byHand(name, ...args);

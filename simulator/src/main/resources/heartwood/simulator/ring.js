@@ -1,4 +1,4 @@
-// The nodes as a ring, the messages between them, and the cut as a wall. Shape says the role, colour the term, and
+// The nodes as a ring, the messages between them, and a partition as a wall. Shape shows the role, colour the term, and
 // the arc how long a node still waits for a leader.
 'use strict';
 

@@ -30,7 +30,7 @@ class World {
 
   #core;
   #scene;
-  /** What a person did: at, name, arguments. */
+  /** The user's actions: at, name, arguments. */
   #deeds = [];
   /** When something happened. */
   #moments = [];
@@ -69,7 +69,7 @@ class World {
     this.refresh();
   }
 
-  /** Takes over what the core says now. */
+  /** Copies the core's current state. */
   refresh() {
     const state = JSON.parse(this.#core.state());
     const [reply] = state.reply;
@@ -174,7 +174,7 @@ class World {
     }
   }
 
-  // ---- What a scene or a person does: methods of heartwood.simulator.Browser ----
+  // ---- Actions of scenes and of the user: methods of heartwood.simulator.Browser ----
 
   /** A person does something. It is done again after going back. */
   byHand(name, ...args) {

@@ -179,7 +179,7 @@ public final class Directives {
           "no",
           AT_START,
           NODE,
-          "Whether the admin port lets people cause failures, to try out what the cluster does."
+          "Whether the admin port allows fault injection, to try out failures."
               + " Only allowed while the admin port listens on loopback.");
 
   // The cluster.
@@ -379,9 +379,8 @@ public final class Directives {
           String.valueOf(ClusterVersion.LATEST),
           LIVE,
           NODE,
-          "The last version of the cluster that this node goes along with. A lower number than the"
-              + " default keeps the way back to an earlier release open after an upgrade, without"
-              + " the commands that are new.");
+          "Highest cluster version that this node accepts. A lower number than the default allows a"
+              + " rollback to an earlier release after an upgrade, but disables the new commands.");
 
   // Security.
 
@@ -427,7 +426,7 @@ public final class Directives {
           "1gb",
           LIVE,
           NODE,
-          "Maximum bytes of waiting requests from one client.");
+          "Maximum bytes of pending requests from one client.");
   public static final Directive<OutputLimits> CLIENT_OUTPUT_BUFFER_LIMIT =
       add(
           "client-output-buffer-limit",
@@ -435,7 +434,7 @@ public final class Directives {
           "normal 0 0 0 slave 256mb 64mb 60 pubsub 32mb 8mb 60",
           LIVE,
           NODE,
-          "Maximum bytes of waiting replies to one client, by class.");
+          "Maximum bytes of pending replies to one client, by class.");
   public static final Directive<KeyEventFlags> NOTIFY_KEYSPACE_EVENTS =
       add(
           KeyEventFlags.NAME,
@@ -443,7 +442,7 @@ public final class Directives {
           "",
           LIVE,
           CLUSTER,
-          "Key events to publish, as letters; CONFIG SET changes them on all nodes.");
+          "Keyspace notifications to publish, as letters; CONFIG SET changes them on all nodes.");
   public static final Directive<Integer> TRACKING_TABLE_MAX_KEYS =
       add(
           "tracking-table-max-keys",
@@ -459,7 +458,7 @@ public final class Directives {
           "0",
           AT_START,
           NODE,
-          "Number of event loops for clients; 0: depends on the number of processors.");
+          "Number of event loops for clients; 0: depends on the number of CPUs.");
 
   public static final Directive<Integer> BUSY_POLL_US =
       add(
@@ -468,8 +467,8 @@ public final class Directives {
           "200",
           AT_START,
           NODE,
-          "Microseconds for which a busy event loop looks for the next message before it sleeps."
-              + " This trades processor time for latency; 0: off. Only on Linux, and only with several processors.");
+          "Microseconds for which a busy event loop polls for the next message before it sleeps."
+              + " This trades CPU time for latency; 0: off. Only on Linux, and only with several CPUs.");
 
   public static final Directive<Integer> WARM_UP_SECONDS =
       add(
@@ -478,7 +477,7 @@ public final class Directives {
           "0",
           AT_START,
           NODE,
-          "Seconds for which heartwood server runs commands on a temporary cluster before the node starts, so that the first clients find its code compiled; 0: off.");
+          "Seconds for which heartwood server runs commands on a temporary cluster before the node starts, so that the first clients find its code compiled by the JIT; 0: off.");
 
   // Storage.
 
@@ -500,8 +499,7 @@ public final class Directives {
           "256kb",
           AT_START,
           NODE,
-          "Bytes of entries that a busy leader collects, for up to 10 ms, for followers that its"
-              + " majority does not need; 0: all followers get each entry at once.");
+          "Bytes of entries that a busy leader collects, for up to 10 ms, for followers outside its quorum; 0: all followers get each entry at once.");
   public static final Directive<Long> SNAPSHOT_MAX_RATE =
       add(
           "snapshot-max-rate",
@@ -543,7 +541,7 @@ public final class Directives {
           "128mb",
           AT_START,
           NODE,
-          "Maximum bytes of writes in memory. Above this, writes wait for a checkpoint. Less than a third of the heap at most.");
+          "Maximum size of the memtable, which holds recent writes. Above this, writes wait for a checkpoint. Less than a third of the heap at most.");
 
   public static final Directive<Long> DISK_MIN_FREE =
       add(
@@ -561,7 +559,7 @@ public final class Directives {
           "86400",
           LIVE,
           NODE,
-          "Seconds between two checks of all rows of the state; 0: no checks.");
+          "Seconds between scrubs, which verify the checksum of every row; 0: no scrubs.");
   public static final Directive<Integer> DISK_STALL_MAX_MS =
       add(
           "disk-stall-max-ms",
@@ -569,7 +567,7 @@ public final class Directives {
           "1000",
           AT_START,
           NODE,
-          "Milliseconds that a write to the log may take before the leader hands over leadership.");
+          "Milliseconds that a write to the log may take before the leader transfers leadership.");
 
   // The process.
 

@@ -28,29 +28,26 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "chaos",
-    description = "Runs a cluster of processes under faults and judges what its clients heard.",
+    description = "Runs a cluster of processes under faults and checks that it is linearizable.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Leaves history.txt, report.txt, timeline.svg and the nodes' logs in DIR.",
-      "Exit codes: 0 all held, 1 something was broken, 2 usage."
+      "Exit codes: 0 passed, 1 a check failed, 2 usage."
     })
 public final class ChaosCommand implements Subcommand {
   private static final int MAX_NODES = 9;
   private static final int MAX_CLIENTS = 60;
   private static final int MAX_IO_THREADS = 16;
 
-  @Option(
-      names = "--dir",
-      paramLabel = "DIR",
-      description = "A directory of the run's own: empty, or not there yet.")
+  @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the run: empty or new.")
   private @Nullable Path directory;
 
   @Option(
       names = "--for",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "How long there are faults: 60s.")
+      description = "How long to inject faults. Default: 60s.")
   private Duration duration = Duration.ofSeconds(60);
 
   @Option(
@@ -58,31 +55,32 @@ public final class ChaosCommand implements Subcommand {
       paramLabel = "KIND",
       split = ",",
       description =
-          "Of kill, pause, partition, delay, disk, members, history; or none. The first four.")
+          "Any of kill, pause, partition, delay, disk, members, history; or none."
+              + " Default: the first four.")
   private List<String> faults = List.of("kill", "pause", "partition", "delay");
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Nodes: 3.")
+  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes. Default: 3.")
   private int nodes = 3;
 
-  @Option(names = "--clients", paramLabel = "N", description = "Clients: 9.")
+  @Option(names = "--clients", paramLabel = "N", description = "Number of clients. Default: 9.")
   private int clients = 9;
 
   @Option(
       names = "--io-threads",
       paramLabel = "N",
-      description = "Event loops for clients on each node; 0: depends on the processors.")
+      description = "Event loops for clients on each node; 0: depends on the CPUs.")
   private int ioThreads;
 
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "Decides the faults and what clients ask for; any.")
+      description = "Seed for the faults and the requests. Default: random.")
   private @Nullable Long seed;
 
   @Option(
       names = "--judge",
       paramLabel = "FILE",
-      description = "Only judge a history that was recorded before.")
+      description = "Only run the linearizability checker on a recorded history.")
   private @Nullable Path history;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.TypeConversionException;
     description = "Runs whole clusters under simulated faults, each decided by one seed.",
     mixinStandardHelpOptions = true,
     subcommands = MutantsCommand.class,
-    footer = {"", "Exit codes: 0 all held, 1 something was broken, 2 usage."})
+    footer = {"", "Exit codes: 0 passed, 1 an invariant failed, 2 usage."})
 public final class SimulateCommand implements Subcommand {
   private static final long DEFAULT_SEEDS = 1000;
 
@@ -40,17 +40,17 @@ public final class SimulateCommand implements Subcommand {
       names = "--for",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "Begin no further seed after this time: 30s, 10m.")
+      description = "Start no further seed after this time: 30s, 10m.")
   private @Nullable Duration duration;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
-      description = "How many seeds run at a time; they share nothing.",
+      description = "Number of seeds that run in parallel.",
       defaultValue = "1")
   private int threads = 1;
 
-  @Option(names = "--first", description = "The first of them.", defaultValue = "1")
+  @Option(names = "--first", description = "The first seed.", defaultValue = "1")
   private long first = 1;
 
   @Option(names = "--steps", description = "Steps with faults per seed.", defaultValue = "20000")

@@ -3,7 +3,6 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.SteadyFlags;
 import heartwood.tools.bench.BenchCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;

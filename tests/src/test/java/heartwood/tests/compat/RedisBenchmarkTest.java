@@ -3,7 +3,6 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.SteadyFlags;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -81,13 +80,15 @@ class RedisBenchmarkTest {
   @Test
   void runsAgainstAFollowersProxy() {
     requireAllRun(
-        benchmark.run("-p", cluster.address(cluster.follower()).proxyPort(), "-q", "-n", REQUESTS), NAMES);
+        benchmark.run("-p", cluster.address(cluster.follower()).proxyPort(), "-q", "-n", REQUESTS),
+        NAMES);
   }
 
   @Test
   void runsAgainstTheLeadersProxyWithResp3() {
     requireAllRun(
-        benchmark.run("-3", "-p", cluster.address(cluster.awaitLeader()).proxyPort(), "-q", "-n", REQUESTS),
+        benchmark.run(
+            "-3", "-p", cluster.address(cluster.awaitLeader()).proxyPort(), "-q", "-n", REQUESTS),
         NAMES);
   }
 

@@ -3,7 +3,6 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.SteadyFlags;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +68,8 @@ class RedisCliTest {
     String answer = cli.run("-p", cluster.address(follower).redirectPort(), "SET", "foo", "bar");
 
     assertThat(answer)
-        .startsWith("MOVED 12182 127.0.0.1:" + cluster.address(cluster.awaitLeader()).redirectPort());
+        .startsWith(
+            "MOVED 12182 127.0.0.1:" + cluster.address(cluster.awaitLeader()).redirectPort());
   }
 
   @Test
@@ -94,7 +94,8 @@ class RedisCliTest {
             .collect(Collectors.joining("\r\n"));
     cli.runWithInput(commands + "\r\n", "-p", cluster.address(1).proxyPort(), "--pipe");
     for (int node = 1; node <= 3; node++) {
-      for (int port : new int[] {cluster.address(node).proxyPort(), cluster.address(node).redirectPort()}) {
+      for (int port :
+          new int[] {cluster.address(node).proxyPort(), cluster.address(node).redirectPort()}) {
         assertThat(cli.run("-p", port, "--scan").lines().distinct()).hasSize(500);
         assertThat(cli.run("-p", port, "--scan", "--pattern", "s49?").lines()).hasSize(10);
       }
@@ -113,7 +114,8 @@ class RedisCliTest {
   void statisticsAndLatencyAreShown() {
     RedisTool live = cli.unbuffered();
     for (int node = 1; node <= 3; node++) {
-      for (int port : new int[] {cluster.address(node).proxyPort(), cluster.address(node).redirectPort()}) {
+      for (int port :
+          new int[] {cluster.address(node).proxyPort(), cluster.address(node).redirectPort()}) {
         assertThat(live.runUntil("\n[0-9]+ .*\n", "-p", port, "--stat", "-i", "0.1"))
             .contains("requests", "connections")
             .doesNotContain("ERR");
@@ -126,7 +128,8 @@ class RedisCliTest {
   @Test
   void resp3ReturnsMapsAndDoubles() {
     int leader = cluster.awaitLeader();
-    for (int port : new int[] {cluster.address(1).proxyPort(), cluster.address(leader).redirectPort()}) {
+    for (int port :
+        new int[] {cluster.address(1).proxyPort(), cluster.address(leader).redirectPort()}) {
       cli.run("-3", "-p", port, "HSET", "h", "f", "1");
       assertThat(cli.run("-3", "--no-raw", "-p", port, "HGETALL", "h"))
           .isEqualTo("1# \"f\" => \"1\"\n");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.tests.rig.LocalCluster;
-import heartwood.tests.rig.SteadyFlags;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -29,7 +28,8 @@ class TimeTravelClientTest {
   @BeforeAll
   static void start() {
     cluster = LocalCluster.of(3);
-    try (Jedis jedis = new Jedis("127.0.0.1", cluster.address(cluster.awaitLeader()).redirectPort())) {
+    try (Jedis jedis =
+        new Jedis("127.0.0.1", cluster.address(cluster.awaitLeader()).redirectPort())) {
       jedis.set("k", "old");
       jedis.hset("h", Map.of("a", "1", "b", "2"));
       List<?> now = (List<?>) jedis.sendCommand(() -> new byte[] {'A', 'T'}, "now", "WITHREV");

@@ -79,18 +79,18 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--against",
       paramLabel = "redis|replicas|etcd",
       description =
-          "Compare with one redis-server that syncs each write (appendfsync always), with the"
+          "Compare with one redis-server that fsyncs each write (appendfsync always), with the"
               + " same and its replicas, or with etcd, which has only set and get. The last two"
               + " have as many processes as --nodes.")
   private @Nullable Peer peer;
 
-  @Option(names = "--loads", split = ",", description = "What to send. Default: set,get.")
+  @Option(names = "--loads", split = ",", description = "The workloads. Default: set,get.")
   private List<String> loads = List.of("set", "get");
 
   @Option(
       names = {"-c", "--clients"},
       split = ",",
-      description = "How many clients; 50x16: each sends 16 requests together. Default: 50.")
+      description = "Number of clients; 50x16: each pipelines 16 requests. Default: 50.")
   private List<String> clients = List.of("50");
 
   @Option(
@@ -107,13 +107,13 @@ public final class BenchCommand implements Callable<Integer> {
       description = "How many different keys, or several numbers: 100000; fewer for large values.")
   private List<Long> keyCounts = List.of();
 
-  @Option(names = "--zipf", description = "Ask for a few keys much more often than for others.")
+  @Option(names = "--zipf", description = "Choose keys by a Zipf distribution: a few are hot.")
   private boolean isZipf;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Requests a second of all clients, whether or not the server keeps up.")
+      description = "Open loop: total requests per second, whether or not the server keeps up.")
   private double rate;
 
   @Option(
@@ -127,10 +127,10 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "How long clients send before each measurement: 2s.")
+      description = "Warm-up time before each measurement: 2s.")
   private Duration warmUp = Duration.ofSeconds(2);
 
-  @Option(names = "--rounds", paramLabel = "N", description = "How often each is measured: 3.")
+  @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds: 3.")
   private int rounds = 3;
 
   @Option(names = "--markdown", description = "Print the table for a page in Markdown.")

@@ -88,14 +88,14 @@ public final class ClusterCommand implements Runnable {
       @Option(
               names = "--dev",
               description =
-                  "Let the dashboard cause failures: kill, pause and restart nodes, cut them off or"
-                      + " slow them down. Holds until the next start.")
+                  "Let the dashboard inject faults: kill, pause, restart, partition or slow down"
+                      + " nodes. Applies until the next start.")
           boolean isDev,
       @Option(
               names = "--warm-up-seconds",
               paramLabel = "N",
               description =
-                  "Let the nodes compile their code first, so that the first clients get"
+                  "Warm up the JIT compiler first, so that the first clients get"
                       + " nearly full speed. Three nodes on two cores need about 40. Applies to this"
                       + " start only, unless CONFIG REWRITE saves it.")
           @Nullable Integer warmUpSeconds) {

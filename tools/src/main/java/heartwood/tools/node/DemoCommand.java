@@ -67,9 +67,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--dev",
-      description =
-          "Let the dashboard cause failures: kill and restart nodes, cut them off or slow them"
-              + " down.")
+      description = "Let the dashboard inject faults: kill, restart, partition or slow down nodes.")
   private boolean isDev;
 
   @Override

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     name = "watch",
     description =
         "Shows the nodes of a cluster, their logs and the newest events, live. If the output is not"
-            + " a terminal, it prints one picture, as with --once.",
+            + " a terminal, it prints one frame, as with --once.",
     mixinStandardHelpOptions = true)
 public final class WatchCommand implements Callable<Integer> {
   private static final int WIDTH = 100;
@@ -46,7 +46,7 @@ public final class WatchCommand implements Callable<Integer> {
 
   @Option(
       names = "--once",
-      description = "Print one picture. Exits with 3 if the cluster needs attention.")
+      description = "Print one frame. Exits with 3 if the cluster needs attention.")
   private boolean isOnce;
 
   @Option(names = "--json", description = "Print a line of JSON a second; with --once only one.")

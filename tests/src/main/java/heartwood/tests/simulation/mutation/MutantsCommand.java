@@ -14,18 +14,21 @@ import picocli.CommandLine.Option;
     name = "mutants",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = "Breaks the product on purpose and tells whether the simulation notices.")
+    description = "Mutation testing: plants bugs and reports whether the simulation finds them.")
 public final class MutantsCommand implements Callable<Integer> {
-  @Option(names = "--only", description = "Those whose name contains this.")
+  @Option(names = "--only", description = "Only mutants whose name contains this.")
   private @Nullable String only;
 
-  @Option(names = "--root", description = "Of the repository.", defaultValue = ".")
+  @Option(names = "--root", description = "Root of the repository.", defaultValue = ".")
   private Path root = Path.of(".");
 
-  @Option(names = "--seeds", description = "How many each must survive.", defaultValue = "5000")
+  @Option(names = "--seeds", description = "Maximum seeds for each mutant.", defaultValue = "5000")
   private long seeds = 5000;
 
-  @Option(names = "--seconds", description = "How long each is simulated.", defaultValue = "120")
+  @Option(
+      names = "--seconds",
+      description = "Maximum seconds for each mutant.",
+      defaultValue = "120")
   private long seconds = 120;
 
   @Override
