@@ -1,16 +1,11 @@
 package heartwood.tests.process;
 
 import heartwood.resp.Reply;
-import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
+import heartwood.tools.client.RespConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +15,11 @@ import org.jspecify.annotations.Nullable;
  * thread sends, and the same or another one receives.
  */
 public final class RawConnection implements AutoCloseable {
-  private static final int READ_BYTES = 64 * 1024;
-
-  private final Socket socket;
+  private final RespConnection connection;
   private final ByteBuf unsent = Unpooled.buffer(1024);
-  private final ByteBuf received = Unpooled.buffer(1024);
-  private final ReplyDecoder decoder = new ReplyDecoder();
-  private final byte[] chunk = new byte[READ_BYTES];
 
-  private RawConnection(Socket socket) {
-    this.socket = socket;
+  private RawConnection(RespConnection connection) {
+    this.connection = connection;
   }
 
   /**
@@ -38,17 +28,7 @@ public final class RawConnection implements AutoCloseable {
    * @param timeout for connecting, and for every reply
    */
   public static RawConnection open(int port, Duration timeout) throws IOException {
-    Socket socket = new Socket();
-    try {
-      int millis = Math.toIntExact(timeout.toMillis());
-      socket.setTcpNoDelay(true);
-      socket.setSoTimeout(millis);
-      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), millis);
-      return new RawConnection(socket);
-    } catch (IOException e) {
-      socket.close();
-      throw e;
-    }
+    return new RawConnection(RespConnection.open("127.0.0.1", port, timeout, timeout));
   }
 
   /** Sends one command and waits for its reply. */
@@ -64,7 +44,7 @@ public final class RawConnection implements AutoCloseable {
   }
 
   public void flush() throws IOException {
-    unsent.readBytes(socket.getOutputStream(), unsent.readableBytes());
+    connection.write(unsent);
     unsent.clear();
   }
 
@@ -75,23 +55,12 @@ public final class RawConnection implements AutoCloseable {
 
   /** Closes the sending side. Replies can still arrive. */
   public void endOutput() throws IOException {
-    socket.shutdownOutput();
+    connection.endOutput();
   }
 
   /** The next reply. Throws an {@link IOException} if there are no more. */
   public Reply receive() throws IOException {
-    while (true) {
-      Reply reply = decoder.decode(received);
-      if (reply != null) {
-        return reply;
-      }
-      received.discardReadBytes();
-      int count = socket.getInputStream().read(chunk);
-      if (count < 0) {
-        throw new EOFException("closed by the server");
-      }
-      received.writeBytes(chunk, 0, count);
-    }
+    return connection.read();
   }
 
   /** The message of an error reply, or null. */
@@ -101,10 +70,6 @@ public final class RawConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    connection.close();
   }
 }

@@ -62,7 +62,17 @@ public final class RespConnection implements AutoCloseable {
   public void sendAll(List<List<byte[]>> pipeline) throws IOException {
     ByteBuf request = Unpooled.buffer();
     pipeline.forEach(words -> RequestEncoder.encode(request, words));
-    socket.getOutputStream().write(request.array(), request.arrayOffset(), request.readableBytes());
+    write(request);
+  }
+
+  /** Sends and consumes the readable bytes of a buffer. Another thread may read meanwhile. */
+  public void write(ByteBuf bytes) throws IOException {
+    bytes.readBytes(socket.getOutputStream(), bytes.readableBytes());
+  }
+
+  /** Closes the sending side. Replies can still arrive. */
+  public void endOutput() throws IOException {
+    socket.shutdownOutput();
   }
 
   /** Waits for the next reply, or push. */
