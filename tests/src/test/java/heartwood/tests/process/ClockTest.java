@@ -121,6 +121,7 @@ class ClockTest {
 
   @Test
   void pollingATtlLogsAtMostOneEntryPerTenMilliseconds() throws IOException {
+    cluster.awaitVersion(); // Raising it takes an entry too.
     int leader = cluster.awaitLeader();
     cluster.call(1, "SET", "key", "x", "EX", "1000");
     try (RawConnection connection = cluster.connect(leader)) {

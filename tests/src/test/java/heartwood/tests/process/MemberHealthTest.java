@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,10 +43,9 @@ class MemberHealthTest {
     for (int asked : new int[] {leader, other}) {
       awaitLine(rig, asked, dead, "slave,fail ");
       awaitLine(rig, asked, dead, " disconnected");
-      assertThat(offered(rig, asked, "SLOTS")).hasSize(2).doesNotContain(port(rig, dead));
-      assertThat(offered(rig, asked, "SHARDS")).hasSize(2).doesNotContain(port(rig, dead));
+      awaitOffered(rig, asked, leader, other);
     }
-    assertThat(line(rig, other, leader)).contains(" connected").doesNotContain("fail");
+    awaitOnline(rig, other, leader);
     assertThat(rig.info(leader, "raft").get("raft_member" + (dead - 1))).contains("health=failed");
     assertThat(rig.info(leader, "replication")).containsEntry("connected_slaves", "1");
 
@@ -54,8 +54,7 @@ class MemberHealthTest {
     for (int asked : new int[] {leader, other}) {
       awaitLine(rig, asked, dead, "slave " + id(rig, leader, leader));
       awaitLine(rig, asked, dead, " connected");
-      assertThat(offered(rig, asked, "SLOTS")).hasSize(3).contains(port(rig, dead));
-      assertThat(offered(rig, asked, "SHARDS")).hasSize(3).contains(port(rig, dead));
+      awaitOffered(rig, asked, leader, other, dead);
     }
   }
 
@@ -72,8 +71,7 @@ class MemberHealthTest {
     for (int asked : new int[] {leader, other}) {
       awaitLine(rig, asked, paused, "slave,fail ");
       assertThat(line(rig, asked, paused)).contains(" connected");
-      assertThat(offered(rig, asked, "SLOTS")).hasSize(2).doesNotContain(port(rig, paused));
-      assertThat(offered(rig, asked, "SHARDS")).hasSize(2).doesNotContain(port(rig, paused));
+      awaitOffered(rig, asked, leader, other);
     }
 
     rig.resume(paused);
@@ -98,6 +96,17 @@ class MemberHealthTest {
         () -> "node " + asked + " on " + member + ": " + line(rig, asked, member),
         BOUND,
         () -> line(rig, asked, member).contains(part));
+  }
+
+  /** On a busy machine, a running member may count as failed for a moment too. */
+  private static void awaitOffered(ClusterRig rig, int asked, int... members) {
+    List<Long> ports = IntStream.of(members).mapToObj(node -> port(rig, node)).sorted().toList();
+    for (String subcommand : List.of("SLOTS", "SHARDS")) {
+      Await.until(
+          () -> subcommand + " has " + ports + ", but: " + offered(rig, asked, subcommand),
+          BOUND,
+          () -> offered(rig, asked, subcommand).stream().sorted().toList().equals(ports));
+    }
   }
 
   private static String id(ClusterRig rig, int asked, int member) {

@@ -187,14 +187,14 @@ class RecoverCommandTest {
   }
 
   /**
-   * Repeats the command while there is no leader, because an election may take long on a busy
-   * machine.
+   * Repeats a command, which must be idempotent, while the leader is missing or changes. A busy
+   * machine causes elections.
    */
   private static Reply call(ClusterFiles cluster, int node, String... words) throws IOException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     Reply reply = callOnce(cluster, node, words);
     while (reply instanceof Reply.SimpleError error
-        && error.message().startsWith("CLUSTERDOWN")
+        && error.message().matches("(CLUSTERDOWN|UNCERTAIN) .*")
         && System.nanoTime() < deadline) {
       reply = callOnce(cluster, node, words);
     }
