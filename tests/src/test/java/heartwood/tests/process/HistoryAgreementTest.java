@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 class HistoryAgreementTest {
   private static final int WRITERS = 3;
-  private static final int WRITES = Integer.getInteger("past.writes", 1500);
+  private static final int WRITES = Integer.getInteger("past.writes", 3000);
   private static final int KILLS = Integer.getInteger("past.kills", 2);
   private static final int MOMENTS = Integer.getInteger("past.moments", 8);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
@@ -84,6 +84,8 @@ class HistoryAgreementTest {
   }
 
   private void awaitWrites(List<PastWriter> writers, long count) {
+    // The margin keeps writes in flight at a kill. Each further write makes the checks longer.
+    writers.forEach(writer -> writer.slowDownAfter(count + 200));
     Await.until(
         () -> notes.acknowledged() + " of " + count + " writes",
         BOUND,

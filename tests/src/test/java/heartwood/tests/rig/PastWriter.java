@@ -25,6 +25,7 @@ public final class PastWriter implements AutoCloseable {
   private static final Duration REPLY = Duration.ofMinutes(1);
   private static final long END_MILLIS = 120_000;
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MAX_DEPTH = 12;
   private static final List<String> EXPECTED_ERRORS =
@@ -44,6 +45,7 @@ public final class PastWriter implements AutoCloseable {
   private final Thread thread;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private volatile boolean isStopped;
+  private volatile long slowAfter = Long.MAX_VALUE;
   private @Nullable RawConnection connection;
   private int database;
 
@@ -74,9 +76,18 @@ public final class PastWriter implements AutoCloseable {
       } catch (IOException e) {
         disconnect();
       }
-      LockSupport.parkNanos(connection == null ? RETRY_NANOS : REST_NANOS);
+      LockSupport.parkNanos(connection == null ? RETRY_NANOS : pauseNanos());
     }
     disconnect();
+  }
+
+  /** Slows the writer down once all writers together have this many acknowledged writes. */
+  public void slowDownAfter(long writes) {
+    slowAfter = writes;
+  }
+
+  private long pauseNanos() {
+    return notes.acknowledged() < slowAfter ? REST_NANOS : SLOW_NANOS;
   }
 
   private void turn(RawConnection open) throws IOException {
