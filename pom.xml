@@ -27,6 +27,7 @@
     <module>storage-lmdb</module>
     <module>server</module>
     <module>tools</module>
+    <module>dist</module>
     <module>tests</module>
   </modules>
 

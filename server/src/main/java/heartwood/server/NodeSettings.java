@@ -8,6 +8,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.Sizing;
 import heartwood.server.dispatch.DispatchSettings;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -19,8 +20,6 @@ final class NodeSettings {
   /** The length of a Raft tick. */
   static final int TICK_MILLIS = 10;
 
-  private static final int SHARED_LOOP_PROCESSORS = 2;
-
   private NodeSettings() {}
 
   /**
@@ -28,9 +27,7 @@ final class NodeSettings {
    * clients.
    */
   static int clientLoops(ServerConfig config) {
-    int wanted = config.get(Directives.IO_THREADS);
-    int processors = Runtime.getRuntime().availableProcessors();
-    return wanted > 0 ? wanted : processors <= SHARED_LOOP_PROCESSORS ? 0 : processors / 2;
+    return Sizing.of(config).clientLoops();
   }
 
   static NodeOptions raft(ServerConfig config) {
@@ -74,10 +71,7 @@ final class NodeSettings {
     return Math.min(wanted, MemoryBounds.AFFORDABLE_BUDGET_BYTES);
   }
 
-  /** With one processor, polling would take time from the threads that the loop waits for. */
   static Duration pollTime(ServerConfig config) {
-    return Runtime.getRuntime().availableProcessors() == 1
-        ? Duration.ZERO
-        : Duration.of(config.get(Directives.BUSY_POLL_US), ChronoUnit.MICROS);
+    return Duration.of(Sizing.of(config).pollMicros(), ChronoUnit.MICROS);
   }
 }

@@ -8,6 +8,7 @@
  *         ├─ cluster   cluster start|stop|…, status      ┐
  *         └─ cli       cli                               ├─► client ─► resp-codec
  *                                                        ┘
+ *   launch: the JVM's flags, before any of them starts
  *   console: shared by all of them
  * </pre>
  */

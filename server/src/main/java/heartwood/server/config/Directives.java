@@ -468,7 +468,8 @@ public final class Directives {
           AT_START,
           NODE,
           "Microseconds for which a busy event loop polls for the next message before it sleeps."
-              + " This trades CPU time for latency; 0: off. Only on Linux, and only with several CPUs.");
+              + " This trades CPU time for latency; 0: off. Only on Linux, and only with several CPUs."
+              + " Under a CPU quota the default is 0.");
 
   public static final Directive<Integer> WARM_UP_SECONDS =
       add(

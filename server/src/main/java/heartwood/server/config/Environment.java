@@ -15,7 +15,8 @@ public final class Environment {
   private static final String PREFIX = "HEARTWOOD_";
 
   /** The variables that the launcher reads. */
-  private static final Set<String> LAUNCHER = Set.of("HEARTWOOD_OPTS", "HEARTWOOD_START_ARCHIVE");
+  private static final Set<String> LAUNCHER =
+      Set.of("HEARTWOOD_MEMORY", "HEARTWOOD_OPTS", "HEARTWOOD_START_ARCHIVE");
 
   /**
    * Kubernetes describes each Service of the namespace in variables that begin with its name. For a

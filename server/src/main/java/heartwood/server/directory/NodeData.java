@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  *   dir/log/            the journal: the newest records; LMDB: entries, votes, identity
  *   dir/state/          LMDB: the state at one applied index, and a file that names the current one
  *   dir/RUNNING         exists while a process uses the directory, and after a crash: {@link RunningMark}
+ *   dir/METERED         exists if a heap below 1 GB is enough for the log: {@link MeteredMark}
  *   dir/PASSWORD        the last password that was set while the cluster was running
  * </pre>
  *
@@ -72,6 +73,7 @@ public final class NodeData {
     this.files = files;
     this.configuration = ConfigurationCodec.decode(files.store().applied().configuration());
     this.mark = mark;
+    MeteredMark.update(directory, files.store());
   }
 
   public static NodeData open(ServerConfig config) {
@@ -494,6 +496,7 @@ public final class NodeData {
   }
 
   public void close() {
+    MeteredMark.update(directory, files.store());
     files.close();
     log.close();
     mark.remove();

@@ -87,7 +87,7 @@ class ArchitectureTest {
   static final ArchRule noModuleDependsOnToolsOrTests =
       noClasses()
           .that()
-          .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..")
+          .resideOutsideOfPackages("heartwood.tools..", "heartwood.tests..", "heartwood.dist..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("heartwood.tools..", "heartwood.tests..");

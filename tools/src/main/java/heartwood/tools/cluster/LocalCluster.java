@@ -53,7 +53,7 @@ final class LocalCluster {
     MemberStatus leader;
     try {
       for (NodeFiles node : idle) {
-        NodeProcess.start(node, isBootstrap, files.isDev(), warmUpFlags());
+        NodeProcess.start(files, node, isBootstrap, warmUpFlags());
         started.add(node);
       }
       leader = awaitLeader(started);
@@ -109,7 +109,7 @@ final class LocalCluster {
     NodeFiles node = files.node(number);
     NodeProcess.of(node).ifPresent(process -> stop(node, process));
     requireFreePorts(node);
-    NodeProcess.start(node, !files.isFormed(), files.isDev());
+    NodeProcess.start(files, node, !files.isFormed());
     ClientOptions address = files.client(node);
     await(
         List.of(node),
@@ -126,8 +126,8 @@ final class LocalCluster {
     Membership before = new Membership(files);
     before.requireLeader();
     NodeFiles node = files.createJoining();
-    NodeProcess.start(node, false, files.isDev());
     ClusterFiles grown = files.reopened();
+    NodeProcess.start(grown, node, false);
     Membership membership = new Membership(grown);
     await(
         List.of(node),

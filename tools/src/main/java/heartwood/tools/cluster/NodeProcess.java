@@ -6,6 +6,7 @@ import heartwood.server.config.Environment;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
+import heartwood.tools.launch.JvmFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,15 +25,6 @@ final class NodeProcess {
 
   /** Tells a process which node of a local cluster it is. */
   static final String DIRECTORY_PROPERTY = "heartwood.node";
-
-  /** The JVM flags for nodes, from the launcher script. */
-  private static final String FLAGS_PROPERTY = "heartwood.node.flags";
-
-  private static final String FLAGS =
-      System.getProperty(
-          FLAGS_PROPERTY,
-          "--add-opens java.base/java.nio=ALL-UNNAMED"
-              + " --add-opens java.base/sun.nio.ch=ALL-UNNAMED");
 
   /** Starts the process in a separate session, so that Ctrl-C in the terminal does not stop it. */
   private static final Path SETSID = Path.of("/usr/bin/setsid");
@@ -88,25 +80,25 @@ final class NodeProcess {
   /**
    * Starts the process without waiting for the node.
    *
-   * @param isDev whether users may inject faults through its admin port
+   * @param files the cluster, whose nodes share the machine
    * @param flags further directives, as on the command line
    */
-  static ProcessHandle start(NodeFiles node, boolean isBootstrap, boolean isDev, String... flags) {
+  static ProcessHandle start(
+      ClusterFiles files, NodeFiles node, boolean isBootstrap, String... flags) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add(mark(node));
-    command.addAll(List.of(FLAGS.trim().split("\\s+")));
-    command.add("-D" + FLAGS_PROPERTY + "=" + FLAGS); // The node may have to restart another one.
+    command.addAll(JvmFlags.ofLocalNode(files.config(node), files.nodes().size()));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     command.addAll(List.of("server", node.config().toString()));
     command.addAll(List.of(flags));
     if (isBootstrap) {
       command.addAll(List.of("--cluster-bootstrap", "yes"));
     }
-    if (isDev) {
+    if (files.isDev()) {
       command.addAll(List.of("--dev", "yes", "--log-max-bytes", "" + ClusterFiles.DEV_LOG_BYTES));
     }
     try {
@@ -130,7 +122,9 @@ final class NodeProcess {
   /** Sends a signal for which Java has no method. */
   static void signal(ProcessHandle process, String name) {
     try {
-      Process kill = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start();
+      // The shell has kill built in. Small systems lack the program.
+      Process kill =
+          new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + process.pid()).start();
       if (kill.waitFor() != 0 && process.isAlive()) {
         throw Failure.failed("kill -" + name + " " + process.pid() + " failed");
       }

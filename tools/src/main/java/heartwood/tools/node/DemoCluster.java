@@ -2,8 +2,11 @@ package heartwood.tools.node;
 
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
+import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
+import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.Sizing;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
@@ -24,12 +27,16 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Several nodes in this JVM, with real TCP connections and LMDB. One thread starts it; the shutdown
  * hook may close it from another.
  */
 final class DemoCluster implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(DemoCluster.class);
+
   private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(20);
   private static final Pattern CLOCK_OFFSET = Pattern.compile("raft_clock_offset_ms:(-?\\d+)");
   private static final int MAX_OFFSET_MILLIS = 1000;
@@ -78,7 +85,7 @@ final class DemoCluster implements AutoCloseable {
   }
 
   private ServerConfig config(ClusterFiles files, NodeFiles node) {
-    ServerConfig config = files.config(node);
+    ServerConfig config = shared(files.config(node), files.nodes().size());
     return isDev
         ? config
             .with(Directives.DEV, true)
@@ -86,7 +93,27 @@ final class DemoCluster implements AutoCloseable {
         : config;
   }
 
+  /** The nodes share one heap and the processors, so each gets a part of what one node may use. */
+  static ServerConfig shared(ServerConfig config, int nodeCount) {
+    long budget = (MemoryBounds.AFFORDABLE_BUDGET_BYTES / nodeCount) & -(1L << 20);
+    long overlay = MemoryBounds.MAX_OVERLAY_BYTES / nodeCount;
+    int loops = Sizing.of(config).clientLoops();
+    ServerConfig shared =
+        atMost(
+            atMost(config, Directives.COMMAND_BUDGET, budget),
+            Directives.OVERLAY_MAX_BYTES,
+            overlay);
+    return loops == 0 || config.isGiven(Directives.IO_THREADS)
+        ? shared
+        : shared.with(Directives.IO_THREADS, Math.max(1, loops / nodeCount));
+  }
+
+  private static ServerConfig atMost(ServerConfig config, Directive<Long> directive, long bytes) {
+    return config.get(directive) > bytes ? config.with(directive, bytes) : config;
+  }
+
   private ServerNode start(ServerConfig config, NodeFiles files, Clock clock) {
+    logger.info("node sized {}", Sizing.of(config).describe());
     ServerNode started = ServerNode.start(config, files.config(), clock);
     started.onConfigChange(LogSettings::applyLevel);
     started.offerFaults(Map.of("kill", this::kill, "restart", this::restart));

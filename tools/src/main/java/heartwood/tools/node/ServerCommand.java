@@ -6,6 +6,7 @@ import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.Sizing;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -53,6 +54,7 @@ public final class ServerCommand implements Callable<Integer> {
     ServerConfig config = config(remarks);
     LogSettings.apply(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
+    logger.info("node sized {}", Sizing.of(config).describe());
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);

@@ -3,6 +3,7 @@ package heartwood.server.command.node;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.Directives;
+import heartwood.server.config.Sizing;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.report.NodeStatistics.Listeners;
@@ -43,6 +44,14 @@ final class NodeSections {
     lines.put("uptime_in_days", uptimeSeconds / SECONDS_PER_DAY);
     lines.put("config_file", file == null ? "" : file);
     lines.put("io_threads_active", true);
+    Sizing sizing = Sizing.of(node.config().current());
+    lines.put("sizing_memory", sizing.memoryBytes());
+    lines.put("sizing_memory_source", sizing.memorySource());
+    lines.put("sizing_heap", sizing.heapBytes());
+    lines.put("sizing_direct_memory", sizing.directBytes());
+    lines.put("sizing_processors", sizing.processors());
+    lines.put("sizing_io_threads", sizing.clientLoops());
+    lines.put("sizing_busy_poll_us", sizing.pollMicros());
   }
 
   private int port(Connection connection) {

@@ -1,0 +1,52 @@
+# Three Heartwood nodes on one machine:
+#
+#   docker load --input heartwood-@version@-image.tar
+#   export REDISCLI_AUTH=a-long-random-password
+#   docker compose up --detach
+#   redis-cli -p 7101 SET user:1 alice      # or 7102, or 7103
+#
+# The dashboard is at http://127.0.0.1:7301/. Its token is the password.
+name: heartwood
+
+x-node: &node
+  image: heartwood:@version@
+  pull_policy: never
+  environment:
+    HEARTWOOD_CLUSTER_ID: compose
+    HEARTWOOD_CLUSTER_PEERS: node-1:6381 node-2:6381 node-3:6381
+    HEARTWOOD_NODE_ID: auto
+    HEARTWOOD_PEER_INSECURE: "yes"
+    HEARTWOOD_PROXY_PORT: "6380"
+    HEARTWOOD_ADMIN_PORT: "7300"
+    HEARTWOOD_ADMIN_BIND: "*"
+    HEARTWOOD_ADMIN_TOKEN: ${REDISCLI_AUTH:?set it to a password}
+    HEARTWOOD_REQUIREPASS: ${REDISCLI_AUTH:?set it to a password}
+  # A node sizes itself from this limit.
+  mem_limit: 1g
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  restart: unless-stopped
+  stop_grace_period: 90s
+
+services:
+  node-1:
+    <<: *node
+    hostname: node-1
+    ports: ["127.0.0.1:7101:6380", "127.0.0.1:7301:7300"]
+    volumes: ["node-1:/data"]
+  node-2:
+    <<: *node
+    hostname: node-2
+    ports: ["127.0.0.1:7102:6380", "127.0.0.1:7302:7300"]
+    volumes: ["node-2:/data"]
+  node-3:
+    <<: *node
+    hostname: node-3
+    ports: ["127.0.0.1:7103:6380", "127.0.0.1:7303:7300"]
+    volumes: ["node-3:/data"]
+
+volumes:
+  node-1:
+  node-2:
+  node-3:

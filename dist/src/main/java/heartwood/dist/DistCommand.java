@@ -1,0 +1,83 @@
+package heartwood.dist;
+
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Subcommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code heartwood dist}: writes the packages into a directory. Confined to the main thread. */
+@Command(
+    name = "dist",
+    description = "Builds a tarball, a Debian package and a container image from this checkout.",
+    mixinStandardHelpOptions = true)
+public final class DistCommand implements Subcommand {
+  enum Format {
+    TAR,
+    DEB,
+    IMAGE
+  }
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      required = true,
+      description = "Where to write them.")
+  private Path out = Path.of("");
+
+  @Option(
+      names = "--only",
+      paramLabel = "FORMAT",
+      split = ",",
+      converter = FormatName.class,
+      description = "Some of tar, deb and image. The image needs Linux and a JDK with jlink.")
+  private List<Format> formats = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException {
+    Checkout checkout = Checkout.ofThisClass();
+    FileTree installation = Installation.of(checkout);
+    String name = "heartwood-" + checkout.version();
+    FileTree directory = new FileTree().addTree(name, installation);
+    directory.writeTo(out);
+    System.out.println(out.resolve(name));
+    if (wants(Format.TAR)) {
+      write(name + ".tar.gz", FileTree.gzip(directory.tar(checkout.time())));
+    }
+    if (wants(Format.DEB)) {
+      write(
+          "heartwood_" + checkout.version() + "_all.deb", DebianPackage.of(checkout, installation));
+    }
+    if (wants(Format.IMAGE)) {
+      write(name + "-image.tar", OciImage.of(checkout, installation, ImageSystem.of(installation)));
+      write("compose.yaml", checkout.template("image/compose.yaml"));
+    }
+    return ExitCode.OK;
+  }
+
+  private boolean wants(Format format) {
+    return formats.isEmpty() || formats.contains(format);
+  }
+
+  private void write(String name, byte[] content) throws IOException {
+    new FileTree().addFile(name, content).writeTo(out);
+    System.out.println(out.resolve(name));
+  }
+
+  static final class FormatName implements ITypeConverter<Format> {
+    @Override
+    public Format convert(String name) {
+      try {
+        return Format.valueOf(name.toUpperCase(Locale.ROOT));
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(name + " (expected: tar, deb or image)");
+      }
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package heartwood.dist;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.storage.Directories;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The operating system of the image: a Java runtime from jlink, and this machine's {@code sh} and
+ * shared libraries. The image has no base, so building it needs no registry. Stateless.
+ */
+final class ImageSystem {
+  static final String JAVA = "opt/java";
+
+  /** TLS needs jdk.crypto.ec. Agents, jcmd and the flight recorder are for operators. */
+  private static final String MODULES =
+      "java.base,java.instrument,java.logging,java.naming,java.net.http,java.xml,jdk.crypto.ec,"
+          + "jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
+
+  private static final String ADVICE = " To build only the other packages, add --only tar,deb.";
+
+  /** A line of ldd, for a library or for the loader. */
+  private static final Pattern NEEDED =
+      Pattern.compile("(?m)^\\s+(?:\\S+ => )?(/.*) \\(0x\\w+\\)$");
+
+  /**
+   * The C library loads these by name, so ldd does not show them. Newer ones have them built in.
+   */
+  private static final List<String> RESOLVERS =
+      List.of("libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2");
+
+  /** Without the locale, Java cannot read names and arguments outside ASCII. */
+  private static final Path LOCALE = Path.of("/usr/lib/locale/C.utf8");
+
+  private static final Path DOCS = Path.of("/usr/share/doc");
+
+  private ImageSystem() {}
+
+  static FileTree of(FileTree installation) throws IOException {
+    if (!System.getProperty("os.name").equals("Linux")) {
+      throw Failure.failed("the image can only be built on Linux." + ADVICE);
+    }
+    Path scratch = Files.createTempDirectory("heartwood-image-").toRealPath();
+    try {
+      Path runtime = scratch.resolve("java");
+      link(runtime);
+      installation
+          .below("lib/native/Linux-" + System.getProperty("os.arch"))
+          .writeTo(scratch.resolve("native"));
+      FileTree system = new FileTree().addCopy(JAVA, runtime).addCopy("bin/sh", Path.of("/bin/sh"));
+      for (Path library : librariesFor(scratch)) {
+        system.addCopy(inImage(library), library);
+      }
+      addNotices(system);
+      return Files.isDirectory(LOCALE) ? system.addCopy(inImage(LOCALE), LOCALE) : system;
+    } finally {
+      Directories.delete(scratch);
+    }
+  }
+
+  private static void link(Path runtime) throws IOException {
+    run(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "jlink").toString(),
+            "--add-modules=" + MODULES,
+            "--strip-debug",
+            "--no-header-files",
+            "--no-man-pages",
+            "--output=" + runtime));
+    // The archive of the JDK's own classes shortens each start.
+    run(List.of(runtime.resolve("bin/java").toString(), "-Xshare:dump"));
+  }
+
+  /** The shared libraries that sh and the programs in a directory need from this machine. */
+  private static Set<Path> librariesFor(Path directory) throws IOException {
+    List<String> ldd = new ArrayList<>(List.of("ldd", "/bin/sh"));
+    try (Stream<Path> files = Files.walk(directory)) {
+      files.map(Path::toString).filter(name -> name.endsWith(".so")).forEach(ldd::add);
+    }
+    Set<Path> libraries = new TreeSet<>();
+    for (Matcher needed = NEEDED.matcher(run(ldd)); needed.find(); ) {
+      Path library = Path.of(needed.group(1)).normalize();
+      if (!library.startsWith(directory)) {
+        libraries.add(library);
+        RESOLVERS.stream()
+            .map(library::resolveSibling)
+            .filter(Files::exists)
+            .forEach(libraries::add);
+      }
+    }
+    return libraries;
+  }
+
+  /** Names the system from which the files come, and copies their licences if it has Debian's. */
+  private static void addNotices(FileTree system) throws IOException {
+    List<Path> notices = new ArrayList<>(List.of(Path.of("/etc/os-release")));
+    for (String name : List.of("libc6", "libgcc-s1", "libstdc++6", "zlib1g", "dash")) {
+      notices.add(DOCS.resolve(name).resolve("copyright"));
+    }
+    notices.add(Path.of("/usr/share/common-licenses"));
+    for (Path notice : notices) {
+      if (Files.exists(notice)) {
+        system.addCopy(inImage(notice), notice);
+      }
+    }
+  }
+
+  private static String inImage(Path absolute) {
+    return absolute.toString().substring(1);
+  }
+
+  private static String run(List<String> command) throws IOException {
+    Process process;
+    try {
+      process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    } catch (IOException e) {
+      throw Failure.failed("the image needs " + command.get(0) + ", which is missing." + ADVICE);
+    }
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    try {
+      if (process.waitFor() != 0) {
+        throw Failure.failed(
+            command.get(0) + " has failed:\n" + output.strip() + "\n" + ADVICE.strip());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+    return output;
+  }
+}

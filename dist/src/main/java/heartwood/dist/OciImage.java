@@ -1,0 +1,134 @@
+package heartwood.dist;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import heartwood.server.config.Directives;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.commons.codec.digest.DigestUtils;
+
+/**
+ * Writes a container image as a tar file in the OCI image layout. The file also has the {@code
+ * manifest.json} that {@code docker load} reads. Confined to one thread.
+ */
+final class OciImage {
+  private static final String HOME = "opt/heartwood";
+  private static final int USER = 10_001;
+  private static final String MEDIA = "application/vnd.oci.image.";
+
+  private final ObjectMapper json =
+      new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+  private final FileTree layout = new FileTree();
+  private final Checkout checkout;
+
+  private OciImage(Checkout checkout) {
+    this.checkout = checkout;
+  }
+
+  /**
+   * @param system the first layer: what the launcher needs to run
+   */
+  static byte[] of(Checkout checkout, FileTree installation, FileTree system) throws IOException {
+    return new OciImage(checkout).write(List.of(system, application(installation)));
+  }
+
+  private static FileTree application(FileTree installation) {
+    return new FileTree()
+        .addTree(HOME, installation)
+        .addText(
+            "etc/heartwood/heartwood.conf",
+            SampleConfig.with(Map.of(Directives.DIR, "/data", Directives.BIND, "* -::*")))
+        .addText(
+            "etc/passwd",
+            "root:x:0:0::/:/bin/sh\nheartwood:x:%1$s:%1$s::/data:/bin/sh\n".formatted(USER))
+        .addText("etc/group", "root:x:0:\nheartwood:x:" + USER + ":\n")
+        .addText("etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n")
+        .addDirectory("data", 0700, USER)
+        .addDirectory("tmp", 01777, 0);
+  }
+
+  private byte[] write(List<FileTree> trees) throws IOException {
+    List<Map<String, Object>> layers = new ArrayList<>();
+    List<String> diffIds = new ArrayList<>();
+    for (FileTree tree : trees) {
+      byte[] tar = tree.tar(checkout.time());
+      diffIds.add("sha256:" + DigestUtils.sha256Hex(tar));
+      layers.add(addBlob("layer.v1.tar+gzip", FileTree.gzip(tar)));
+    }
+    Map<String, Object> config = addBlob("config.v1+json", json.writeValueAsBytes(config(diffIds)));
+    Map<String, Object> manifest =
+        addBlob(
+            "manifest.v1+json",
+            json.writeValueAsBytes(
+                Map.of(
+                    "schemaVersion",
+                    2,
+                    "mediaType",
+                    MEDIA + "manifest.v1+json",
+                    "config",
+                    config,
+                    "layers",
+                    layers)));
+    String tag = "heartwood:" + checkout.version();
+    manifest.put("annotations", Map.of("org.opencontainers.image.ref.name", tag));
+    addJson("oci-layout", Map.of("imageLayoutVersion", "1.0.0"));
+    addJson("index.json", Map.of("schemaVersion", 2, "manifests", List.of(manifest)));
+    addJson(
+        "manifest.json",
+        List.of(
+            Map.of(
+                "Config", pathOf(config),
+                "RepoTags", List.of(tag),
+                "Layers", layers.stream().map(OciImage::pathOf).toList())));
+    return layout.tar(checkout.time());
+  }
+
+  private Map<String, Object> config(List<String> diffIds) {
+    Map<String, Object> process =
+        Map.of(
+            "User", USER + ":" + USER,
+            "Entrypoint", List.of("/" + HOME + "/bin/heartwood"),
+            "Cmd", List.of("server", "/etc/heartwood/heartwood.conf"),
+            "Env",
+                List.of(
+                    "PATH=/" + HOME + "/bin:/" + ImageSystem.JAVA + "/bin:/bin",
+                    "JAVA_HOME=/" + ImageSystem.JAVA,
+                    "LANG=C.UTF-8"),
+            "WorkingDir", "/data",
+            "Volumes", Map.of("/data", Map.of()),
+            "ExposedPorts", Map.of("6379/tcp", Map.of()),
+            "Labels",
+                Map.of(
+                    "org.opencontainers.image.title",
+                    "Heartwood",
+                    "org.opencontainers.image.version",
+                    checkout.version()));
+    return Map.of(
+        "created", checkout.time().toString(),
+        "os", "linux",
+        "architecture", System.getProperty("os.arch").replace("aarch64", "arm64"),
+        "config", process,
+        "rootfs", Map.of("type", "layers", "diff_ids", diffIds));
+  }
+
+  /** Returns the blob's descriptor. */
+  private Map<String, Object> addBlob(String type, byte[] content) {
+    Map<String, Object> descriptor = new HashMap<>();
+    descriptor.put("mediaType", MEDIA + type);
+    descriptor.put("digest", "sha256:" + DigestUtils.sha256Hex(content));
+    descriptor.put("size", content.length);
+    layout.addFile(pathOf(descriptor), content);
+    return descriptor;
+  }
+
+  private static String pathOf(Map<String, Object> descriptor) {
+    return "blobs/" + String.valueOf(descriptor.get("digest")).replace(':', '/');
+  }
+
+  private void addJson(String path, Object value) throws IOException {
+    layout.addFile(path, json.writeValueAsBytes(value));
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * {@code heartwood dist}: builds the packages from a checkout that Maven has built.
+ *
+ * <pre>
+ *   Checkout ─► Installation ─┬─ the directory, and its tarball
+ *                             ├─ DebianPackage
+ *                             └─ OciImage, with ImageSystem
+ * </pre>
+ *
+ * <p>The files that are not generated are beside the Java sources, in {@code tree}, {@code deb} and
+ * {@code image}. Nothing here uses the network. One thread. Begin with {@link
+ * heartwood.dist.DistCommand}.
+ */
+@NullMarked
+package heartwood.dist;
+
+import org.jspecify.annotations.NullMarked;

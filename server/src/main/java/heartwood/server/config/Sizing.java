@@ -1,0 +1,92 @@
+package heartwood.server.config;
+
+import java.lang.management.ManagementFactory;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The resources of a node. The launcher sizes the JVM, and passes what it found in system
+ * properties. The node derives its threads and its polling from that. Immutable.
+ *
+ * @param memoryBytes the memory for which the launcher sized the JVM; 0 without the launcher
+ * @param memorySource where that amount comes from
+ * @param clientLoops the number of event loops for clients; with 0, the raft loop serves them
+ * @param pollMicros how long a busy event loop polls before it sleeps
+ */
+public record Sizing(
+    long memoryBytes,
+    String memorySource,
+    long heapBytes,
+    long directBytes,
+    int processors,
+    int clientLoops,
+    int pollMicros) {
+  public static final String MEMORY_PROPERTY = "heartwood.memory.bytes";
+  public static final String MEMORY_SOURCE_PROPERTY = "heartwood.memory.source";
+  public static final String CPU_QUOTA_PROPERTY = "heartwood.cpu.quota";
+
+  private static final int SHARED_LOOP_PROCESSORS = 2;
+  private static final String DIRECT_FLAG = "-XX:MaxDirectMemorySize=";
+  private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])i?)?b?");
+
+  /** The sizing of a node in this JVM. */
+  public static Sizing of(ServerConfig config) {
+    return of(
+        config, Runtime.getRuntime().availableProcessors(), Boolean.getBoolean(CPU_QUOTA_PROPERTY));
+  }
+
+  static Sizing of(ServerConfig config, int processors, boolean hasCpuQuota) {
+    int loops = config.get(Directives.IO_THREADS);
+    // With one processor, polling takes time from the threads that the loop waits for. Under a
+    // quota it uses up the CPU time, and the kernel then pauses the whole node.
+    boolean polls = processors > 1 && (!hasCpuQuota || config.isGiven(Directives.BUSY_POLL_US));
+    return new Sizing(
+        Long.getLong(MEMORY_PROPERTY, 0),
+        System.getProperty(MEMORY_SOURCE_PROPERTY, "none"),
+        Runtime.getRuntime().maxMemory(),
+        maxDirectBytes(),
+        processors,
+        loops > 0 ? loops : clientLoopsFor(processors),
+        polls ? config.get(Directives.BUSY_POLL_US) : 0);
+  }
+
+  private static int clientLoopsFor(int processors) {
+    return processors <= SHARED_LOOP_PROCESSORS ? 0 : processors / 2;
+  }
+
+  /** Without its flag, the JVM allows as much direct memory as heap. */
+  private static long maxDirectBytes() {
+    long bytes = Runtime.getRuntime().maxMemory();
+    for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
+      if (flag.startsWith(DIRECT_FLAG)) {
+        bytes = parseBytes(flag.substring(DIRECT_FLAG.length()));
+      }
+    }
+    return bytes;
+  }
+
+  /** Parses a size such as 512m, 512mb or 512Mi, in powers of 1024. Returns -1 for other text. */
+  public static long parseBytes(String text) {
+    Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+    if (!size.matches()) {
+      return -1;
+    }
+    int shift = size.group(2) == null ? 0 : 10 * ("kmgt".indexOf(size.group(2)) + 1);
+    long number = Long.parseLong(size.group(1));
+    return number > Long.MAX_VALUE >> shift ? -1 : number << shift;
+  }
+
+  /** The facts for the start log. */
+  public String describe() {
+    return "memoryMb=%d memorySource=%s heapMb=%d directMb=%d processors=%d ioThreads=%d busyPollUs=%d"
+        .formatted(
+            memoryBytes >> 20,
+            memorySource,
+            heapBytes >> 20,
+            directBytes >> 20,
+            processors,
+            clientLoops,
+            pollMicros);
+  }
+}

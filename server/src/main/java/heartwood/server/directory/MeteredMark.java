@@ -1,0 +1,45 @@
+package heartwood.server.directory;
+
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.storage.FileFault;
+import heartwood.storage.PrivateFiles;
+import heartwood.storage.version.VersionedStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An empty file which says that a data directory has no entries without a command budget to apply.
+ * Such entries, from before cluster version 3, may need a heap of 1 GB. The launcher chooses the
+ * heap before the node opens its data, so it looks at this file. Stateless.
+ */
+public final class MeteredMark {
+  private static final String FILE = "METERED";
+  private static final int FIRST_METERED_VERSION = 3;
+
+  private MeteredMark() {}
+
+  /** Whether the node may have a heap below 1 GB. A new node may. */
+  public static boolean isMetered(ServerConfig config) {
+    Path directory = Path.of(config.get(Directives.DIR));
+    return config.get(Directives.CLUSTER_VERSION_MAX) >= FIRST_METERED_VERSION
+        && (Files.exists(directory.resolve(FILE)) || !Files.exists(directory.resolve("log")));
+  }
+
+  /** A failure is only logged, because the node works without the file. */
+  static void update(Path directory, VersionedStore store) {
+    try {
+      if (store.rules() >= FIRST_METERED_VERSION || store.applied().index() == 0) {
+        PrivateFiles.createIfMissing(directory.resolve(FILE));
+      } else {
+        Files.deleteIfExists(directory.resolve(FILE));
+      }
+    } catch (IOException e) {
+      // No static logger: the launcher loads this class, and should not wait for Logback to start.
+      LoggerFactory.getLogger(MeteredMark.class)
+          .warn("cannot update the file {}: {}", FILE, FileFault.told(e));
+    }
+  }
+}

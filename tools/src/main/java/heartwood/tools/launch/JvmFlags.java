@@ -1,0 +1,176 @@
+package heartwood.tools.launch;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.MeteredMark;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Chooses the JVM flags for a command line of {@code heartwood}. The launcher runs this class
+ * first, and then starts the command with the flags that it prints. docs/performance.md has the
+ * reasons for the collector and for the limits of inlining. Immutable.
+ */
+public final class JvmFlags {
+  /** Passes the flags for nodes, without their size, to commands that start nodes. */
+  private static final String NODE_FLAGS_PROPERTY = "heartwood.node.flags";
+
+  /** LMDB's binding reads the address of a direct buffer. */
+  private static final String OPENS =
+      "--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED";
+
+  private static final String LESS_INLINING = "-XX:FreqInlineSize=150 -XX:InlineSmallCode=1000";
+
+  /** Chaos runs should be comparable between machines, so their nodes have a fixed heap. */
+  private static final String CHAOS_HEAP = "-Xmx1g ";
+
+  private final Map<String, String> environment;
+
+  JvmFlags(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
+  /** Prints one flag on each line, between the lines {@code flags:} and {@code end}. */
+  public static void main(String[] arguments) {
+    try {
+      List<String> flags = new JvmFlags(System.getenv()).of(List.of(arguments));
+      // A flag may hold a path, so use the encoding of paths.
+      Charset encoding = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+      System.out.writeBytes(
+          String.join("\n", "flags:", String.join("\n", flags), "end\n").getBytes(encoding));
+      System.out.flush();
+    } catch (Failure e) {
+      System.err.println("heartwood: " + e.getMessage());
+      System.exit(e.exitCode());
+    }
+  }
+
+  /** The flags for a node of a local cluster, which this process starts. */
+  public static List<String> ofLocalNode(ServerConfig config, int nodeCount) {
+    NodeSize size = NodeSize.of(Machine.detect(), nodeCount, () -> MeteredMark.isMetered(config));
+    return new JvmFlags(System.getenv())
+        .ofNode(size, System.getProperty(NODE_FLAGS_PROPERTY, OPENS));
+  }
+
+  List<String> of(List<String> arguments) {
+    String command = arguments.isEmpty() ? "" : arguments.get(0);
+    return switch (command) {
+      case "server", "demo" ->
+          ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
+      case "simulate" -> ofTool("", "");
+      case "chaos" -> ofTool(LESS_INLINING, CHAOS_HEAP + nodeFlags());
+      case "bench" -> ofTool(LESS_INLINING, nodeFlags());
+      case "cluster" -> ofTool("-XX:TieredStopAtLevel=1", nodeFlags());
+      default -> ofTool("-XX:TieredStopAtLevel=1", "");
+    };
+  }
+
+  /** Whether {@code server} or {@code demo} will apply only entries with a command budget. */
+  private boolean isMetered(List<String> arguments) {
+    if (arguments.get(0).equals("demo")) {
+      // Only with --dir may the demo continue with data of an earlier release.
+      return arguments.stream().noneMatch(word -> word.startsWith("--dir"));
+    }
+    List<String> settings = arguments.subList(1, arguments.size());
+    try {
+      Path file = ConfigReader.fileOf(settings);
+      // A pipe can be read only once, and the server needs it.
+      return (file == null || Files.isRegularFile(file))
+          && MeteredMark.isMetered(ConfigReader.read(settings, environment, remark -> {}));
+    } catch (ConfigException | InvalidPathException e) {
+      return false; // The server reports the mistake, and does not start.
+    }
+  }
+
+  private List<String> ofNode(NodeSize size, String nodeFlags) {
+    List<String> flags = new ArrayList<>(size.flags(nodeFlags + " " + flagsForAllJvms()));
+    flags.addAll(NativeLibraries.flags());
+    flags.addAll(words(nodeFlags));
+    flags.add("-D" + NODE_FLAGS_PROPERTY + "=" + nodeFlags); // A node may restart another one.
+    return flags;
+  }
+
+  private List<String> ofTool(String compilerFlags, String nodeFlags) {
+    List<String> flags = words(commonFlags() + " " + compilerFlags);
+    flags.addAll(NativeLibraries.flags());
+    if (!choosesCollector(flagsForAllJvms())) {
+      flags.add("-XX:+UseSerialGC");
+    }
+    if (!nodeFlags.isEmpty()) {
+      flags.add("-D" + NODE_FLAGS_PROPERTY + "=" + nodeFlags);
+    }
+    return flags;
+  }
+
+  private static String commonFlags() {
+    String flags = OPENS + " -Dio.netty.leakDetection.level=disabled";
+    return Runtime.version().feature() < 24
+        ? flags
+        : flags + " --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
+  }
+
+  /** The user's flags come last, so they override the others. */
+  private String nodeFlags() {
+    String own = environment.getOrDefault("HEARTWOOD_OPTS", "");
+    List<String> flags = words(commonFlags() + " " + LESS_INLINING);
+    // A node without memory stops, so that another node takes its place.
+    flags.add("-XX:+ExitOnOutOfMemoryError");
+    flags.addAll(words("-Xms16m -XX:NewSize=8m -XX:MaxNewSize=40m -XX:MetaspaceSize=96m"));
+    if (hasOption("TrimNativeHeapInterval")) {
+      flags.add("-XX:TrimNativeHeapInterval=10000"); // Returns the compilers' memory to the system.
+    }
+    if (!choosesCollector(own + " " + flagsForAllJvms())) {
+      flags.addAll(words("-XX:+UseG1GC -XX:MaxTenuringThreshold=1"));
+    }
+    if (hasHugePagesOnRequest()) {
+      flags.add("-XX:+UseTransparentHugePages");
+    }
+    flags.addAll(words(own));
+    return String.join(" ", flags);
+  }
+
+  private String flagsForAllJvms() {
+    return String.join(
+        " ",
+        environment.getOrDefault("JAVA_TOOL_OPTIONS", ""),
+        environment.getOrDefault("JDK_JAVA_OPTIONS", ""));
+  }
+
+  private static boolean choosesCollector(String flags) {
+    return Pattern.compile("-XX:\\+Use\\w+GC\\b").matcher(flags).find();
+  }
+
+  private static boolean hasOption(String name) {
+    try {
+      return System.getProperty("os.name").equals("Linux")
+          && ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption(name)
+              != null;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private static boolean hasHugePagesOnRequest() {
+    try {
+      return Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+          .contains("[madvise]");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static List<String> words(String text) {
+    return new ArrayList<>(text.isBlank() ? List.of() : List.of(text.strip().split("\\s+")));
+  }
+}

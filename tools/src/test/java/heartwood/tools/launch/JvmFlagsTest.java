@@ -1,0 +1,39 @@
+package heartwood.tools.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class JvmFlagsTest {
+  @Test
+  void theUsersFlagsOverrideThoseOfANode() {
+    List<String> flags =
+        new JvmFlags(Map.of("HEARTWOOD_OPTS", " -Xms64m  -XX:+UseZGC ")).of(List.of("server"));
+
+    assertThat(flags).containsSubsequence("-Xms16m", "-Xms64m", "-XX:+UseZGC");
+    assertThat(flags).doesNotContain("-XX:+UseG1GC", "");
+  }
+
+  @Test
+  void aCollectorForAllJvmsIsNotContradicted() {
+    JvmFlags flags = new JvmFlags(Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC"));
+
+    for (String command : List.of("server", "status")) {
+      assertThat(flags.of(List.of(command))).noneMatch(flag -> flag.matches("-XX:\\+Use.*GC"));
+    }
+  }
+
+  @Test
+  void theClusterCommandPassesOnFlagsButLeavesTheSizeOpen() {
+    List<String> flags = new JvmFlags(Map.of("HEARTWOOD_OPTS", "-Da=b")).of(List.of("cluster"));
+
+    assertThat(flags)
+        .filteredOn(flag -> flag.startsWith("-Dheartwood.node.flags="))
+        .singleElement()
+        .asString()
+        .endsWith(" -Da=b")
+        .doesNotContain("-Xmx");
+  }
+}
