@@ -32,6 +32,7 @@ import heartwood.server.report.SlowLog;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.NodeProbe;
 import heartwood.server.status.PeerContacts;
+import heartwood.server.trace.Tracer;
 import java.time.Clock;
 import java.util.Set;
 import java.util.TreeSet;
@@ -74,6 +75,7 @@ final class NodeCore {
   final RaftNode node;
   final PeerContacts contacts;
   final NodeProbe probe;
+  final Tracer tracer;
   final LeadershipTransfer transfer;
 
   private final Outboxes replies;
@@ -107,7 +109,8 @@ final class NodeCore {
     Executor loop = threads.raftLoop();
     raftLoop = task -> loop.execute(() -> runOrFail(task));
     contacts = new PeerContacts(self.id(), data.configuration());
-    probe = new NodeProbe(self.id(), clock);
+    tracer = new Tracer(config);
+    probe = new NodeProbe(self.id(), clock, tracer);
     slowLog = new SlowLog(config, clock);
     observer = new CommandObserver(slowLog);
     replies = new Outboxes(threads.applying());
@@ -199,6 +202,7 @@ final class NodeCore {
         sentinel,
         clock,
         replies,
+        tracer,
         peer -> node.core().configuration().isMember(peer),
         node::receivePart,
         this::onMessage,

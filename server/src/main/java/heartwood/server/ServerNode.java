@@ -17,6 +17,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.trace.SpanSink;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
 import java.nio.file.Path;
@@ -207,6 +208,16 @@ public final class ServerNode implements AutoCloseable {
    */
   public void onConfigChange(Consumer<ServerConfig> listener) {
     core.config.onChange(listener);
+  }
+
+  /** Turns tracing on. The directives that begin with {@code trace-} choose the writes. */
+  public void traceTo(SpanSink sink) {
+    core.tracer.sendTo(sink);
+  }
+
+  /** The node's name in logs and reports, such as {@code n1}. */
+  public String name() {
+    return core.self.id().toString();
   }
 
   /**

@@ -626,6 +626,30 @@ public final class Directives {
           LIVE,
           NODE,
           "Lowest level of messages in the log.");
+  public static final Directive<String> TRACE_OTLP_ENDPOINT =
+      add(
+          "trace-otlp-endpoint",
+          ValueType.httpUrl(),
+          "",
+          AT_START,
+          NODE,
+          "URL to which heartwood server sends the spans of writes, by OTLP over HTTP; empty: no tracing.");
+  public static final Directive<Integer> TRACE_SAMPLE_ONE_IN =
+      add(
+          "trace-sample-one-in",
+          integer(0, Integer.MAX_VALUE),
+          "1000",
+          LIVE,
+          NODE,
+          "One in this many writes of the node's clients is traced; 0: none.");
+  public static final Directive<Integer> TRACE_SLOWER_THAN_MS =
+      add(
+          "trace-slower-than-ms",
+          integer(-1, Integer.MAX_VALUE),
+          "100",
+          LIVE,
+          NODE,
+          "The leader also traces writes that take at least this many milliseconds; -1: none.");
   public static final Directive<Integer> SLOWLOG_LOG_SLOWER_THAN =
       add(
           "slowlog-log-slower-than",

@@ -2,6 +2,8 @@ package heartwood.server.config;
 
 import heartwood.server.keyspace.KeyEventFlags;
 import java.math.BigDecimal;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -202,6 +204,27 @@ abstract class ValueType<T> {
         return String.join(" ", value.stream().map(PublicHost::toString).toList());
       }
     };
+  }
+
+  /** An HTTP or HTTPS address, or nothing. */
+  static ValueType<String> httpUrl() {
+    return new OneWord<>("URL") {
+      @Override
+      String parse(String word) throws ConfigException {
+        if (word.isEmpty() || (word.matches("https?://.*") && hasHost(word))) {
+          return word;
+        }
+        throw new ConfigException("argument must be a URL that begins with http:// or https://");
+      }
+    };
+  }
+
+  private static boolean hasHost(String url) {
+    try {
+      return new URI(url).getHost() != null;
+    } catch (URISyntaxException e) {
+      return false;
+    }
   }
 
   /** The permission bits of a file, in octal. */

@@ -1,7 +1,9 @@
 package heartwood.server.net;
 
 import heartwood.resp.RespVersion;
+import heartwood.server.trace.SpanIds;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 
 /**
  * The format of forwarded commands and their replies in frame bodies. Big endian.
@@ -10,10 +12,11 @@ import io.netty.buffer.ByteBuf;
  *   command = length(4) client(8) flags(1) [ticket(8) term(8)] command id(2) 0(1) database(2) arguments
  *   gone    = length(4) client(8) flags(1)                       the client has left
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
+ *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
  *   reply   = length(4) client(8) operations(4) bytes            the length counts what follows it
  *   resolved = length(4) client(8) 0(4) command id(2) …          its blocking read, with ids for $
  *
- *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket
+ *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket · 32 trace
  * </pre>
  *
  * Only blocking commands have a ticket or are resolved, so only peers with cluster version 2 see
@@ -26,6 +29,12 @@ final class ForwardFormat {
   static final int UNBLOCK = 4;
   static final int WITH_ERROR = 8;
   static final int WITH_TICKET = 16;
+  static final int TRACE = 32;
+  static final int TRACE_BYTES = 16 + 8;
+
+  /** The first cluster version in which every peer knows trace records. */
+  static final int TRACE_VERSION = 3;
+
   static final int TICKET_BYTES = 8 + 8;
 
   /** Stands for the forwarding node itself. No client has this id. */
@@ -41,6 +50,16 @@ final class ForwardFormat {
   /** Writes a record that has flags but no command. */
   static void writeFlags(ByteBuf frame, long clientId, int flags) {
     frame.writeInt(COMMAND_HEAD_BYTES - 4).writeLong(clientId).writeByte(flags);
+  }
+
+  static void writeTrace(ByteBuf frame, long clientId, SpanIds ids) {
+    frame.writeInt(COMMAND_HEAD_BYTES - 4 + TRACE_BYTES).writeLong(clientId).writeByte(TRACE);
+    frame.writeLong(ids.traceHigh()).writeLong(ids.traceLow()).writeLong(ids.spanId());
+  }
+
+  static SpanIds readTrace(byte[] bytes) {
+    ByteBuffer ids = ByteBuffer.wrap(bytes);
+    return new SpanIds(ids.getLong(), ids.getLong(), ids.getLong(), 0);
   }
 
   static int flags(RespVersion version) {

@@ -95,7 +95,11 @@ final class ForwardServer {
       }
       return;
     }
-    requireWhole(command);
+    if ((flags & ForwardFormat.TRACE) == 0) {
+      requireWhole(command);
+    } else if (command.length != ForwardFormat.TRACE_BYTES) {
+      throw new MalformedException("trace record: " + command.length + " bytes");
+    }
     clients
         .computeIfAbsent(clientId, id -> new ForwardedClient(id, this, context))
         .receive(flags, ticket, command);

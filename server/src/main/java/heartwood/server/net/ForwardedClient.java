@@ -9,6 +9,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.WaitTicket;
+import heartwood.server.trace.SpanIds;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ final class ForwardedClient extends NettyClient {
   private final ClientState state = new ClientState(true);
 
   private int commandId;
+
+  /** The forwarding node's span for the next command; null if that is not traced. */
+  private @Nullable SpanIds forwardSpan;
+
   private WaitTicket ticket = WaitTicket.NONE;
   private volatile boolean isGone;
 
@@ -65,12 +70,26 @@ final class ForwardedClient extends NettyClient {
       context.dispatcher().tryUnblock(this, (flags & ForwardFormat.WITH_ERROR) != 0);
       return true;
     }
+    if ((flags & ForwardFormat.TRACE) != 0) {
+      forwardSpan = ForwardFormat.readTrace(command);
+      return true;
+    }
     this.ticket = ticket;
     state.version(ForwardFormat.version(flags));
     state.database(EntryFormat.database(command, 0));
     commandId = EntryFormat.commandId(command, 0);
     arguments.decode(command, EntryFormat.COMMAND_HEADER_BYTES);
-    return context.dispatcher().dispatch(this, arguments) == Outcome.TAKEN;
+    boolean isTaken = context.dispatcher().dispatch(this, arguments) == Outcome.TAKEN;
+    if (isTaken) {
+      forwardSpan = null;
+    }
+    return isTaken;
+  }
+
+  /** The forwarding node has decided whether the write is traced. */
+  @Override
+  public @Nullable SpanIds nextTrace() {
+    return forwardSpan != null && context.tracer().isOn() ? forwardSpan.child() : null;
   }
 
   /**

@@ -15,6 +15,7 @@ import heartwood.server.replication.WaitTicket;
 import heartwood.server.report.CommandObserver;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** A client's command that is forwarded to the leader. Confined to the client's event loop. */
 final class ForwardedCommand {
@@ -41,6 +42,9 @@ final class ForwardedCommand {
    * The {@link ForwardFormat} flags of an unblock request to send after the command, or 0 for none.
    */
   int unblockFlags;
+
+  /** Null unless the command is a traced write. */
+  @Nullable ForwardSpan span;
 
   ForwardedCommand(
       CommandSpec spec, int database, Request request, RespVersion version, boolean isSilent) {

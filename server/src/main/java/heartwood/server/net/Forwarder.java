@@ -17,6 +17,7 @@ import heartwood.server.net.peer.PeerLink;
 import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.replication.WaitOutcomes;
 import heartwood.server.replication.WaitTicket;
+import heartwood.server.trace.SpanIds;
 import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -116,6 +117,10 @@ final class Forwarder implements Forwarding {
     from.hasForwarded = true;
     ForwardedCommand command =
         new ForwardedCommand(spec, client.database(), request, client.version(), client.isSilent());
+    SpanIds trace = spec.isWrite() ? from.nextTrace() : null;
+    if (trace != null) {
+      command.span = new ForwardSpan(trace, System.nanoTime());
+    }
     ForwardingClient forwarding =
         clients.computeIfAbsent(from.id(), id -> new ForwardingClient(from));
     if (!forwarding.add(command, link)) {
@@ -312,6 +317,10 @@ final class Forwarder implements Forwarding {
   }
 
   private void write(ForwardingClient from, ForwardedCommand command) {
+    if (command.span != null
+        && network.clusterVersion().getAsInt() >= ForwardFormat.TRACE_VERSION) {
+      ForwardFormat.writeTrace(frame, from.id(), command.span.ids());
+    }
     if (from.isWaitingForElements() && command.isWrite()) {
       WaitTicket ticket = new WaitTicket(++lastTicket, leadership.present().term());
       from.beginWait(new ForwardedWait(outcomes, ticket, command.version));

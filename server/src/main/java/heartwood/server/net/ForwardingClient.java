@@ -149,6 +149,9 @@ final class ForwardingClient {
   private ForwardedCommand takeFirst() {
     endWait();
     ForwardedCommand first = commands.removeFirst();
+    if (first.span != null) {
+      client.context().tracer().finish(first.span.end());
+    }
     count(first.state, -1);
     silentCount -= first.isSilent ? 1 : 0;
     return first;

@@ -1,6 +1,7 @@
 package heartwood.server.net;
 
 import heartwood.server.dispatch.LoopDispatcher;
+import heartwood.server.trace.Tracer;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +15,18 @@ final class LoopContext {
   private final LoopDispatcher dispatcher;
   private final Forwarder forwarder;
   private final ReplyMemory room;
+  private final Tracer tracer;
   private final List<NettyClient> unflushed = new ArrayList<>();
   private final PushQueue pushes = new PushQueue(this);
   private final ReplyBuffer pushScratch = new ReplyBuffer();
 
-  LoopContext(EventLoop loop, LoopDispatcher dispatcher, Forwarder forwarder, ReplyMemory room) {
+  LoopContext(
+      EventLoop loop,
+      LoopDispatcher dispatcher,
+      Forwarder forwarder,
+      ReplyMemory room,
+      Tracer tracer) {
+    this.tracer = tracer;
     this.loop = loop;
     this.dispatcher = dispatcher;
     this.forwarder = forwarder;
@@ -35,6 +43,10 @@ final class LoopContext {
 
   Forwarder forwarder() {
     return forwarder;
+  }
+
+  Tracer tracer() {
+    return tracer;
   }
 
   ReplyMemory room() {

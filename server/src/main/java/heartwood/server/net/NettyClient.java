@@ -4,6 +4,8 @@ import heartwood.resp.EncodedReply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.trace.SpanIds;
+import heartwood.server.trace.Tracer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Deque;
@@ -43,6 +45,12 @@ abstract class NettyClient extends DispatchedClient {
 
   /** The context that the client shares with all others of its loop. */
   abstract LoopContext context();
+
+  @Override
+  public @Nullable SpanIds nextTrace() {
+    Tracer tracer = context().tracer();
+    return tracer.isOn() ? tracer.sample() : null;
+  }
 
   /** The size of the largest reply that can reach this client. Any thread. */
   long maxReplyBytes() {

@@ -28,6 +28,7 @@ import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestLinks;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.socket.UnixSocketFile;
+import heartwood.server.trace.Tracer;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -170,6 +171,7 @@ public final class NodeNetwork {
       ClientService sentinel,
       Clock clock,
       Outboxes replies,
+      Tracer tracer,
       Predicate<NodeId> isMember,
       Consumer<NodeId> onPart,
       BiConsumer<NodeId, Message> onMessage,
@@ -192,7 +194,7 @@ public final class NodeNetwork {
               BlockedRetry.of(table));
       PendingBytes backlog = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
       LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new ReplyBuffer(), backlog);
-      LoopContext context = new LoopContext(loop, dispatcher, forwarder, replies.room());
+      LoopContext context = new LoopContext(loop, dispatcher, forwarder, replies.room(), tracer);
       forwarder.attachTo(context);
       contexts.put(loop, context);
     }

@@ -5,6 +5,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.report.CallRecorder;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.trace.SpanIds;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * CommandObserver}. Confined to the apply thread.
  */
 final class BatchReplies {
+  /** Whether the log lines of this thread have a trace id now. */
+  private boolean isTracing;
+
   private final Replies replies;
   private final CommandObserver observer;
   private final CommandTable table;
@@ -36,6 +40,7 @@ final class BatchReplies {
 
   /** Begins a reply; {@link #end} or {@link #cancel} ends it. */
   ReplySink begin(CommandBatch batch, int operation) {
+    logFor(batch.trace(operation));
     calls.begin(batch.spec(operation), batch.client(operation));
     return replies.begin(batch.client(operation), batch.version(operation));
   }
@@ -138,7 +143,18 @@ final class BatchReplies {
     return replies.defer(batch.client(operation), batch.version(operation));
   }
 
+  /** Adds an operation's trace id to the lines that it logs. */
+  private void logFor(@Nullable SpanIds trace) {
+    if (trace != null) {
+      trace.addToLogLines();
+    } else if (isTracing) {
+      SpanIds.removeFromLogLines();
+    }
+    isTracing = trace != null;
+  }
+
   void flush() {
+    logFor(null);
     replies.flush();
   }
 }

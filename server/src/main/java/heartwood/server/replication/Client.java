@@ -2,6 +2,8 @@ package heartwood.server.replication;
 
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Caller;
+import heartwood.server.trace.SpanIds;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client that sent an operation. Confined to the client's event loop, apart from the methods of
@@ -18,4 +20,9 @@ public interface Client extends Caller {
 
   /** Whether the next command gets no reply (CLIENT REPLY OFF and SKIP). */
   boolean isSilent();
+
+  /** The span of the client's next write on this node; null if that write is not traced. */
+  default @Nullable SpanIds nextTrace() {
+    return null;
+  }
 }

@@ -6,7 +6,10 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
+import heartwood.server.trace.SpanIds;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +78,9 @@ public final class CommandBatch {
 
   private long turn;
 
+  /** The spans of traced writes, by operation; null if there are none. */
+  private @Nullable Map<Integer, SpanIds> traces;
+
   /** The term in which the writes may be executed, or 0 for any term. */
   private long term;
 
@@ -113,9 +119,25 @@ public final class CommandBatch {
   public void addWrite(Client client, CommandSpec spec, Request request) {
     long bytes = EntryFormat.COMMAND_HEADER_BYTES + Arguments.encodedBytes(request);
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
+    SpanIds trace = client.nextTrace();
+    if (trace != null) {
+      if (traces == null) {
+        traces = new HashMap<>();
+      }
+      traces.put(count, trace);
+    }
     add(client, WRITE, spec, writeEnd);
     writeEnd = encode(spec, client.database(), request, writeBytes, writeEnd);
     writeCount++;
+  }
+
+  public boolean hasTraces() {
+    return traces != null;
+  }
+
+  /** The span of an operation; null if it is not traced. */
+  public @Nullable SpanIds trace(int operation) {
+    return traces == null ? null : traces.get(operation);
   }
 
   /** Adds a read for the client's current database and protocol. */

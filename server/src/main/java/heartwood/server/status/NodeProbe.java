@@ -15,6 +15,7 @@ import heartwood.raft.node.Transport;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.NodeReport;
+import heartwood.server.trace.Tracer;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,9 +39,13 @@ public final class NodeProbe {
   private final RoundTrips roundTrips = new RoundTrips();
   private final MessageSampler messages;
   private final EntryTracer entries;
+  private final Tracer tracer;
+  private final WriteSpans spans;
   private volatile boolean isWatched;
 
-  public NodeProbe(NodeId self, Clock clock) {
+  public NodeProbe(NodeId self, Clock clock, Tracer tracer) {
+    this.tracer = tracer;
+    this.spans = new WriteSpans(tracer);
     this.self = self;
     this.messages = new MessageSampler(clock);
     this.entries = new EntryTracer(clock);
@@ -109,6 +114,9 @@ public final class NodeProbe {
 
   /** Called on the raft loop when a message from a peer has arrived. */
   public void received(NodeId from, Message message) {
+    if (tracer.isOn() && message instanceof Message.AppendEntriesAccepted accepted) {
+      spans.onAccepted(from, accepted.matchIndex(), System.nanoTime());
+    }
     if (message instanceof Message.HeartbeatReply reply) {
       roundTrips.received(from, reply);
     } else if (isWatched) {
@@ -130,6 +138,9 @@ public final class NodeProbe {
           if (message instanceof Message.AppendEntries append) {
             entries.sent(to, append);
           }
+        }
+        if (tracer.isOn() && message instanceof Message.AppendEntries append) {
+          spans.onSent(to, append.entries(), System.nanoTime());
         }
         transport.send(to, message);
       }
@@ -153,6 +164,9 @@ public final class NodeProbe {
         if (proposal instanceof EntryProposal own && !own.batches().isEmpty()) {
           writes.record(endNanos - own.madeNanos());
           stages.onApplied(own, beginNanos, endNanos);
+          if (tracer.isOn()) {
+            spans.onApplied(entry, own, beginNanos, endNanos);
+          }
         }
         entries.applied(self, entry.index());
       }
@@ -195,7 +209,11 @@ public final class NodeProbe {
       public void write(LogBatch batch) {
         long beginNanos = System.nanoTime();
         log.write(batch);
-        syncs.record(System.nanoTime() - beginNanos);
+        long endNanos = System.nanoTime();
+        syncs.record(endNanos - beginNanos);
+        if (tracer.isOn()) {
+          spans.onSynced(batch.entries(), beginNanos, endNanos);
+        }
         List<LogEntry> written = batch.entries();
         if (!written.isEmpty()) {
           entries.stored(self, written.get(written.size() - 1).index());

@@ -18,7 +18,7 @@ class OutboxesTest {
   private final Outboxes outboxes = new Outboxes(room);
 
   @SuppressWarnings("NullAway") // Nobody dispatches or forwards here.
-  private final LoopContext context = new LoopContext(loop, null, null, room);
+  private final LoopContext context = new LoopContext(loop, null, null, room, null);
 
   private final Told first = new Told(context);
   private final Told second = new Told(context);

@@ -10,6 +10,7 @@ import heartwood.server.config.Sizing;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import heartwood.tools.trace.OtlpExporter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,11 +59,12 @@ public final class ServerCommand implements Callable<Integer> {
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);
+    Runnable endTracing = maybeTrace(node, config);
     PidFile pidFile = new PidFile(config.get(Directives.PIDFILE));
     SystemdNotifier systemd =
         SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd), "shutdown"));
+        .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd, endTracing), "shutdown"));
     pidFile.write(); // Only now: a second start that fails must not replace the first one's id.
     systemd.ready();
     node.awaitEnd();
@@ -84,6 +86,18 @@ public final class ServerCommand implements Callable<Integer> {
     return node;
   }
 
+  /** Starts to export spans if an endpoint is set. The result sends the last ones. */
+  static Runnable maybeTrace(ServerNode node, ServerConfig config) {
+    String endpoint = config.get(Directives.TRACE_OTLP_ENDPOINT);
+    if (endpoint.isEmpty()) {
+      return () -> {};
+    }
+    OtlpExporter exporter =
+        OtlpExporter.start(endpoint, config.get(Directives.CLUSTER_ID), node.name());
+    node.traceTo(exporter);
+    return exporter::close;
+  }
+
   private ServerConfig config(List<String> remarks) {
     try {
       return ConfigReader.read(arguments, System.getenv(), remarks::add);
@@ -95,10 +109,12 @@ public final class ServerCommand implements Callable<Integer> {
   /**
    * Stops the node. An orderly stop after a signal exits with 0, where the JVM would exit with 143.
    */
-  private static void stop(ServerNode node, PidFile pidFile, SystemdNotifier systemd) {
+  private static void stop(
+      ServerNode node, PidFile pidFile, SystemdNotifier systemd, Runnable endTracing) {
     boolean wasFailing = node.hasFailed();
     systemd.stopping();
     node.close();
+    endTracing.run();
     pidFile.delete();
     if (!wasFailing) {
       Runtime.getRuntime().halt(ExitCode.OK);

@@ -1,0 +1,17 @@
+/**
+ * Traces of single writes: their ids, their spans, and the port through which spans leave a node.
+ * It knows no tracing library, so a program that embeds a node needs none. {@code tools} has the
+ * exporter for OpenTelemetry.
+ *
+ * <pre>
+ *   follower   forward ───────────────────────────────┐      net.ForwardSpan
+ *   leader        └─ SET ─ queue, sync, replicate, apply     status.WriteSpans
+ * </pre>
+ *
+ * <p>Ids travel with a forwarded command and in a batch, never in the log. Begin with {@link
+ * heartwood.server.trace.Tracer}.
+ */
+@NullMarked
+package heartwood.server.trace;
+
+import org.jspecify.annotations.NullMarked;
