@@ -27,11 +27,15 @@ public final class StringValue implements Value {
   static final int MAX_INLINE_BYTES = 1024;
   static final int CHUNK_BYTES = 4032;
 
+  /** How many bytes to process at a time in a string that may be large: whole chunks. */
+  public static final int PAGE_BYTES = 16 * CHUNK_BYTES;
+
   /** Redis calls strings up to this length embstr, and longer ones raw. */
   private static final int MAX_EMBSTR_BYTES = 44;
 
   private static final int MAX_LONG_DIGITS = 20;
   private static final byte FORMAT = 1;
+  private static final byte[] ZEROS = new byte[CHUNK_BYTES];
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
@@ -89,10 +93,8 @@ public final class StringValue implements Value {
             entry.objectId(), (int) ((from + length + CHUNK_BYTES - 1) / CHUNK_BYTES));
     try (Cursor cursor = keyspace.reads().scan(start, end)) {
       while (cursor.next()) {
-        ByteBuffer rawKey = cursor.key();
         ByteBuffer chunk = cursor.value();
-        long chunkFrom =
-            (long) CHUNK_BYTES * rawKey.getInt(rawKey.position() + KeyLayout.ELEMENT_HEAD);
+        long chunkFrom = firstPositionOf(cursor.key());
         long copyFrom = Math.max(from, chunkFrom);
         long copyTo = Math.min(from + length, chunkFrom + chunk.remaining() - 1);
         if (copyFrom < copyTo) {
@@ -113,6 +115,61 @@ public final class StringValue implements Value {
       return 0;
     }
     return entry.hasObject() ? range(position, 1)[0] : entry.payloadByte((int) position);
+  }
+
+  /**
+   * Skips missing chunks. Returns a position at or after the given one, such that all bytes between
+   * the two are zero; {@code Long.MAX_VALUE} if no byte is stored from there on.
+   */
+  public long skipGap(long position) {
+    if (position >= entry.size()) {
+      return Long.MAX_VALUE;
+    }
+    if (!entry.hasObject()) {
+      return position;
+    }
+    willRead(CHUNK_BYTES);
+    byte[] start = KeyLayout.chunkKey(entry.objectId(), (int) (position / CHUNK_BYTES));
+    byte[] end = KeyLayout.objectPosition(entry.objectId() + 1);
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      return cursor.next() ? Math.max(position, firstPositionOf(cursor.key())) : Long.MAX_VALUE;
+    }
+  }
+
+  private static long firstPositionOf(ByteBuffer chunkKey) {
+    return (long) CHUNK_BYTES * chunkKey.getInt(chunkKey.position() + KeyLayout.ELEMENT_HEAD);
+  }
+
+  /** Keeps this string readable while the command writes, even if it replaces this key. */
+  public void keepOpen() {
+    keyspace.meter().collectOpenKey(entry);
+    entry.detach();
+  }
+
+  /** Replaces the value by zero bytes, which take no rows. The expiry of the entry stays. */
+  public void setZeros(long length) {
+    if (length <= MAX_INLINE_BYTES) {
+      entry.setInline(KeyType.STRING, new byte[(int) length], 0, (int) length);
+    } else {
+      entry.setObject(KeyType.STRING, keyspace.writer().newObjectId());
+      entry.setSize(length);
+    }
+    entry.setLarge(true);
+    keyspace.writer().save(entry);
+  }
+
+  /**
+   * Writes a page over zero bytes. Chunks that stay zero are not stored.
+   *
+   * @param position a multiple of {@link #PAGE_BYTES}
+   */
+  public void fill(long position, byte[] page) {
+    for (int from = 0; from < page.length; from += CHUNK_BYTES) {
+      int length = Math.min(CHUNK_BYTES, page.length - from);
+      if (!Arrays.equals(page, from, from + length, ZEROS, 0, length)) {
+        overwrite(position + from, page, from, length);
+      }
+    }
   }
 
   /** Replaces the value, whatever its type. The expiry of the entry stays. */

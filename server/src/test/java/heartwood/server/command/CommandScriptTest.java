@@ -14,12 +14,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Conversations as text files: each command after a {@code >}, and its reply on the next line. An
  * empty line ends a block. A block that begins with {@code # ours} is not for the real Redis; there
- * {@code ADVANCE ms} moves the clock. With {@code -Dscript.rewrite=true} our replies become the
+ * {@code ADVANCE ms} moves the clock. One that begins like {@code # needs SET IFEQ} is only for a
+ * server that has this command and option. With {@code -Dscript.rewrite=true} our replies become the
  * expected ones.
  */
 class CommandScriptTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/heartwood/server/command");
   private static final String OURS = "# ours";
+  private static final String NEEDS = "# needs ";
   private static final String PROMPT = "> ";
 
   static Stream<Path> scripts() throws IOException {
@@ -35,7 +37,7 @@ class CommandScriptTest {
 
     String actual;
     try (DataServer server = new DataServer()) {
-      actual = run(expected, server, true);
+      actual = run(expected, server);
       assertThat(server.executor.internalErrors()).isZero();
     }
 
@@ -53,20 +55,26 @@ class CommandScriptTest {
 
     String actual;
     try (RealRedis server = RealRedis.start()) {
-      actual = run(expected, server, false);
+      actual = run(expected, server);
     }
 
     assertThat(actual).isEqualTo(expected);
   }
 
-  private static String run(String script, Server server, boolean isOurs) {
+  private static String run(String script, Server server) {
     List<String> blocks = new ArrayList<>();
     for (String block : script.strip().split("\n\n+", -1)) {
       boolean isComment = block.lines().allMatch(line -> line.startsWith("#"));
-      boolean isSkipped = !isOurs && block.startsWith(OURS);
+      boolean isSkipped = server instanceof RealRedis redis && !isFor(redis, block);
       blocks.add(isComment || isSkipped ? block : runBlock(block, server));
     }
     return String.join("\n\n", blocks) + "\n";
+  }
+
+  private static boolean isFor(RealRedis redis, String block) {
+    return !block.startsWith(OURS)
+        && (!block.startsWith(NEEDS)
+            || redis.has(block.substring(NEEDS.length(), block.indexOf('\n'))));
   }
 
   /** The block with the replies that the server gives now. */

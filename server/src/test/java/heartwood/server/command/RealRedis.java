@@ -7,11 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The redis-server that is installed, on a socket of its own, to compare ourselves with. */
 public final class RealRedis implements Server {
+  private final Map<String, Boolean> features = new HashMap<>();
   private final RedisProcess process;
   private final SocketChannel channel;
   private final StringBuilder received = new StringBuilder();
@@ -63,6 +66,17 @@ public final class RealRedis implements Server {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Whether this server has a command, such as "DELEX", or an option of one: "SET IFEQ". */
+  public boolean has(String feature) {
+    return features.computeIfAbsent(
+        feature,
+        unknown -> {
+          String[] words = feature.split(" ", -1);
+          String docs = send("COMMAND", "DOCS", words[0]);
+          return docs.contains(words.length == 1 ? "summary" : "\r\n" + words[1] + "\r\n");
+        });
   }
 
   /** The keys of the selected database, one char per byte. */

@@ -45,8 +45,8 @@ class RealRedisTest {
   private static final List<String> ARITY_IS_THREE =
       List.of("command|getkeys", "command|getkeysandflags", "zrank", "zrevrank");
 
-  /** Commands with an argument that Redis 7.0 does not have: NOVALUES, WITHSCORE. */
-  private static final List<String> HAS_MORE_ARGUMENTS = List.of("hscan", "zrank", "zrevrank");
+  /** Commands with an argument that Redis 7.0 does not have: NOVALUES, WITHSCORE and others. */
+  private static final List<String> HAS_MORE_ARGUMENTS = List.of("bitop", "hscan", "zrank", "zrevrank");
 
   private static final List<String> NEWER_THAN_REDIS_7_0 =
       List.of(
@@ -113,7 +113,7 @@ class RealRedisTest {
   @Test
   void everyCommandOfTheCollectionTypesExists() throws Exception {
     CommandTable table = new FakeNode().table;
-    for (String category : List.of("hash", "list", "set", "sortedset", "stream", "geo")) {
+    for (String category : List.of("hash", "bitmap", "list", "set", "sortedset", "stream", "geo")) {
       List<?> names = (List<?>) RespValue.parse(redis.send("ACL", "CAT", category));
       assertThat(names).isNotEmpty().allMatch(name -> table.named(name.toString()) != null);
     }

@@ -6,6 +6,7 @@ import heartwood.resp.RespVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -50,7 +51,7 @@ public final class TreeSink implements ReplySink {
       } else if (each >= ' ' && each < 127) {
         text.append((char) each);
       } else {
-        text.append(String.format("\\x%02x", each & 0xff));
+        text.append("\\x").append(HexFormat.of().toHexDigits(each));
       }
     }
     return text.append('"').toString();

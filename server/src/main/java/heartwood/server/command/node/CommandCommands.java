@@ -131,25 +131,12 @@ final class CommandCommands {
     KeyPositions keys = requireKeys(request);
     reply.array(keys.count());
     for (int i = 0; i < keys.count(); i++) {
-      List<String> flags = flags(request, keys.spec(i));
+      List<String> flags = KeyFlags.of(request, keys.spec(i));
       reply.array(2);
       reply.bulk(request.slice(keys.position(i)));
       reply.set(flags.size());
       flags.forEach(reply::simpleString);
     }
-  }
-
-  /** The flags of a key in a request. Only for SET do they depend on an option. */
-  private static List<String> flags(Arguments request, KeySpec spec) {
-    if (!spec.flags().contains("variable_flags") || !request.is(0, "set")) {
-      return spec.flags();
-    }
-    for (int i = 3; i < request.count(); i++) {
-      if (request.is(i, "get")) {
-        return List.of("RW", "access", "update");
-      }
-    }
-    return List.of("OW", "update");
   }
 
   private KeyPositions requireKeys(Arguments request) {

@@ -1,5 +1,7 @@
 package heartwood.server.command.data;
 
+import java.util.function.Function;
+import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
@@ -61,15 +63,28 @@ class DifferentialTest {
     compare(COMMANDS * 2 / 3, amongOthers(new RandomStreamCommands(random)::next));
   }
 
+  @Test
+  void bitsReplyAsThoseOfARealRedis() {
+    compare(COMMANDS / 4, features -> amongOthers(new RandomBits(random, features)::next));
+  }
+
   /** One command of five is of another family. */
   private Supplier<byte[][]> amongOthers(Supplier<byte[][]> family) {
     return () -> random.random.nextInt(5) == 0 ? random.timeless() : family.get();
   }
 
   private static void compare(int count, Supplier<byte[][]> commands) {
+    compare(count, features -> commands);
+  }
+
+  /**
+   * @param family makes commands that use only the features of the real server
+   */
+  private static void compare(int count, Function<Predicate<String>, Supplier<byte[][]>> family) {
     Deque<String> lately = new ArrayDeque<>();
     try (DataServer ours = new DataServer();
         RealRedis theirs = RealRedis.start()) {
+      Supplier<byte[][]> commands = family.apply(theirs::has);
       for (int i = 0; i < count; i++) {
         byte[][] command = commands.get();
         String reply = Replies.normalized(command, ours.call(command));

@@ -52,9 +52,11 @@ class KeyspaceNotificationsTest {
   void everyCommandEmitsTheSameNotificationsAsRedis() {
     long seed = Long.getLong("seed", 1);
     RandomCommands commands = new RandomCommands(seed);
+    try (RealRedis redis = RealRedis.start("--notify-keyspace-events", "AEn")) {
     List<Supplier<byte[][]>> families =
         List.of(
             commands::timeless,
+new RandomBits(commands, redis::has)::next,
             new RandomLists(seed)::next,
             new RandomSetCommands(commands)::next,
             new RandomSortedSetCommands(commands)::next,
@@ -62,7 +64,6 @@ class KeyspaceNotificationsTest {
             new RandomGeoCommands(seed)::next,
             new RandomHyperLogLogs(seed)::next,
             new RandomStreamCommands(commands)::next);
-    try (RealRedis redis = RealRedis.start("--notify-keyspace-events", "AEn")) {
       redis.send("HELLO", "3");
       redis.messagesOf("PSUBSCRIBE".getBytes(StandardCharsets.US_ASCII), new byte[] {'*'});
       for (int i = 0; i < 30_000; i++) {

@@ -44,6 +44,8 @@ class RecordedHistoryTest {
           "GEOSEARCH KEY FROMLONLAT 13.4 52.5 BYBOX 900 900 KM ASC WITHDIST",
           "SORT_RO KEY BY nosort LIMIT 0 3",
           "BITCOUNT KEY",
+          "BITPOS KEY 1",
+          "BITFIELD_RO KEY GET i64 3",
           "XREAD COUNT 2 STREAMS KEY 0",
           "XPENDING KEY g1",
           "PFCOUNT KEY",
@@ -72,10 +74,11 @@ class RecordedHistoryTest {
     RandomSorts sorts = new RandomSorts(seed);
     RandomGeoCommands places = new RandomGeoCommands(seed);
     RandomHyperLogLogs logs = new RandomHyperLogLogs(seed);
+    RandomBits bits = new RandomBits(commands, feature -> true);
     store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {
       server.call(
-          switch (commands.random.nextInt(12)) {
+          switch (commands.random.nextInt(13)) {
             case 0 -> commands.timeless();
             case 1, 2 -> lists.next();
             case 3, 4 -> sets.next();
@@ -83,6 +86,7 @@ class RecordedHistoryTest {
             case 7 -> sorts.next();
             case 8 -> places.next();
             case 9 -> logs.next();
+            case 10 -> bits.next();
             default -> sortedSets.next();
           });
       server.database = 0;
@@ -95,7 +99,7 @@ class RecordedHistoryTest {
         case 5, 6 -> record(sortedSets.key());
         case 7 -> record(lists.key());
         case 8, 9 -> record(streams.key());
-        case 10 -> record(commands.oneOf(commands.key(), sorts.list()));
+        case 10 -> record(commands.oneOf(commands.key(), bits.key(), sorts.list()));
         case 11 -> record(commands.oneOf(places.key(), logs.key()));
         case 12, 13 -> askThePast(any(commands));
         case 14 -> rewind(any(commands));

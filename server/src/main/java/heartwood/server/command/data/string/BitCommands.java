@@ -20,6 +20,9 @@ public final class BitCommands {
     table.write("setbit", BitCommands::setbit);
     table.read("getbit", BitCommands::getbit);
     table.read("bitcount", BitCommands::bitcount);
+    table.read("bitpos", BitCommands::bitpos);
+    BitopCommand.register(table);
+    BitfieldCommands.register(table);
   }
 
   /** SETBIT key offset value: replies with the old bit. */
@@ -46,7 +49,10 @@ public final class BitCommands {
   }
 
   private static long requireOffset(Arguments args) {
-    long offset = Numbers.requireLong(args, 2, Errors.BIT_OFFSET);
+    return requireOffset(Numbers.requireLong(args, 2, Errors.BIT_OFFSET));
+  }
+
+  static long requireOffset(long offset) {
     if (offset < 0 || offset >>> 3 >= StringValue.MAX_BYTES) {
       throw new CommandException(Errors.BIT_OFFSET);
     }
@@ -59,33 +65,44 @@ public final class BitCommands {
 
   /** BITCOUNT key [start end [BYTE | BIT]]: replies with the number of bits that are set. */
   private static void bitcount(Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (args.count() == 2) {
-      StringValue whole = keyspace.string(args.bytes(1));
-      reply.integer(count(whole, 0, whole.length() * 8));
-      return;
-    }
-    if (args.count() != 4 && args.count() != 5) {
+    if (args.count() == 3 || args.count() > 5) {
       throw Errors.syntax();
     }
-    long start = Numbers.requireLong(args, 2);
-    long end = Numbers.requireLong(args, 3);
+    long start = args.count() > 2 ? Numbers.requireLong(args, 2) : 0;
+    long end = args.count() > 2 ? Numbers.requireLong(args, 3) : -1;
     boolean isBackwards = start < 0 && end < 0 && start > end;
-    boolean inBits = args.count() == 5 && args.is(4, "bit");
-    if (args.count() == 5 && !inBits && !args.is(4, "byte")) {
-      throw Errors.syntax();
-    }
+    int unitBits = unitBits(args, 4);
     StringValue string =
         keyspace.string(args.bytes(1)); // Redis 7.2 and later also read the key last.
-    if (!string.exists()) {
-      reply.integer(0);
-      return;
+    Range range = Range.of(string, start, end, unitBits);
+    boolean isEmpty = isBackwards || range.isEmpty() || !string.exists();
+    reply.integer(isEmpty ? 0 : count(string, range.from, range.to));
+  }
+
+  /** The bits of the unit that an argument names. Without that argument, the unit is a byte. */
+  private static int unitBits(Arguments args, int argument) {
+    if (argument >= args.count() || args.is(argument, "byte")) {
+      return 8;
     }
-    int unitBits = inBits ? 1 : 8;
-    long length = string.length() * 8 / unitBits;
-    start = start < 0 ? Math.max(0, start + length) : start;
-    end = end < 0 ? Math.max(0, end + length) : Math.min(end, length - 1);
-    reply.integer(
-        isBackwards || start > end ? 0 : count(string, start * unitBits, (end + 1) * unitBits));
+    if (!args.is(argument, "bit")) {
+      throw Errors.syntax();
+    }
+    return 1;
+  }
+
+  /** The bits {@code from <= bit < to} of a string. */
+  private record Range(long from, long to) {
+    /** Both ends are included, and negative ones count from the end of the string. */
+    static Range of(StringValue string, long start, long end, int unitBits) {
+      long length = string.length() * 8 / unitBits;
+      long first = start < 0 ? Math.max(0, start + length) : start;
+      long last = Math.min(end < 0 ? Math.max(0, end + length) : end, length - 1);
+      return first > last ? new Range(0, 0) : new Range(first * unitBits, (last + 1) * unitBits);
+    }
+
+    boolean isEmpty() {
+      return from == to;
+    }
   }
 
   /** Counts the bits that are set in a range of bits. */
@@ -106,5 +123,52 @@ public final class BitCommands {
       }
     }
     return count;
+  }
+
+  /**
+   * BITPOS key bit [start [end [BYTE | BIT]]]: replies with the position of the first such bit, or
+   * -1. Without an end, the string counts as followed by zeros.
+   */
+  private static void bitpos(Arguments args, Keyspace keyspace, ReplySink reply) {
+    long bit = Numbers.requireLong(args, 2);
+    if (bit != 0 && bit != 1) {
+      throw new CommandException("ERR The bit argument must be 1 or 0.");
+    }
+    if (args.count() > 6) {
+      throw Errors.syntax();
+    }
+    long start = args.count() > 3 ? Numbers.requireLong(args, 3) : 0;
+    int unitBits = unitBits(args, 5);
+    boolean hasEnd = args.count() > 4;
+    long end = hasEnd ? Numbers.requireLong(args, 4) : -1;
+    StringValue string = keyspace.string(args.bytes(1));
+    Range range = Range.of(string, start, end, unitBits);
+    if (!string.exists()) {
+      reply.integer(bit == 0 ? 0 : -1);
+    } else if (range.isEmpty()) {
+      reply.integer(-1);
+    } else {
+      long found = find(string, range, bit == 1);
+      reply.integer(found < range.to ? found : bit == 0 && !hasEnd ? range.to : -1);
+    }
+  }
+
+  /** The position of the first wanted bit, or a position after the range. */
+  private static long find(StringValue string, Range range, boolean wantsOne) {
+    long firstByte = range.from >>> 3;
+    long endByte = (range.to + 7) >>> 3;
+    int inversion = wantsOne ? 0 : 0xff;
+    long page = wantsOne ? string.skipGap(firstByte) : firstByte;
+    while (page < endByte) {
+      byte[] bytes = string.range(page, (int) Math.min(PAGE_BYTES, endByte - page));
+      for (int i = 0; i < bytes.length; i++) {
+        int wanted = (bytes[i] ^ inversion) & (page + i == firstByte ? 0xff >>> (range.from & 7) : 0xff);
+        if (wanted != 0) {
+          return (page + i) * 8 + Integer.numberOfLeadingZeros(wanted << 24);
+        }
+      }
+      page = wantsOne ? string.skipGap(page + PAGE_BYTES) : page + PAGE_BYTES;
+    }
+    return range.to;
   }
 }

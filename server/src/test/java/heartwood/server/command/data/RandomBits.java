@@ -1,0 +1,111 @@
+package heartwood.server.command.data;
+
+import java.util.function.Predicate;
+/** Commands on bits, drawn from a seed. The strings are inline, in chunks, and sparse. */
+final class RandomBits {
+  private final RandomCommands commands;
+  private final RandomMistakes mistakes;
+  private final Predicate<String> features;
+
+  /**
+   * @param features see {@link RealRedis#has}
+   */
+  RandomBits(RandomCommands commands, Predicate<String> features) {
+    this.commands = commands;
+    this.mistakes = new RandomMistakes(commands);
+    this.features = features;
+  }
+
+  byte[][] next() {
+    String[] words = line().split(" ", -1);
+    // Redis 7.0 looks at the key before it checks the range of BITCOUNT and BITPOS.
+    boolean isCheckedAlike = features.test("WAITAOF") || !words[0].matches("BITCOUNT|BITPOS");
+    return RandomCommands.bytes(isCheckedAlike ? mistakes.sometimes(words) : words);
+  }
+
+  private String line() {
+    return switch (commands.random.nextInt(20)) {
+      case 0, 1 -> "SETBIT " + key() + " " + offset() + " " + oneOf("0", "1", "1");
+      case 2 -> "GETBIT " + key() + " " + offset();
+      case 3, 4 -> "BITCOUNT " + key() + oneOf("", " " + range(), " " + range() + unit());
+      case 5, 6, 7, 8 ->
+          "BITPOS "
+              + key()
+              + oneOf(" 0", " 1")
+              + oneOf("", " " + position(), " " + range(), " " + range() + unit());
+      case 9, 10, 11 -> bitop();
+      case 12 -> "BITFIELD_RO " + key() + " GET " + field() + oneOf("", operation());
+      case 13 -> "DEL " + key() + " " + key();
+      case 14 -> "GETRANGE " + key() + " " + oneOf("0 40", "4000 4100", "-40 -1");
+      default -> "BITFIELD " + key() + operation() + oneOf("", operation() + operation());
+    };
+  }
+
+  private String bitop() {
+    boolean isNewer = features.test("BITOP DIFF") && commands.random.nextBoolean();
+    String operation =
+        isNewer ? oneOf("DIFF", "DIFF1", "ANDOR", "ONE") : oneOf("AND", "OR", "XOR", "NOT");
+    StringBuilder line = new StringBuilder("BITOP " + operation + " " + key());
+    int sources = operation.equals("NOT") ? 1 : 1 + commands.random.nextInt(4);
+    for (int i = 0; i < sources; i++) {
+      line.append(' ').append(key());
+    }
+    return line.toString();
+  }
+
+  private String operation() {
+    return oneOf("", "", " OVERFLOW WRAP", " OVERFLOW SAT", " OVERFLOW FAIL")
+        + oneOf(
+            " GET " + field(),
+            " SET " + field() + " " + number(),
+            " INCRBY " + field() + " " + oneOf(number(), number(), "-9223372036854775808"));
+  }
+
+  private String field() {
+    String width = Integer.toString(1 + commands.random.nextInt(64));
+    return oneOf("i", "u")
+        + oneOf("1", "8", "63", "64", width, width)
+        + " "
+        + oneOf(offset(), offset(), "#" + commands.random.nextInt(5));
+  }
+
+  private String number() {
+    long any = commands.random.nextLong() >> (1 + commands.random.nextInt(63));
+    if (any > 1 << 16 && any < 1L << 32) {
+      any = -any; // A mistake may turn it into an offset, and so make a huge string.
+    }
+    return oneOf("1", "-1", "9223372036854775807", Long.toString(any), Long.toString(any));
+  }
+
+  /** Mostly small, or near the end of an inline string, of a chunk or of a page. */
+  private String offset() {
+    int near = commands.random.nextInt(130);
+    return Integer.toString(
+        switch (commands.random.nextInt(30)) {
+          case 0 -> 1024 * 8 - near;
+          case 1 -> 4032 * 8 - near;
+          case 2 -> commands.random.nextInt(8) == 0 ? 2 * 64_512 * 8 - near : near;
+          default -> near;
+        });
+  }
+
+  private String range() {
+    return position() + " " + position();
+  }
+
+  private String position() {
+    return oneOf(offset(), Integer.toString(commands.random.nextInt(30) - 15), "-1");
+  }
+
+  private String unit() {
+    return oneOf(" BIT", " BYTE");
+  }
+
+  String key() {
+    return commands.random.nextInt(6) == 0 ? commands.key() : "bits" + commands.random.nextInt(5);
+  }
+
+  private String oneOf(String... choices) {
+    return commands.oneOf(choices);
+  }
+}
