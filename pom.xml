@@ -41,6 +41,7 @@
     <logback.version>1.5.21</logback.version>
     <jctools.version>4.0.5</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.3.1</jline.version>
     <jackson.version>2.20.1</jackson.version>
@@ -158,6 +159,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

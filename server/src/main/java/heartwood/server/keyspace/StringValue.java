@@ -109,6 +109,11 @@ public final class StringValue implements Value {
     return target;
   }
 
+  /** Copies up to {@link #PAGE_BYTES} bytes. The position must be within the string. */
+  public byte[] page(long from) {
+    return range(from, (int) Math.min(PAGE_BYTES, entry.size() - from));
+  }
+
   /** The byte at a position, or 0 if the string is shorter. */
   public byte byteAt(long position) {
     if (position >= entry.size()) {

@@ -46,13 +46,16 @@ class RealRedisTest {
       List.of("command|getkeys", "command|getkeysandflags", "zrank", "zrevrank");
 
   /** Commands with an argument that Redis 7.0 does not have: NOVALUES, WITHSCORE and others. */
-  private static final List<String> HAS_MORE_ARGUMENTS = List.of("bitop", "hscan", "zrank", "zrevrank");
+  private static final List<String> HAS_MORE_ARGUMENTS = List.of("bitop", "hscan", "set", "zrank", "zrevrank");
 
   private static final List<String> NEWER_THAN_REDIS_7_0 =
       List.of(
           "client|setinfo",
           "client|no-touch",
           "cluster|myshardid",
+          "delex",
+          "delifeq",
+          "digest",
           "hexpire",
           "hexpireat",
           "hexpiretime",
@@ -65,6 +68,8 @@ class RealRedisTest {
           "hpttl",
           "hsetex",
           "httl",
+          "increx",
+          "msetex",
           "waitaof");
 
   @SuppressWarnings("NullAway.Init")

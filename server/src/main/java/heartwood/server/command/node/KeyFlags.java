@@ -1,5 +1,6 @@
 package heartwood.server.command.node;
 
+import java.util.stream.Stream;
 import heartwood.server.command.Arguments;
 import java.util.stream.IntStream;
 import heartwood.server.command.spec.KeySpec;
@@ -18,12 +19,19 @@ final class KeyFlags {
     return switch (request.text(0).toLowerCase(Locale.ROOT)) {
       case "set" -> ofSet(request);
       case "bitfield" -> onlyGets(request) ? List.of("RO", "access") : READ_AND_WRITE;
+      case "delex" -> List.of(compares(request, 2) ? "RW" : "RM", "delete");
       default -> spec.flags();
     };
   }
 
   private static List<String> ofSet(Arguments request) {
-    return hasWord(request, 3, "get") ? READ_AND_WRITE : List.of("OW", "update");
+    return hasWord(request, 3, "get")
+        ? READ_AND_WRITE
+        : List.of(compares(request, 3) ? "RW" : "OW", "update");
+  }
+
+  private static boolean compares(Arguments request, int from) {
+    return Stream.of("ifeq", "ifne", "ifdeq", "ifdne").anyMatch(word -> hasWord(request, from, word));
   }
 
   private static boolean hasWord(Arguments request, int from, String word) {

@@ -57,6 +57,7 @@ class KeyspaceNotificationsTest {
         List.of(
             commands::timeless,
 new RandomBits(commands, redis::has)::next,
+new RandomConditionalWrites(commands, redis::has)::next,
             new RandomLists(seed)::next,
             new RandomSetCommands(commands)::next,
             new RandomSortedSetCommands(commands)::next,
@@ -71,6 +72,11 @@ new RandomBits(commands, redis::has)::next,
 
         List<String> ours = withoutConsumers(eventsOf(command));
         List<String> theirs = withoutConsumers(redis.messagesOf(command));
+
+        if (nameOf(command).equals("msetex")) { // Redis and Valkey differ in the order.
+          ours = ours.stream().sorted().toList();
+          theirs = theirs.stream().sorted().toList();
+        }
 
         // Redis 7.0 writes the events of these commands into the middle of their replies.
         if (!Arrays.asList("zpopmin", "zpopmax", "zmpop").contains(nameOf(command))) {

@@ -45,6 +45,7 @@ class RecordedHistoryTest {
           "SORT_RO KEY BY nosort LIMIT 0 3",
           "BITCOUNT KEY",
           "BITPOS KEY 1",
+          "DIGEST KEY",
           "BITFIELD_RO KEY GET i64 3",
           "XREAD COUNT 2 STREAMS KEY 0",
           "XPENDING KEY g1",

@@ -24,6 +24,7 @@ public final class LongDouble {
   public static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO);
 
   private static final LongDouble INFINITE = new LongDouble(null);
+  private static final LongDouble NEGATIVE_INFINITE = new LongDouble(null);
 
   private static final int MANTISSA_BITS = 64;
   private static final int MAX_EXPONENT = 16_384; // every finite value is below 2^16384
@@ -31,6 +32,15 @@ public final class LongDouble {
   private static final int MAX_TEXT_BYTES = 5 * 1024 - 1;
   private static final int MAX_DECIMAL_EXPONENT = 5_200;
   private static final int FRACTION_DIGITS = 17;
+
+  /** The greatest finite value. */
+  public static final LongDouble MAX =
+      new LongDouble(
+          new BigDecimal(
+              BigInteger.ONE
+                  .shiftLeft(MANTISSA_BITS)
+                  .subtract(BigInteger.ONE)
+                  .shiftLeft(MAX_EXPONENT - MANTISSA_BITS)));
 
   private static final Pattern DECIMAL =
       Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)(?:[eE]([+-]?\\d+))?");
@@ -66,7 +76,7 @@ public final class LongDouble {
         return parse(hexadecimal, text.charAt(0) == '-', error);
       }
       if (INFINITY.matcher(text).matches()) {
-        return INFINITE;
+        return text.charAt(0) == '-' ? NEGATIVE_INFINITE : INFINITE;
       }
       throw new CommandException(error);
     }
@@ -123,11 +133,31 @@ public final class LongDouble {
     if (!isFinite() || !increment.isFinite()) {
       throw new CommandException(Errors.WOULD_BE_NAN_OR_INFINITY);
     }
-    LongDouble sum = rounded(value().add(increment.value()));
+    LongDouble sum = plusOrInfinite(increment);
     if (!sum.isFinite()) {
       throw new CommandException(Errors.WOULD_BE_NAN_OR_INFINITY);
     }
     return sum;
+  }
+
+  /** The sum of two finite numbers. */
+  public LongDouble plusOrInfinite(LongDouble increment) {
+    return rounded(value().add(increment.value()));
+  }
+
+  /** This finite number with the other sign. */
+  public LongDouble negated() {
+    return new LongDouble(value().negate());
+  }
+
+  public boolean isAbove(LongDouble other) {
+    return isFinite() && other.isFinite()
+        ? value().compareTo(other.value()) > 0
+        : infinitySign() > other.infinitySign();
+  }
+
+  private int infinitySign() {
+    return isFinite() ? 0 : this == INFINITE ? 1 : -1;
   }
 
   /** The number as Redis prints it for humans. */
@@ -154,7 +184,7 @@ public final class LongDouble {
     int exponent = Math.max(binaryExponent(magnitude) - MANTISSA_BITS, MIN_EXPONENT);
     BigInteger mantissa = scaledDown(magnitude, exponent);
     if (mantissa.bitLength() + exponent > MAX_EXPONENT) {
-      return INFINITE;
+      return exact.signum() < 0 ? NEGATIVE_INFINITE : INFINITE;
     }
     BigDecimal rounded =
         exponent >= 0

@@ -21,6 +21,7 @@ public final class CounterCommands {
     table.write("incrby", CounterCommands::incrby);
     table.write("decrby", CounterCommands::decrby);
     table.write("incrbyfloat", CounterCommands::incrbyfloat);
+    IncrexCommand.register(table);
   }
 
   /** INCRBY key increment: replies with the sum. */
@@ -39,12 +40,15 @@ public final class CounterCommands {
 
   private static void add(Arguments args, Keyspace keyspace, ReplySink reply, long increment) {
     StringValue string = keyspace.string(args.bytes(1));
-    long value =
-        string.exists() ? Numbers.requireLong(shortCopy(string), Errors.NOT_AN_INTEGER) : 0;
-    long sum = Numbers.addOrThrow(value, increment);
+    long sum = Numbers.addOrThrow(requireInteger(string), increment);
     string.set(Numbers.digits(sum));
     keyspace.events().ofKey(NotificationClass.STRING, "incrby", string.entry());
     reply.integer(sum);
+  }
+
+  /** The integer in a string. A missing key counts as zero. */
+  static long requireInteger(StringValue string) {
+    return string.exists() ? Numbers.requireLong(shortCopy(string), Errors.NOT_AN_INTEGER) : 0;
   }
 
   /**

@@ -1,5 +1,7 @@
 package heartwood.server.command.data.string;
 
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Numbers;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands that get and set whole strings. */
 public final class StringCommands {
+  private static final String INVALID_KEY_COUNT = "ERR invalid numkeys value";
+
   private StringCommands() {}
 
   public static void register(CommandTable table) {
@@ -27,6 +31,10 @@ public final class StringCommands {
     table.read("mget", StringCommands::mget);
     table.write("mset", StringCommands::mset);
     table.write("msetnx", StringCommands::msetnx);
+    table.write("msetex", StringCommands::msetex);
+    table.write("delex", StringCommands::delex);
+    table.write("delifeq", StringCommands::delifeq);
+    table.read("digest", StringCommands::digest);
   }
 
   /** GET key: replies with the string, or null. */
@@ -40,7 +48,7 @@ public final class StringCommands {
   }
 
   /**
-   * SET key value [NX | XX] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]: replies OK, or null
+   * SET key value [NX | XX | condition operand] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]: replies OK, or null
    * if the condition is not met. With GET, it always replies with the previous string or null.
    */
   private static void set(Arguments args, Keyspace keyspace, ReplySink reply) {
@@ -52,19 +60,13 @@ public final class StringCommands {
       reply.ok();
       return;
     }
-    StringOptions options = StringOptions.ofSet(args);
+    StringOptions options = StringOptions.ofSet(args, keyspace.rules() >= 3);
     long expiry = options.expiry(keyspace.context().stampMillis());
     entry = keyspace.find(args.bytes(1));
     byte[] former = options.get() ? copyOrNull(keyspace.string(entry)) : null;
-    boolean mayWrite = entry.exists() ? !options.onlyIfAbsent() : !options.onlyIfPresent();
+    boolean mayWrite = options.allows(entry, keyspace);
     if (mayWrite) {
-      if (!options.keepTtl()) {
-        entry.setExpiry(expiry);
-      }
-      write(keyspace, entry, args, 2);
-      if (options.hasExpiration()) {
-        keyspace.events().ofKey(NotificationClass.GENERIC, "expire", entry);
-      }
+      write(keyspace, entry, args, 2, options, expiry);
     }
     if (options.get()) {
       bulkOrNull(reply, former);
@@ -111,10 +113,58 @@ public final class StringCommands {
     StringValue string = keyspace.string(args.bytes(1));
     byte[] former = copyOrNull(string);
     if (former != null) {
-      keyspace.writer().remove(string.entry());
-      keyspace.events().ofKey(NotificationClass.GENERIC, "del", string.entry());
+      delete(keyspace, string.entry());
     }
     bulkOrNull(reply, former);
+  }
+
+  /** DELEX key [condition operand]: replies 1 if it has deleted the key, otherwise 0. */
+  private static void delex(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (args.count() != 2 && args.count() != 4) {
+      throw Errors.wrongArgumentCount("delex");
+    }
+    KeyEntry entry = keyspace.find(args.bytes(1));
+    boolean isDeleted = entry.exists() && (args.count() == 2 || isMet(args, entry, keyspace));
+    if (isDeleted) {
+      delete(keyspace, entry);
+    }
+    reply.integer(isDeleted ? 1 : 0);
+  }
+
+  private static boolean isMet(Arguments args, KeyEntry entry, Keyspace keyspace) {
+    if (entry.type() != KeyType.STRING) {
+      throw new CommandException("ERR Key should be of string type if conditions are specified");
+    }
+    StringCondition condition = StringCondition.named(args, 2);
+    if (condition == null) {
+      throw new CommandException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+    }
+    return condition.isMet(keyspace.string(entry), args, 3);
+  }
+
+  /** DELIFEQ key value: replies 1 if it has deleted the key, otherwise 0. */
+  private static void delifeq(Arguments args, Keyspace keyspace, ReplySink reply) {
+    StringValue string = keyspace.string(args.bytes(1));
+    boolean isEqual = StringCondition.IFEQ.isMet(string, args, 2);
+    if (isEqual) {
+      delete(keyspace, string.entry());
+    }
+    reply.integer(isEqual ? 1 : 0);
+  }
+
+  private static void delete(Keyspace keyspace, KeyEntry entry) {
+    keyspace.writer().remove(entry);
+    keyspace.events().ofKey(NotificationClass.GENERIC, "del", entry);
+  }
+
+  /** DIGEST key: replies with the string's digest, or null. */
+  private static void digest(Arguments args, Keyspace keyspace, ReplySink reply) {
+    StringValue string = keyspace.string(args.bytes(1));
+    if (string.exists()) {
+      reply.bulk(StringDigest.of(string));
+    } else {
+      reply.nullBulk();
+    }
   }
 
   /** GETEX key [EX s | PX ms | EXAT s | PXAT ms | PERSIST]: GET that sets or clears the expiry. */
@@ -172,6 +222,33 @@ public final class StringCommands {
     reply.integer(1);
   }
 
+  /**
+   * MSETEX numkeys key value [key value ...] [NX | XX] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]:
+   * sets them all and replies 1, or 0 if any key fails the condition.
+   */
+  private static void msetex(Arguments args, Keyspace keyspace, ReplySink reply) {
+    long keyCount = Numbers.requireLong(args, 1, INVALID_KEY_COUNT);
+    if (keyCount < 1 || keyCount > Integer.MAX_VALUE) {
+      throw new CommandException(INVALID_KEY_COUNT);
+    }
+    if (2 + 2 * keyCount > args.count()) {
+      throw new CommandException("ERR wrong number of key-value pairs");
+    }
+    int end = 2 + 2 * (int) keyCount;
+    StringOptions options = StringOptions.ofMsetex(args, end);
+    long expiry = options.expiry(keyspace.context().stampMillis());
+    for (int i = 2; i < end; i += 2) {
+      if (!options.allows(keyspace.find(args.bytes(i)), keyspace)) {
+        reply.integer(0);
+        return;
+      }
+    }
+    for (int i = 2; i < end; i += 2) {
+      write(keyspace, keyspace.find(args.bytes(i)), args, i + 1, options, expiry);
+    }
+    reply.integer(1);
+  }
+
   private static void requirePairs(Arguments args, String command) {
     if (args.count() % 2 == 0) {
       throw Errors.wrongArgumentCount(command);
@@ -183,6 +260,17 @@ public final class StringCommands {
       KeyEntry entry = keyspace.find(args.bytes(i));
       entry.setExpiry(KeyEntry.NO_EXPIRY);
       write(keyspace, entry, args, i + 1);
+    }
+  }
+
+  private static void write(
+      Keyspace keyspace, KeyEntry entry, Arguments args, int value, StringOptions options, long expiry) {
+    if (!options.keepTtl()) {
+      entry.setExpiry(expiry);
+    }
+    write(keyspace, entry, args, value);
+    if (options.hasExpiration()) {
+      keyspace.events().ofKey(NotificationClass.GENERIC, "expire", entry);
     }
   }
 

@@ -1,12 +1,14 @@
 package heartwood.server.command.data.string;
 
+import heartwood.server.keyspace.Keyspace;
+import org.jspecify.annotations.Nullable;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
 import java.util.List;
 
-/** The options of SET and GETEX. Immutable once parsed. */
+/** The options of SET, MSETEX and GETEX. Immutable once parsed. */
 final class StringOptions {
   private static final List<String> UNITS = List.of("ex", "px", "exat", "pxat");
 
@@ -17,6 +19,10 @@ final class StringOptions {
   private boolean get;
   private boolean keepTtl;
   private boolean persist;
+  private @Nullable StringCondition condition;
+
+  /** The argument that the condition compares with. */
+  private int operand;
 
   /** The argument with the expiry, or 0 if there is none. */
   private int expireArgument;
@@ -28,24 +34,56 @@ final class StringOptions {
     this.args = args;
   }
 
-  static StringOptions ofSet(Arguments args) {
+  /**
+   * @param mayCompare whether IFEQ and the like are options, as they are from cluster version 3 on
+   */
+  static StringOptions ofSet(Arguments args, boolean mayCompare) {
     StringOptions options = new StringOptions("set", args);
     for (int i = 3; i < args.count(); i++) {
-      if (args.is(i, "nx") && !options.onlyIfPresent) {
-        options.onlyIfAbsent = true;
-      } else if (args.is(i, "xx") && !options.onlyIfAbsent) {
-        options.onlyIfPresent = true;
-      } else if (args.is(i, "get")) {
+      if (args.is(i, "get")) {
         options.get = true;
-      } else if (args.is(i, "keepttl") && options.expireArgument == 0) {
-        options.keepTtl = true;
-      } else if (options.isExpiration(i)) {
+      } else if (options.isExpiration(i) || (mayCompare && options.isComparison(i))) {
         i++;
       } else {
-        throw Errors.syntax();
+        options.requireFlag(i);
       }
     }
     return options;
+  }
+
+  static StringOptions ofMsetex(Arguments args, int from) {
+    StringOptions options = new StringOptions("msetex", args);
+    for (int i = from; i < args.count(); i++) {
+      if (options.isExpiration(i)) {
+        i++;
+      } else {
+        options.requireFlag(i);
+      }
+    }
+    return options;
+  }
+
+  private void requireFlag(int argument) {
+    if (args.is(argument, "nx") && !onlyIfPresent && condition == null) {
+      onlyIfAbsent = true;
+    } else if (args.is(argument, "xx") && !onlyIfAbsent && condition == null) {
+      onlyIfPresent = true;
+    } else if (args.is(argument, "keepttl") && expireArgument == 0) {
+      keepTtl = true;
+    } else {
+      throw Errors.syntax();
+    }
+  }
+
+  private boolean isComparison(int argument) {
+    StringCondition named = StringCondition.named(args, argument);
+    boolean hasOther = onlyIfAbsent || onlyIfPresent || (condition != null && condition != named);
+    if (named == null || hasOther || argument + 1 == args.count()) {
+      return false;
+    }
+    condition = named;
+    operand = argument + 1;
+    return true;
   }
 
   static StringOptions ofGetex(Arguments args) {
@@ -76,12 +114,12 @@ final class StringOptions {
     return false;
   }
 
-  boolean onlyIfAbsent() {
-    return onlyIfAbsent;
-  }
-
-  boolean onlyIfPresent() {
-    return onlyIfPresent;
+  /** Whether the condition, if there is one, allows writing a key. */
+  boolean allows(KeyEntry entry, Keyspace keyspace) {
+    if (condition != null) {
+      return condition.isMet(keyspace.string(entry), args, operand);
+    }
+    return entry.exists() ? !onlyIfAbsent : !onlyIfPresent;
   }
 
   boolean get() {

@@ -1,0 +1,29 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Nodes of older releases apply the same entries, so a new option of an old command fails as it
+ * does there until the cluster has version 3. That includes reads, which a script may run.
+ */
+class NewOptionsUpgradeTest extends SteppedServer {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SET k w IFEQ v | syntax error
+          SET k w IFDNE 0000000000000000 | syntax error
+          """)
+  void failsUntilVersionThree(String command, String error) {
+    store.takeRules(2);
+    run("SET k v", "GEOADD z 1 1 a", "XADD s 1 f v", "XGROUP CREATE s g 0");
+
+    assertThat(call(command)).isEqualTo("-ERR " + error);
+
+    store.takeRules(3);
+    assertThat(call(command)).doesNotStartWith("-");
+  }
+}
