@@ -21,11 +21,16 @@ public final class Replies {
       case "keys", "hkeys", "hvals" -> sorted(array, 1).toString();
       case "hgetall" -> sorted(array, 2).toString();
       case "scan" -> List.of(array.get(0), sorted((List<?>) array.get(1), 1)).toString();
-      case "hscan", "zscan" -> List.of(array.get(0), sorted((List<?>) array.get(1), 2)).toString();
+      case "hscan", "zscan" ->
+          List.of(array.get(0), sorted((List<?>) array.get(1), hasNoScores(command) ? 1 : 2)).toString();
       case "xpending" -> withoutIdleTimes(array).toString();
       case "xinfo" -> withoutCounts(array).toString();
       default -> array.toString();
     };
+  }
+
+  private static boolean hasNoScores(byte[][] command) {
+    return new String(command[command.length - 1], StandardCharsets.UTF_8).equals("NOSCORES");
   }
 
   /** The third part of each pending entry is its idle time. */

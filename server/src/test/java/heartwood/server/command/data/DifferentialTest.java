@@ -73,6 +73,11 @@ class DifferentialTest {
     compare(COMMANDS / 6, features -> amongOthers(new RandomConditionalWrites(random, features)::next));
   }
 
+  @Test
+  void newerOptionsReplyAsThoseOfARealRedis() {
+    compare(COMMANDS / 6, features -> amongOthers(new RandomNewerOptions(random, features)::next));
+  }
+
   /** One command of five is of another family. */
   private Supplier<byte[][]> amongOthers(Supplier<byte[][]> family) {
     return () -> random.random.nextInt(5) == 0 ? random.timeless() : family.get();

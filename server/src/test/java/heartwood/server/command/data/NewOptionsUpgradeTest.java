@@ -16,6 +16,11 @@ class NewOptionsUpgradeTest extends SteppedServer {
           """
           SET k w IFEQ v | syntax error
           SET k w IFDNE 0000000000000000 | syntax error
+          ZUNIONSTORE d 1 z AGGREGATE COUNT | syntax error
+          ZINTER 1 z AGGREGATE COUNT | syntax error
+          ZSCAN z 0 NOSCORES | syntax error
+          HSETEX h NX FIELDS 1 f v | unknown argument: NX
+          GEOSEARCHSTORE d z BYPOLYGON 3 0 0 3 0 3 4 | syntax error
           """)
   void failsUntilVersionThree(String command, String error) {
     store.takeRules(2);

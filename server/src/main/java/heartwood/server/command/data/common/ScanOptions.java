@@ -40,20 +40,25 @@ public final class ScanOptions {
   }
 
   public static ScanOptions ofScan(Arguments args) {
-    return parse(args, 2, true, false);
+    return parse(args, 2, true, null);
   }
 
-  /** The options of SSCAN and ZSCAN. */
+  /** The options of SSCAN. */
   public static ScanOptions ofMembers(Arguments args) {
-    return parse(args, 3, false, false);
+    return parse(args, 3, false, null);
   }
 
   public static ScanOptions ofHscan(Arguments args) {
-    return parse(args, 3, false, true);
+    return parse(args, 3, false, "novalues");
+  }
+
+  /** The options of ZSCAN. It has NOSCORES from cluster version 3 on. */
+  public static ScanOptions ofZscan(Arguments args, int rules) {
+    return parse(args, 3, false, rules >= 3 ? "noscores" : null);
   }
 
   private static ScanOptions parse(
-      Arguments args, int from, boolean mayHaveType, boolean mayHaveNoValues) {
+      Arguments args, int from, boolean mayHaveType, @Nullable String withoutValues) {
     ScanOptions options = new ScanOptions();
     for (int i = from; i < args.count(); i++) {
       boolean hasNext = i + 1 < args.count();
@@ -66,7 +71,7 @@ public final class ScanOptions {
         options.pattern = new GlobPattern(args.bytes(++i));
       } else if (args.is(i, "type") && hasNext && mayHaveType) {
         options.type = args.text(++i).toLowerCase(Locale.ROOT);
-      } else if (args.is(i, "novalues") && mayHaveNoValues) {
+      } else if (withoutValues != null && args.is(i, withoutValues)) {
         options.noValues = true;
       } else {
         throw Errors.syntax();

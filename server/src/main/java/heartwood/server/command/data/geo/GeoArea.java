@@ -1,15 +1,14 @@
 package heartwood.server.command.data.geo;
 
 /** The area of a search, around a place. Lengths are in metres. Immutable. */
-sealed interface GeoArea {
+sealed interface GeoArea permits GeoArea.Circle, GeoArea.Box, GeoPolygon {
   /** {@link #metresFromCentre} of a place that is not in the area. */
   double OUTSIDE = -1;
 
   GeoPoint centre();
 
-  double halfWidth();
-
-  double halfHeight();
+  /** A rectangle in degrees that contains the area. */
+  Bounds bounds();
 
   /** The distance of the farthest place in the area from the centre. */
   double reach();
@@ -17,16 +16,32 @@ sealed interface GeoArea {
   /** The distance of a place from the centre, or {@link #OUTSIDE}. */
   double metresFromCentre(GeoPoint place);
 
+  /** About how many nanoseconds {@link #metresFromCentre} takes more than for a circle. */
+  default long extraSteps() {
+    return 0;
+  }
+
+  /** The westernmost longitude, and so on. */
+  record Bounds(double west, double south, double east, double north) {
+    static Bounds around(GeoPoint centre, double halfWidth, double halfHeight) {
+      double latitude = centre.latitude();
+      double longitude = centre.longitude();
+      double rows = GeoPoint.toDegrees(halfHeight / GeoPoint.EARTH_RADIUS_METRES);
+      double nearestToPole = latitude < 0 ? latitude - rows : latitude + rows;
+      double columns =
+          GeoPoint.toDegrees(
+              halfWidth
+                  / GeoPoint.EARTH_RADIUS_METRES
+                  / StrictMath.cos(GeoPoint.toRadians(nearestToPole)));
+      return new Bounds(longitude - columns, latitude - rows, longitude + columns, latitude + rows);
+    }
+  }
+
   /** All places within a radius of the centre. */
   record Circle(GeoPoint centre, double radius) implements GeoArea {
     @Override
-    public double halfWidth() {
-      return radius;
-    }
-
-    @Override
-    public double halfHeight() {
-      return radius;
+    public Bounds bounds() {
+      return Bounds.around(centre, radius, radius);
     }
 
     @Override
@@ -44,12 +59,15 @@ sealed interface GeoArea {
   /** A box along the lines of longitude and latitude. */
   record Box(GeoPoint centre, double width, double height) implements GeoArea {
     @Override
-    public double halfWidth() {
+    public Bounds bounds() {
+      return Bounds.around(centre, halfWidth(), halfHeight());
+    }
+
+    private double halfWidth() {
       return width / 2;
     }
 
-    @Override
-    public double halfHeight() {
+    private double halfHeight() {
       return height / 2;
     }
 

@@ -139,7 +139,7 @@ public final class GeoCommands {
       Arguments args, Keyspace keyspace, ReplySink reply, Form form, boolean mayStore) {
     boolean isSearch = form == Form.SEARCH;
     SortedSetValue set = keyspace.sortedSet(args.bytes(isSearch && mayStore ? 2 : 1));
-    GeoRequest request = GeoRequest.parse(args, set, form, mayStore);
+    GeoRequest request = GeoRequest.parse(args, keyspace, set, form, mayStore);
     GeoSearch search = GeoSearch.run(request, set, keyspace);
     if (request.destination() == 0) {
       search.reply(reply);

@@ -21,21 +21,8 @@ record GeoCover(GeoArea area, double west, double south, double east, double nor
   };
 
   static Set<GeoCell> cells(GeoArea area) {
-    return of(area).cells();
-  }
-
-  private static GeoCover of(GeoArea area) {
-    double latitude = area.centre().latitude();
-    double longitude = area.centre().longitude();
-    double rows = GeoPoint.toDegrees(area.halfHeight() / GeoPoint.EARTH_RADIUS_METRES);
-    double nearestToPole = latitude < 0 ? latitude - rows : latitude + rows;
-    double columns =
-        GeoPoint.toDegrees(
-            area.halfWidth()
-                / GeoPoint.EARTH_RADIUS_METRES
-                / StrictMath.cos(GeoPoint.toRadians(nearestToPole)));
-    return new GeoCover(
-        area, longitude - columns, latitude - rows, longitude + columns, latitude + rows);
+    GeoArea.Bounds bounds = area.bounds();
+    return new GeoCover(area, bounds.west(), bounds.south(), bounds.east(), bounds.north()).cells();
   }
 
   private Set<GeoCell> cells() {

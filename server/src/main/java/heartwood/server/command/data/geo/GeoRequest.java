@@ -1,5 +1,9 @@
 package heartwood.server.command.data.geo;
 
+import java.util.ArrayList;
+import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.keyspace.Keyspace;
+import java.util.List;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
@@ -29,7 +33,11 @@ final class GeoRequest {
     FARTHEST_FIRST
   }
 
+  /** The memory that a vertex of a polygon needs. */
+  private static final int VERTEX_BYTES = 40;
+
   private final Arguments args;
+  private final Keyspace keyspace;
   private final SortedSetValue set;
   private final Form form;
   private final boolean mayStore;
@@ -39,6 +47,7 @@ final class GeoRequest {
   private boolean isFromPlace;
   private boolean isCircle;
   private boolean isBox;
+  private @Nullable GeoPolygon polygon;
   private double radius;
   private double width;
   private double height;
@@ -55,8 +64,9 @@ final class GeoRequest {
   private int destination;
   private boolean storesDistance;
 
-  private GeoRequest(Arguments args, SortedSetValue set, Form form, boolean mayStore) {
+  private GeoRequest(Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
     this.args = args;
+    this.keyspace = keyspace;
     this.set = set;
     this.form = form;
     this.mayStore = mayStore;
@@ -66,8 +76,8 @@ final class GeoRequest {
    * @param set the sorted set to search
    * @param mayStore whether the command may write its result to a key
    */
-  static GeoRequest parse(Arguments args, SortedSetValue set, Form form, boolean mayStore) {
-    GeoRequest request = new GeoRequest(args, set, form, mayStore);
+  static GeoRequest parse(Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
+    GeoRequest request = new GeoRequest(args, keyspace, set, form, mayStore);
     int i = request.parseBeginning();
     while (i < args.count()) {
       i += 1 + request.parseOption(i, args.count() - i - 1);
@@ -142,6 +152,10 @@ final class GeoRequest {
     if (args.is(i, "storedist") && mayStore) {
       storesDistance = true;
       return 0;
+    } else if (args.is(i, "bypolygon") && left >= 2 && keyspace.rules() >= 3) {
+      return parsePolygon(i + 1);
+    } else if (polygon != null) {
+      throw Errors.syntax();
     } else if (args.is(i, "frommember") && left >= 1 && !isFromPlace) {
       isFromMember = true;
       if (set.exists()) {
@@ -189,16 +203,35 @@ final class GeoRequest {
     isBox = true;
   }
 
+  /** Reads {@code count longitude latitude ...}, and returns the number of these arguments. */
+  private int parsePolygon(int argument) {
+    if (isFromMember || isFromPlace || isCircle || isBox) {
+      throw Errors.syntax();
+    }
+    long vertexCount = Numbers.requireLong(args, argument, "ERR invalid number of vertices");
+    if (vertexCount < 3 || vertexCount > (args.count() - argument - 1) / 2) {
+      throw new CommandException("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
+    }
+    new FoundBytes(keyspace).add(vertexCount * VERTEX_BYTES);
+    List<GeoPoint> vertices = new ArrayList<>();
+    for (int i = 0; i < vertexCount; i++) {
+      vertices.add(GeoArguments.requirePoint(args, argument + 1 + 2 * i));
+    }
+    polygon = GeoPolygon.of(vertices);
+    return 1 + 2 * vertices.size();
+  }
+
   private void requireConsistent() {
     if (destination > 0 && (withDistance || withHash || withPlace)) {
       String who = form == Form.SEARCH ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS";
       throw new CommandException(
           "ERR " + who + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
     }
-    if (form == Form.SEARCH && !isFromMember && !isFromPlace) {
+    boolean needsArea = form == Form.SEARCH && polygon == null;
+    if (needsArea && !isFromMember && !isFromPlace) {
       throw exactlyOneOf("FROMMEMBER or FROMLONLAT");
     }
-    if (form == Form.SEARCH && !isCircle && !isBox) {
+    if (needsArea && !isCircle && !isBox) {
       throw exactlyOneOf("BYRADIUS and BYBOX");
     }
     if (isAny && count == 0) {
@@ -213,6 +246,9 @@ final class GeoRequest {
 
   /** The area to search. The sorted set must exist. */
   GeoArea area() {
+    if (polygon != null) {
+      return polygon;
+    }
     GeoPoint from = centre;
     if (from == null) {
       throw new IllegalStateException("the search has no centre");

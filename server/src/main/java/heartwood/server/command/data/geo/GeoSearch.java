@@ -61,6 +61,7 @@ final class GeoSearch {
       return;
     }
     GeoPoint point = GeoCell.ofScore(member.score()).centre();
+    keyspace.budget().onSteps(area.extraSteps());
     double metres = area.metresFromCentre(point);
     if (metres != GeoArea.OUTSIDE) {
       bytes.add(member.member().length + PLACE_BYTES);

@@ -6,7 +6,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.keyspace.KeyEntry;
 
 /**
- * The options of HSETEX: {@code [FNX | FXX] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL] FIELDS
+ * The options of HSETEX: {@code [NX | XX] [FNX | FXX] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL] FIELDS
  * count field value …}. Immutable.
  *
  * @param expiry the new expiry of the fields, or {@link KeyEntry#NO_EXPIRY} if no option sets one
@@ -14,6 +14,8 @@ import heartwood.server.keyspace.KeyEntry;
  *     argument
  */
 record HsetexOptions(
+    boolean onlyIfAbsent,
+    boolean onlyIfPresent,
     boolean onlyIfNone,
     boolean onlyIfAll,
     boolean hasExpiry,
@@ -26,7 +28,12 @@ record HsetexOptions(
       "ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified";
   private static final String NO_TIME = "ERR missing expire time";
 
-  static HsetexOptions parse(Arguments args, long stampMillis) {
+  /**
+   * @param rules the cluster version: NX and XX, the conditions on the key, need version 3
+   */
+  static HsetexOptions parse(Arguments args, long stampMillis, int rules) {
+    boolean nx = false;
+    boolean xx = false;
     boolean fnx = false;
     boolean fxx = false;
     boolean keepTtl = false;
@@ -35,11 +42,15 @@ record HsetexOptions(
     for (int i = 2; i < args.count(); i++) {
       if (args.is(i, "fields")) {
         requirePairs(args, i);
-        return new HsetexOptions(fnx, fxx, hasExpiry, keepTtl, expiry, i + 2);
+        return new HsetexOptions(nx, xx, fnx, fxx, hasExpiry, keepTtl, expiry, i + 2);
       } else if (args.is(i, "fnx") || args.is(i, "fxx")) {
         require(!fnx && !fxx, ONE_CONDITION);
         fnx = args.is(i, "fnx");
         fxx = !fnx;
+      } else if (rules >= 3 && (args.is(i, "nx") || args.is(i, "xx"))) {
+        nx |= args.is(i, "nx");
+        xx |= args.is(i, "xx");
+        require(!(nx && xx), Errors.SYNTAX);
       } else if (args.is(i, "keepttl")) {
         require(!hasExpiry && !keepTtl, ONE_EXPIRATION);
         keepTtl = true;

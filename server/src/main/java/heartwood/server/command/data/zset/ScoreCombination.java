@@ -30,11 +30,13 @@ final class ScoreCombination {
   private enum Aggregate {
     SUM,
     MIN,
-    MAX;
+    MAX,
+    /** The sum of the weights. The scores do not count. */
+    COUNT;
 
     double of(double left, double right) {
       return switch (this) {
-        case SUM -> zeroIfNaN(left + right);
+        case SUM, COUNT -> zeroIfNaN(left + right);
         case MIN -> right < left ? right : left; // the left one if the right one is NaN
         case MAX -> right > left ? right : left;
       };
@@ -46,9 +48,13 @@ final class ScoreCombination {
     return Double.isNaN(score) ? 0 : score;
   }
 
-  private record Weighted(ScoredSource source, double weight) {
+  private record Weighted(ScoredSource source, double weight, boolean ignoresScores) {
+    double times(double score) {
+      return ignoresScores ? weight : weight * score;
+    }
+
     double weigh(double score) {
-      return zeroIfNaN(weight * score);
+      return zeroIfNaN(times(score));
     }
   }
 
@@ -64,7 +70,7 @@ final class ScoreCombination {
   }
 
   /**
-   * Reads {@code numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM | MIN | MAX]
+   * Reads {@code numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM | MIN | MAX | COUNT]
    * [WITHSCORES]}.
    *
    * @param isStored whether the result goes to a key, so that WITHSCORES makes no sense
@@ -82,15 +88,16 @@ final class ScoreCombination {
         weights = weights(args, i + 1, sources.size());
         i += sources.size();
       } else if (args.is(i, "aggregate") && isWeighted && left > 0) {
-        combination.aggregate = aggregate(args, ++i);
+        combination.aggregate = aggregate(args, ++i, keyspace);
       } else if (args.is(i, "withscores") && !isStored) {
         combination.withScores = true;
       } else {
         throw Errors.syntax();
       }
     }
+    boolean isCount = combination.aggregate == Aggregate.COUNT;
     for (int i = 0; i < sources.size(); i++) {
-      combination.sources.add(new Weighted(sources.get(i), weights == null ? 1 : weights[i]));
+      combination.sources.add(new Weighted(sources.get(i), weights == null ? 1 : weights[i], isCount));
     }
     return combination;
   }
@@ -126,9 +133,10 @@ final class ScoreCombination {
     return weights;
   }
 
-  private static Aggregate aggregate(Arguments args, int argument) {
+  private static Aggregate aggregate(Arguments args, int argument, Keyspace keyspace) {
     for (Aggregate each : Aggregate.values()) {
-      if (args.text(argument).equalsIgnoreCase(each.name())) {
+      boolean isKnown = each != Aggregate.COUNT || keyspace.rules() >= 3;
+      if (isKnown && args.text(argument).equalsIgnoreCase(each.name())) {
         return each;
       }
     }
@@ -194,7 +202,7 @@ final class ScoreCombination {
 
   private @Nullable Double aggregated(double score, Weighted other, byte[] member) {
     Double also = other.source.score(member);
-    return also == null ? null : (Double) aggregate.of(score, also * other.weight);
+    return also == null ? null : (Double) aggregate.of(score, other.times(also));
   }
 
   private void difference(FoundMembers found) {

@@ -165,7 +165,7 @@ public final class SortedSetCommands {
     long next = 0;
     FoundKeys found = new FoundKeys(keyspace);
     if (set.exists()) {
-      ScanOptions options = ScanOptions.ofMembers(args);
+      ScanOptions options = ScanOptions.ofZscan(args, keyspace.rules());
       next =
           set.page(
               cursor,
@@ -173,7 +173,9 @@ public final class SortedSetCommands {
               each -> {
                 if (options.matches(each.member(), keyspace.budget())) {
                   found.add(each.member());
+                  if (!options.noValues()) {
                   found.add(DoubleText.of(each.score()).getBytes(StandardCharsets.ISO_8859_1));
+                  }
                 }
               });
     }
