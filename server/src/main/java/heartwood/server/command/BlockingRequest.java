@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param firstKey the position of the first key to take elements from
  * @param keyCount the number of consecutive keys
  * @param readiness checks whether the command would do something now
- * @param group identifies the clients that wait for the same elements of a key: empty, or the name
- *     of a consumer group
+ * @param group identifies the clients that wait for the same elements of a key: empty, or made from
+ *     the name of a consumer group
+ * @param isTimed whether the command may become ready as time passes, without any write
  * @param beginning builds the arguments to use while the client waits; null if they do not change
  */
 public record BlockingRequest(
@@ -32,6 +33,7 @@ public record BlockingRequest(
     int keyCount,
     Readiness readiness,
     ByteBuffer group,
+    boolean isTimed,
     @Nullable Beginning beginning) {
   /** The group of clients that wait for any element of a key. */
   public static final ByteBuffer EVERYONE = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -84,6 +86,7 @@ public record BlockingRequest(
         (present, keyspace, isFirst) ->
             isAnyOf(type, present, firstKey, keyCount, keyspace, isFirst),
         EVERYONE,
+        false,
         null);
   }
 

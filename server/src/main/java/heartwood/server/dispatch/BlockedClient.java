@@ -20,6 +20,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   private final BlockedClients owner;
   private final CommandBatch batch;
   private final ByteBuffer group;
+  private final boolean isTimed;
   private final WaitTicket ticket;
 
   /** Whether the command was never tried. Such a client gets errors about keys of other types. */
@@ -41,6 +42,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
     this.owner = owner;
     this.batch = batch;
     this.group = asked.group();
+    this.isTimed = asked.isTimed();
   }
 
   @Override
@@ -51,6 +53,11 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   /** The client's consumer group, or {@link BlockingRequest#EVERYONE}. */
   ByteBuffer group() {
     return group;
+  }
+
+  /** See {@link BlockingRequest#isTimed}. */
+  boolean isTimed() {
+    return isTimed;
   }
 
   boolean isOfGroup() {

@@ -162,11 +162,13 @@ final class BlockedClients extends Waiters<BlockedClient> {
       isFirst.set(i, batch.get(i).isFirst);
     }
     unchecked.clear();
+    long clockMillis = writes.clockMillis(); // On an idle cluster, the log's time stands still.
     writes.afterOpenEntries(
         () -> {
           BitSet isReady = new BitSet(batch.size());
           for (int i = 0; i < batch.size(); i++) {
-            isReady.set(i, state.blocking().isReady(batch.get(i).batch(), isFirst.get(i)));
+            isReady.set(
+                i, state.blocking().isReady(batch.get(i).batch(), isFirst.get(i), clockMillis));
           }
           raftLoop.execute(
               () -> {
@@ -332,10 +334,11 @@ final class BlockedClients extends Waiters<BlockedClient> {
   @Override
   void tick(long now) {
     readers.tick(now);
-    if (groupClientCount > 0 && now - lastGroupCheckNanos >= GROUP_CHECK_NANOS) {
-      lastGroupCheckNanos = now;
+    if (groupClientCount > 0) {
+      boolean areGroupsDue = now - lastGroupCheckNanos >= GROUP_CHECK_NANOS;
+      lastGroupCheckNanos = areGroupsDue ? now : lastGroupCheckNanos;
       clients.values().stream()
-          .filter(BlockedClient::isOfGroup)
+          .filter(areGroupsDue ? BlockedClient::isOfGroup : BlockedClient::isTimed)
           .flatMap(each -> each.keys().stream())
           .distinct()
           .forEach(this::checkNext);

@@ -116,6 +116,11 @@ final class WritePath {
     maybePropose();
   }
 
+  /** The clock from which entries get their time. */
+  long clockMillis() {
+    return clockMillis.getAsLong();
+  }
+
   /**
    * Proposes an empty entry that advances log time to the clock's time or to {@code atLeastMillis},
    * whichever is later.

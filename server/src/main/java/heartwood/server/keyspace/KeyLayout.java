@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *              … │ 0B │ group 8 │ name …                       stream: a consumer
  *              … │ 0C │ number 8 │ ms 8 │ sequence 8           stream: a pending entry
  *              … │ 0D │ group 8 │ consumer 8 │ id 16           stream: see PendingIndex
+ *              … │ 10 │ group 8 │ time 8 │ order 8             stream: see DeliveryIndex
+ *              … │ 11 │ …                                      stream: see IdempotentIds
  *   EXPIRY     04 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1, or 1 │ 1
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
@@ -117,6 +119,8 @@ final class KeyLayout {
   static final byte STREAM_CONSUMER = 11;
   static final byte STREAM_PENDING = 12;
   static final byte STREAM_PENDING_INDEX = 13;
+  static final byte STREAM_DELIVERY_INDEX = 16;
+  static final byte STREAM_IDEMPOTENT_ID = 17;
 
   static final byte SCRIPT_BODY = 1;
   static final byte SCRIPT_PLACE = 2;
@@ -382,6 +386,15 @@ final class KeyLayout {
     return raw;
   }
 
+  static byte[] streamDeliveryKey(long objectId, long group, long millis, long order) {
+    byte[] raw = new byte[ELEMENT_HEAD + 24];
+    putElementHead(raw, objectId, STREAM_DELIVERY_INDEX);
+    putLong(raw, ELEMENT_HEAD, group);
+    putLong(raw, ELEMENT_HEAD + 8, millis);
+    putLong(raw, ELEMENT_HEAD + 16, order);
+    return raw;
+  }
+
   /** The id at the end of the key of an entry or a pending entry. */
   static StreamId streamIdOf(ByteBuffer raw) {
     return new StreamId(raw.getLong(raw.limit() - 16), raw.getLong(raw.limit() - 8));
@@ -566,7 +579,7 @@ final class KeyLayout {
     return ByteBuffer.wrap(sha256(secret)).getInt(0) & 0xffffffffL;
   }
 
-  private static byte[] sha256(byte[] bytes) {
+  static byte[] sha256(byte[] bytes) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
     } catch (NoSuchAlgorithmException e) {

@@ -18,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   group row   03 │ object id 8 │ 09 │ name …   →
  *
- *   1        format 1 (high four bits)
+ *   1        format 1 (high four bits) │ flags (low four bits): 1 has a delivery index
  *   varint   the group's number in the keys of its consumers
  *   varint   the id that was delivered last: ms │ varint   sequence
  *   varint   entries read, plus one; 0: unknown
  *   varints  see {@link PendingRows}
+ *   varints  with the flag: see {@link DeliveryIndex}
  *   rest     the full name, when the raw key holds only its hash
  * </pre>
  */
@@ -35,6 +36,7 @@ public final class StreamGroup {
   }
 
   private static final byte FORMAT = 1 << 4;
+  private static final byte HAS_DELIVERY_INDEX = 1;
   private static final int PAGE_ROWS = 512;
 
   /** The memory of a decoded group or consumer, besides its name. */
@@ -46,6 +48,7 @@ public final class StreamGroup {
   private final long number;
   private final PendingRows pendingRows;
   private final PendingIndex index;
+  private final DeliveryIndex deliveries;
   private StreamId lastDelivered = StreamId.ZERO;
   private long entriesRead = StreamValue.UNKNOWN;
 
@@ -58,13 +61,18 @@ public final class StreamGroup {
     this(keyspace, stream, name, number, new PendingRows(keyspace, stream, number));
   }
 
+  private StreamGroup(Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows) {
+    this(keyspace, stream, name, number, pendingRows, new DeliveryIndex(keyspace, stream, number, pendingRows));
+  }
+
   private StreamGroup(
-      Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows) {
+      Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows, DeliveryIndex deliveries) {
     this.keyspace = keyspace;
     this.stream = stream;
     this.name = name;
     this.number = number;
     this.pendingRows = pendingRows;
+    this.deliveries = deliveries;
     this.index = new PendingIndex(keyspace, stream, number);
   }
 
@@ -96,17 +104,21 @@ public final class StreamGroup {
       Keyspace keyspace, StreamValue stream, ByteBuffer rawKey, ByteBuffer row) {
     ByteBuffer value = row.slice();
     byte format = value.get();
-    if (format != FORMAT) {
+    if ((format & ~HAS_DELIVERY_INDEX) != FORMAT) {
       throw new IllegalStateException("format of a consumer group: " + (format >> 4 & 0xf));
     }
     long number = Varint.get(value);
     StreamId last = StreamHead.getId(value);
     long read = Varint.get(value) - 1;
     PendingRows pendingRows = PendingRows.decode(keyspace, stream, value);
+    DeliveryIndex deliveries = new DeliveryIndex(keyspace, stream, number, pendingRows);
+    if (format != FORMAT) {
+      deliveries.decode(value);
+    }
     boolean isHashed = KeyLayout.isHashed(rawKey.remaining(), KeyLayout.ELEMENT_HEAD);
     byte[] name =
         isHashed ? KeyLayout.bytes(value) : KeyLayout.tail(rawKey, KeyLayout.ELEMENT_HEAD);
-    StreamGroup group = new StreamGroup(keyspace, stream, name, number, pendingRows);
+    StreamGroup group = new StreamGroup(keyspace, stream, name, number, pendingRows, deliveries);
     group.lastDelivered = last;
     group.entriesRead = read;
     return group;
@@ -116,12 +128,15 @@ public final class StreamGroup {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.ELEMENT_HEAD);
     ByteBuffer row =
         ByteBuffer.allocate(
-            1 + 4 * Varint.MAX_BYTES + PendingRows.MAX_BYTES + (isHashed ? name.length : 0));
-    row.put(FORMAT);
+            1 + 4 * Varint.MAX_BYTES + PendingRows.MAX_BYTES + DeliveryIndex.MAX_BYTES + (isHashed ? name.length : 0));
+    row.put(deliveries.isOn() ? (byte) (FORMAT | HAS_DELIVERY_INDEX) : FORMAT);
     Varint.put(row, number);
     StreamHead.putId(row, lastDelivered);
     Varint.put(row, entriesRead + 1);
     pendingRows.encode(row);
+    if (deliveries.isOn()) {
+      deliveries.encode(row);
+    }
     if (isHashed) {
       row.put(name);
     }
@@ -136,6 +151,7 @@ public final class StreamGroup {
         stream.putRow(rawKey, each.encode(rawKey));
       }
     }
+    isChanged |= deliveries.takeChange();
     if (pendingRows.takeChange() || isChanged) {
       isChanged = false;
       byte[] rawKey = KeyLayout.streamGroupKey(objectId(), name);
@@ -150,6 +166,7 @@ public final class StreamGroup {
     stream.deleteRows(KeyLayout.streamGroupPosition(objectId(), KeyLayout.STREAM_CONSUMER, number));
     pendingRows.deleteAll();
     index.deleteAll();
+    deliveries.deleteAll();
   }
 
   private long objectId() {
@@ -264,14 +281,14 @@ public final class StreamGroup {
   /** Deletes a consumer and its pending entries, and returns the number of those. */
   public long removeConsumer(StreamConsumer consumer) {
     long pendingCount = consumer.pendingCount();
-    List<StreamId> page = new ArrayList<>();
+    List<PendingEntry> page = new ArrayList<>();
     StreamId from = StreamId.ZERO;
     while (from != null) {
       page.clear();
       forEachPendingOf(
-          consumer, from, pendingCount, each -> page.add(each.id()) && page.size() < PAGE_ROWS);
-      page.forEach(each -> removePending(consumer, each));
-      from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).next();
+          consumer, from, pendingCount, each -> page.add(each) && page.size() < PAGE_ROWS);
+      page.forEach(this::removePending);
+      from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).id().next();
     }
     consumers.remove(ByteBuffer.wrap(consumer.name()));
     stream.deleteRow(consumerKey(consumer.name()));
@@ -313,7 +330,7 @@ public final class StreamGroup {
           StreamId.MAX,
           false,
           each ->
-              !ByteBuffer.wrap(each.consumer()).equals(wanted)
+              each.isReleased() || !ByteBuffer.wrap(each.consumer()).equals(wanted)
                   || (visitor.visit(each) && --rest[0] > 0));
     }
   }
@@ -348,7 +365,7 @@ public final class StreamGroup {
       StreamConsumer consumer,
       long deliveredMillis,
       long deliveryCount) {
-    StreamConsumer owner = was == null ? null : ownerOf(was);
+    StreamConsumer owner = was == null || was.isReleased() ? null : ownerOf(was);
     if (owner != consumer || !index.contains(consumer, id)) {
       if (owner != null) {
         takeFrom(owner, id);
@@ -356,7 +373,49 @@ public final class StreamGroup {
       consumer.addPending(1);
       index.add(consumer, id);
     }
-    pendingRows.put(new PendingEntry(id, consumer.name(), deliveredMillis, deliveryCount));
+    deliveries.put(
+        new PendingEntry(id, consumer.name(), deliveredMillis, deliveryCount, false, PendingEntry.NOT_INDEXED), was);
+  }
+
+  /** The delivery count after one more delivery. From cluster version 3 on it cannot overflow. */
+  public long countAfter(long deliveryCount) {
+    return deliveryCount == Long.MAX_VALUE && keyspace.rules() >= 3 ? deliveryCount : deliveryCount + 1;
+  }
+
+  /**
+   * Makes an entry pending without a consumer, so that any consumer can claim it at once.
+   *
+   * @param was the existing pending entry, or null
+   */
+  public void release(StreamId id, @Nullable PendingEntry was, long deliveryCount) {
+    if (was != null && !was.isReleased()) {
+      takeFrom(ownerOf(was), id);
+    }
+    deliveries.turnOn();
+    deliveries.put(new PendingEntry(id, new byte[0], 0, deliveryCount, true, PendingEntry.NOT_INDEXED), was);
+  }
+
+  /** The number of pending entries that have no consumer. */
+  public long releasedCount() {
+    return deliveries.releasedCount();
+  }
+
+  /** Whether XREADGROUP CLAIM or XNACK was ever used on this group. */
+  public boolean hasDeliveryIndex() {
+    return deliveries.isOn();
+  }
+
+  /** Whether {@link #forEachIdle} would find an entry at the given time. Only reads. */
+  public boolean hasIdle(long minIdleMillis, long nowMillis) {
+    return deliveries.hasIdle(minIdleMillis, nowMillis);
+  }
+
+  /**
+   * Visits the released entries, and then the idle ones from the oldest on, until the visitor
+   * returns false. Skips those that the stream no longer has. The caller must save the group.
+   */
+  public void forEachIdle(long minIdleMillis, PendingVisitor visitor) {
+    deliveries.forEachIdle(minIdleMillis, now(), visitor);
   }
 
   /** Notes that a consumer gets entries. */
@@ -366,12 +425,11 @@ public final class StreamGroup {
 
   /** Removes an entry from the pending entries. */
   public void removePending(PendingEntry pending) {
-    removePending(ownerOf(pending), pending.id());
-  }
-
-  private void removePending(StreamConsumer owner, StreamId id) {
-    takeFrom(owner, id);
-    pendingRows.delete(id);
+    if (!pending.isReleased()) {
+      takeFrom(ownerOf(pending), pending.id());
+    }
+    deliveries.remove(pending);
+    pendingRows.delete(pending.id());
   }
 
   private void takeFrom(StreamConsumer owner, StreamId id) {

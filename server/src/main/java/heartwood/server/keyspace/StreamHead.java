@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * begins a new one.
  *
  * <pre>
- *   1         format 1 (high four bits)
+ *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids
  *   varint    the last id: ms    │ varint   sequence
  *   varint    the highest id that XDEL has deleted, the same way; 0-0 if there is none
  *   varint    the id of the first entry, the same way; 0-0 if there is none
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   varint    the place of the first entry
  *   varint    entries in the first block, plus one; 0: not counted yet
  *   varint    the next number for the rows of a consumer group
+ *   varints   with the flag: see {@link IdempotentIds}
  * </pre>
  */
 final class StreamHead {
@@ -33,6 +34,7 @@ final class StreamHead {
   static final long NOT_COUNTED = -1;
 
   private static final byte FORMAT = 1 << 4;
+  private static final byte HAS_IDEMPOTENT_IDS = 1;
   private static final int MAX_BYTES = 1 + 12 * Varint.MAX_BYTES;
 
   StreamId last = StreamId.ZERO;
@@ -48,9 +50,12 @@ final class StreamHead {
   private long firstBlockCount;
   private long nextNumber = 1;
 
+  /** Null until the stream's first XADD IDMP or XCFGSET. */
+  IdempotentIds.@Nullable Summary idempotentIds;
+
   static StreamHead decode(ByteBuffer payload) {
     byte format = payload.get();
-    if (format != FORMAT) {
+    if ((format & ~HAS_IDEMPOTENT_IDS) != FORMAT) {
       throw new IllegalStateException("format of a stream: " + (format >> 4 & 0xf));
     }
     StreamHead head = new StreamHead();
@@ -63,11 +68,15 @@ final class StreamHead {
     head.firstPlace = Varint.get(payload);
     head.firstBlockCount = Varint.get(payload) - 1;
     head.nextNumber = Varint.get(payload);
+    if ((format & HAS_IDEMPOTENT_IDS) != 0) {
+      head.idempotentIds = IdempotentIds.Summary.decode(payload);
+    }
     return head;
   }
 
   byte[] encode() {
-    ByteBuffer target = ByteBuffer.allocate(MAX_BYTES).put(FORMAT);
+    ByteBuffer target = ByteBuffer.allocate(MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
+    target.put((byte) (FORMAT | (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS)));
     putId(target, last);
     putId(target, highestDeleted);
     putId(target, first);
@@ -77,6 +86,9 @@ final class StreamHead {
     Varint.put(target, firstPlace);
     Varint.put(target, firstBlockCount + 1);
     Varint.put(target, nextNumber);
+    if (idempotentIds != null) {
+      idempotentIds.encode(target);
+    }
     return Arrays.copyOf(target.array(), target.position());
   }
 

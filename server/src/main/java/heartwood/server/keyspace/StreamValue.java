@@ -286,10 +286,12 @@ public final class StreamValue implements Value {
    * old rows are left to the sweep.
    */
   private void maybeMoveToNewObject(KeptEntries kept) {
-    long copiedRows = kept.count;
+    long copiedRows = kept.count + idempotentIds().rowCount();
     for (StreamGroup group : groups()) {
+      copiedRows += 2 * group.releasedCount();
       for (StreamConsumer consumer : group.consumers()) {
         copiedRows += consumer.pendingCount() + consumer.indexedCount();
+        copiedRows += group.hasDeliveryIndex() ? consumer.pendingCount() : 0;
       }
     }
     if (copiedRows > (keyspace.rules() < 3 ? size() / 2 : size() - kept.count)) {
@@ -430,6 +432,31 @@ public final class StreamValue implements Value {
     }
   }
 
+  /** Removes entries, given in the order of their ids. Unlike XDEL's, they leave no deleted id. */
+  void removeTrimmed(List<StreamEntry> entries) {
+    if (!entries.isEmpty()) {
+      delete(entries);
+      if (entries.get(0).id().equals(head.first())) {
+        head.setFirst(firstFrom(head.first()));
+      }
+      save(size() - entries.size());
+    }
+  }
+
+  /**
+   * Whether an entry begins a block that has more than a number of entries.
+   *
+   * @param previous the entry before it, or null
+   */
+  boolean beginsBlockOfMore(@Nullable StreamEntry previous, StreamEntry first, long count) {
+    if (count >= StreamHead.BLOCK || (previous != null && StreamHead.isSameBlock(previous.place(), first.place()))) {
+      return false;
+    }
+    long[] found = {0};
+    forEach(first.id(), StreamId.MAX, false, each -> StreamHead.isSameBlock(each.place(), first.place()) && ++found[0] <= count);
+    return found[0] > count;
+  }
+
   /** Sets the ids and the counter that XSETID names. The caller has checked them. */
   public void setPast(StreamId last, long entriesAdded, StreamId highestDeleted) {
     head.last = last;
@@ -445,6 +472,23 @@ public final class StreamValue implements Value {
     entry.setSize(size);
     byte[] payload = head.encode();
     entry.setPayload(payload, 0, payload.length);
+  }
+
+  // Idempotent ids.
+
+  /** Whether XADD IDMP or XCFGSET was ever used on this stream. */
+  public boolean hasIdempotentIds() {
+    return head.idempotentIds != null;
+  }
+
+  public IdempotentIds idempotentIds() {
+    IdempotentIds.Summary stored = head.idempotentIds;
+    return new IdempotentIds(keyspace, this, stored == null ? new IdempotentIds.Summary() : stored);
+  }
+
+  void save(IdempotentIds.Summary summary) {
+    head.idempotentIds = summary;
+    save(size());
   }
 
   // Consumer groups.

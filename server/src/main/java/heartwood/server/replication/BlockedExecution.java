@@ -31,14 +31,16 @@ public final class BlockedExecution {
    * Whether the blocking command in a batch would do something now.
    *
    * @param isFirst whether its client has just sent it
+   * @param clockMillis the time of the next entry, if that is later than the log's
    */
-  public boolean isReady(CommandBatch blocked, boolean isFirst) {
+  public boolean isReady(CommandBatch blocked, boolean isFirst, long clockMillis) {
     if (!state.isInitialized()) {
       return false;
     }
     boolean[] isReady = {false};
     lookAt(
         blocked,
+        clockMillis,
         (args, keyspace, reply) ->
             isReady[0] =
                 BlockedRetry.isReady(
@@ -47,7 +49,7 @@ public final class BlockedExecution {
   }
 
   /** Runs something on the current state with the arguments of a blocking command. */
-  private void lookAt(CommandBatch blocked, KeyspaceCommand look) {
+  private void lookAt(CommandBatch blocked, long clockMillis, KeyspaceCommand look) {
     byte[] bytes = blocked.commandBytesOf(0);
     int offset = blocked.sideOffset(0);
     arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
@@ -58,7 +60,11 @@ public final class BlockedExecution {
             arguments,
             EntryFormat.database(bytes, offset),
             state.store().read(),
-            new CommandContext(state.stampMillis(), 0, state.revision()),
+            new CommandContext(
+                state.stampMillis(),
+                0,
+                state.revision(),
+                Math.max(state.stampMillis(), clockMillis)),
             nobody);
   }
 
@@ -69,7 +75,7 @@ public final class BlockedExecution {
    * @param isFirst whether its client has just sent it
    */
   public @Nullable CommandBatch readBlocked(CommandBatch blocked, boolean isFirst) {
-    if (isReady(blocked, isFirst)) {
+    if (isReady(blocked, isFirst, state.stampMillis())) {
       reads.read(blocked, 0, false);
       replies.flush();
       return null;
@@ -80,6 +86,7 @@ public final class BlockedExecution {
     CommandBatch[] begun = {blocked};
     lookAt(
         blocked,
+        state.stampMillis(),
         (args, keyspace, reply) -> {
           BlockingRequest asked = requireNonNull(blocked.spec(0).blocking()).read(args);
           if (asked != null && asked.beginning() != null) {

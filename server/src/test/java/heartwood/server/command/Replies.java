@@ -1,5 +1,6 @@
 package heartwood.server.command;
 
+import java.util.Collections;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +9,13 @@ import java.util.Locale;
 
 /** Replies made comparable: what Redis leaves without order is sorted. */
 public final class Replies {
+  /** What Redis 8.6 and later show for every stream. We show these fields once they are used. */
+  private static final List<String> UNUSED_IDMP =
+      List.of(
+          ("\"idmp-duration\" 100 \"idmp-maxsize\" 100 \"pids-tracked\" 0 \"iids-tracked\" 0"
+                  + " \"iids-added\" 0 \"iids-duplicates\" 0")
+              .split(" ", -1));
+
   private Replies() {}
 
   public static String normalized(byte[][] command, Object reply) {
@@ -24,6 +32,7 @@ public final class Replies {
       case "hscan", "zscan" ->
           List.of(array.get(0), sorted((List<?>) array.get(1), hasNoScores(command) ? 1 : 2)).toString();
       case "xpending" -> withoutIdleTimes(array).toString();
+      case "xreadgroup" -> withoutClaimedIdleTimes(array).toString();
       case "xinfo" -> withoutCounts(array).toString();
       default -> array.toString();
     };
@@ -33,12 +42,19 @@ public final class Replies {
     return new String(command[command.length - 1], StandardCharsets.UTF_8).equals("NOSCORES");
   }
 
-  /** The third part of each pending entry is its idle time. */
+  private static List<?> withoutClaimedIdleTimes(List<?> streams) {
+    return streams.stream()
+        .map(each -> (List<?>) each)
+        .map(stream -> List.of(stream.get(0), withoutIdleTimes((List<?>) stream.get(1))))
+        .toList();
+  }
+
+  /** The third part of each pending entry is its idle time, which is -1 for a released one. */
   private static List<?> withoutIdleTimes(List<?> array) {
     return array.stream()
         .map(
             each ->
-                each instanceof List<?> entry && entry.size() == 4
+                each instanceof List<?> entry && entry.size() == 4 && !entry.get(2).equals("-1")
                     ? List.of(entry.get(0), entry.get(1), entry.get(3))
                     : each)
         .toList();
@@ -52,7 +68,9 @@ public final class Replies {
     List<Object> rest = new ArrayList<>();
     for (int i = 0; i < array.size(); i++) {
       Object each = array.get(i);
-      if (each.equals("\"radix-tree-nodes\"")
+      if (Collections.indexOfSubList(array, UNUSED_IDMP) == i) {
+        i += UNUSED_IDMP.size() - 1;
+      } else if (each.equals("\"radix-tree-nodes\"")
           || (each.equals("\"consumers\"") && !(array.get(i + 1) instanceof List))) {
         i++;
       } else {

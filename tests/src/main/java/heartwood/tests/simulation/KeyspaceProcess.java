@@ -213,7 +213,7 @@ final class KeyspaceProcess {
     CommandBatch batch = new CommandBatch();
     Arguments arguments = request.arguments();
     batch.addWrite(connection, requireNonNull(TABLE.lookup(arguments)), arguments);
-    return !engine.state().blocking().isReady(batch, false);
+    return !engine.state().blocking().isReady(batch, false, 0);
   }
 
   /** Handles a Raft tick. Called on the raft loop. */

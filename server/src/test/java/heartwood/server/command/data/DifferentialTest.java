@@ -78,6 +78,11 @@ class DifferentialTest {
     compare(COMMANDS / 6, features -> amongOthers(new RandomNewerOptions(random, features)::next));
   }
 
+  @Test
+  void queuesReplyAsThoseOfARealRedis() {
+    compare(COMMANDS / 6, features -> new RandomQueueCommands(random, features)::next);
+  }
+
   /** One command of five is of another family. */
   private Supplier<byte[][]> amongOthers(Supplier<byte[][]> family) {
     return () -> random.random.nextInt(5) == 0 ? random.timeless() : family.get();
@@ -96,6 +101,7 @@ class DifferentialTest {
         RealRedis theirs = RealRedis.start()) {
       Supplier<byte[][]> commands = family.apply(theirs::has);
       for (int i = 0; i < count; i++) {
+        ours.stampMillis++;
         byte[][] command = commands.get();
         String reply = Replies.normalized(command, ours.call(command));
         lately.add(Replies.shown(command) + " -> " + Replies.shortened(reply));

@@ -57,6 +57,7 @@ class KeyspaceNotificationsTest {
         List.of(
             commands::timeless,
 new RandomBits(commands, redis::has)::next,
+new RandomQueueCommands(commands, redis::has)::next,
 new RandomNewerOptions(commands, redis::has)::next,
 new RandomConditionalWrites(commands, redis::has)::next,
             new RandomLists(seed)::next,

@@ -21,6 +21,11 @@ class NewOptionsUpgradeTest extends SteppedServer {
           ZSCAN z 0 NOSCORES | syntax error
           HSETEX h NX FIELDS 1 f v | unknown argument: NX
           GEOSEARCHSTORE d z BYPOLYGON 3 0 0 3 0 3 4 | syntax error
+          XADD s ACKED * f v | Invalid stream ID specified as stream command argument
+          XADD s IDMP p i * f v | Invalid stream ID specified as stream command argument
+          XADD s IDMPAUTO p * f v | Invalid stream ID specified as stream command argument
+          XTRIM s MAXLEN 0 DELREF | syntax error
+          XREADGROUP GROUP g c CLAIM 0 STREAMS s > | syntax error
           """)
   void failsUntilVersionThree(String command, String error) {
     store.takeRules(2);

@@ -76,10 +76,11 @@ class RecordedHistoryTest {
     RandomGeoCommands places = new RandomGeoCommands(seed);
     RandomHyperLogLogs logs = new RandomHyperLogLogs(seed);
     RandomBits bits = new RandomBits(commands, feature -> true);
+    RandomQueueCommands queues = new RandomQueueCommands(commands, feature -> true);
     store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {
       server.call(
-          switch (commands.random.nextInt(13)) {
+          switch (commands.random.nextInt(15)) {
             case 0 -> commands.timeless();
             case 1, 2 -> lists.next();
             case 3, 4 -> sets.next();
@@ -88,6 +89,7 @@ class RecordedHistoryTest {
             case 8 -> places.next();
             case 9 -> logs.next();
             case 10 -> bits.next();
+            case 11, 12 -> queues.next();
             default -> sortedSets.next();
           });
       server.database = 0;
@@ -99,7 +101,7 @@ class RecordedHistoryTest {
         case 4 -> store.maybeMerge();
         case 5, 6 -> record(sortedSets.key());
         case 7 -> record(lists.key());
-        case 8, 9 -> record(streams.key());
+        case 8, 9 -> record(commands.oneOf(streams.key(), queues.key()));
         case 10 -> record(commands.oneOf(commands.key(), bits.key(), sorts.list()));
         case 11 -> record(commands.oneOf(places.key(), logs.key()));
         case 12, 13 -> askThePast(any(commands));

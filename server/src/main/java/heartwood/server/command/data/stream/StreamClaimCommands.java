@@ -115,9 +115,9 @@ final class StreamClaimCommands {
       StreamEntry entry = group.stream().find(id);
       if (entry == null) {
         claimed.forget(pending);
-      } else if (pending == null ? options.isForced : isIdle(pending, minIdle, now)) {
+      } else if (pending == null ? options.isForced : pending.isIdle(minIdle, now)) {
         long before = pending == null ? 1 : pending.deliveryCount();
-        long count = options.wantsIds ? before : before + 1;
+        long count = options.wantsIds ? before : group.countAfter(before);
         claimed.add(
             entry,
             pending,
@@ -127,10 +127,6 @@ final class StreamClaimCommands {
     }
     group.save();
     claimed.reply(reply);
-  }
-
-  private static boolean isIdle(PendingEntry pending, long minIdle, long now) {
-    return minIdle == 0 || now - pending.deliveredMillis() >= minIdle;
   }
 
   /** Gives entries to a consumer, and collects them for the reply. */
@@ -212,7 +208,8 @@ final class StreamClaimCommands {
     for (PendingEntry each : search.idle) {
       StreamEntry entry = group.stream().find(each.id());
       if (entry != null) {
-        claimed.add(entry, each, now, each.deliveryCount() + (wantsIds ? 0 : 1));
+        long before = each.deliveryCount();
+        claimed.add(entry, each, now, wantsIds ? before : group.countAfter(before));
       }
     }
     search.deleted.forEach(claimed::forget);
@@ -255,7 +252,7 @@ final class StreamClaimCommands {
       attempts--;
       if (!group.stream().contains(pending.id())) {
         take(pending, deleted);
-      } else if (isIdle(pending, minIdle, now)) {
+      } else if (pending.isIdle(minIdle, now)) {
         take(pending, idle);
       }
       return true;

@@ -1,5 +1,7 @@
 package heartwood.server.command.data.stream;
 
+import heartwood.server.keyspace.IdempotentIds;
+import java.util.Locale;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamCommands {
   private static final long UNLIMITED = -1;
+  private static final long MAX_IDMP_SECONDS = 86_400;
+  private static final long MAX_IDMP_IDS = 10_000;
 
   private StreamCommands() {}
 
@@ -30,22 +34,25 @@ public final class StreamCommands {
     table.write("xdel", StreamCommands::xdel);
     table.write("xtrim", StreamCommands::xtrim);
     table.write("xsetid", StreamCommands::xsetid);
+    table.write("xcfgset", StreamCommands::xcfgset);
     table.read("xlen", StreamCommands::xlen);
     table.read("xrange", (args, keyspace, reply) -> range(args, keyspace, reply, false));
     table.read("xrevrange", (args, keyspace, reply) -> range(args, keyspace, reply, true));
     StreamReadCommands.register(table);
     StreamGroupCommands.register(table);
     StreamClaimCommands.register(table);
+    StreamDeleteCommands.register(table);
+    XnackCommand.register(table);
     StreamInfoCommands.register(table);
   }
 
   /**
    * XADD key [NOMKSTREAM] [MAXLEN | MINID [= | ~] threshold [LIMIT count]] * | id field value
    * [field value ...]: replies with the entry's id, or with null if there is no stream and
-   * NOMKSTREAM is given.
+   * NOMKSTREAM is given. For a duplicate of IDMP or IDMPAUTO, it replies with the earlier id.
    */
   private static void xadd(Arguments args, Keyspace keyspace, ReplySink reply) {
-    TrimRequest trim = TrimRequest.parse(args, true);
+    TrimRequest trim = TrimRequest.parse(args, true, keyspace.rules());
     int idAt = trim.end();
     boolean isAutomatic = idAt < args.count() && args.is(idAt, "*");
     Long millis = isAutomatic || idAt == args.count() ? null : StreamIds.timeOnly(args, idAt);
@@ -65,6 +72,27 @@ public final class StreamCommands {
       reply.nullBulk();
       return;
     }
+    Idempotency idempotency = trim.idempotency();
+    if (idempotency == null) {
+      reply.bulk(add(args, trim, newId(stream, given, millis, keyspace), stream, keyspace).toString());
+      return;
+    }
+    byte[] producer = idempotency.producer(args);
+    byte[] idempotentId = idempotency.id(args, idAt + 1);
+    StreamId id = stream.idempotentIds().tryCountDuplicate(producer, idempotentId);
+    if (id == null) {
+      id = add(args, trim, newId(stream, null, null, keyspace), stream, keyspace);
+      stream.idempotentIds().add(producer, idempotentId, id);
+    }
+    reply.bulk(id.toString());
+  }
+
+  /**
+   * @param given the whole id, if the client has given it
+   * @param millis its time, if the client has given only that
+   */
+  private static StreamId newId(
+      StreamValue stream, @Nullable StreamId given, @Nullable Long millis, Keyspace keyspace) {
     StreamId last = stream.lastId();
     if (last.equals(StreamId.MAX)) {
       throw new CommandException(
@@ -78,14 +106,22 @@ public final class StreamCommands {
       throw new CommandException(
           "ERR The ID specified in XADD is equal or smaller than the target stream top item");
     }
-    List<ByteBuffer> fields = new ArrayList<>(parts);
-    for (int i = idAt + 1; i < args.count(); i++) {
+    return id;
+  }
+
+  private static StreamId add(
+      Arguments args, TrimRequest trim, StreamId id, StreamValue stream, Keyspace keyspace) {
+    List<ByteBuffer> fields = new ArrayList<>(args.count() - trim.end());
+    for (int i = trim.end() + 1; i < args.count(); i++) {
       fields.add(args.slice(i));
     }
     stream.add(id, fields);
     keyspace.events().ofKey(NotificationClass.STREAM, "xadd", stream.entry());
     trim(stream, trim, keyspace);
-    reply.bulk(id.toString());
+    if (stream.hasIdempotentIds()) {
+      stream.idempotentIds().sweep();
+    }
+    return id;
   }
 
   private static @Nullable StreamId next(StreamId last, long nowMillis) {
@@ -103,7 +139,7 @@ public final class StreamCommands {
   }
 
   private static long trim(StreamValue stream, TrimRequest trim, Keyspace keyspace) {
-    long removed = trim.apply(stream);
+    long removed = trim.apply(stream, keyspace);
     if (removed > 0) {
       keyspace.events().ofKey(NotificationClass.STREAM, "xtrim", stream.entry());
     }
@@ -112,7 +148,7 @@ public final class StreamCommands {
 
   /** XTRIM key MAXLEN | MINID [= | ~] threshold [LIMIT count]: replies with the number removed. */
   private static void xtrim(Arguments args, Keyspace keyspace, ReplySink reply) {
-    TrimRequest trim = TrimRequest.parse(args, false);
+    TrimRequest trim = TrimRequest.parse(args, false, keyspace.rules());
     StreamValue stream = keyspace.stream(args.bytes(1));
     reply.integer(stream.exists() ? trim(stream, trim, keyspace) : 0);
   }
@@ -136,8 +172,12 @@ public final class StreamCommands {
 
   /** Parses all arguments starting at {@code from} as ids. */
   static List<StreamId> requireIds(Arguments args, int from) {
+    return requireIds(args, from, args.count());
+  }
+
+  static List<StreamId> requireIds(Arguments args, int from, int to) {
     List<StreamId> ids = new ArrayList<>();
-    for (int i = from; i < args.count(); i++) {
+    for (int i = from; i < to; i++) {
       ids.add(StreamIds.require(args, i));
     }
     return ids;
@@ -188,6 +228,46 @@ public final class StreamCommands {
 
   private static CommandException tooSmall(String than) {
     return new CommandException("ERR The ID specified in XSETID is smaller than " + than);
+  }
+
+  /** XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE count]: sets the limits of XADD IDMP. */
+  private static void xcfgset(Arguments args, Keyspace keyspace, ReplySink reply) {
+    StreamValue stream = keyspace.stream(args.bytes(1));
+    if (!stream.exists()) {
+      throw new CommandException(Errors.NO_SUCH_KEY);
+    }
+    if (args.count() == 2) {
+      throw new CommandException("ERR At least one parameter must be specified");
+    }
+    long seconds = 0;
+    long maxIds = 0;
+    for (int i = 2; i < args.count(); i += 2) {
+      if (args.is(i, "idmp-duration") && i + 1 < args.count()) {
+        seconds = requireLimit(args, i, seconds, MAX_IDMP_SECONDS, "seconds");
+      } else if (args.is(i, "idmp-maxsize") && i + 1 < args.count()) {
+        maxIds = requireLimit(args, i, maxIds, MAX_IDMP_IDS, "entries");
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    IdempotentIds ids = stream.idempotentIds();
+    ids.configure(seconds == 0 ? ids.seconds() : seconds, maxIds == 0 ? ids.maxPerProducer() : maxIds);
+    reply.ok();
+  }
+
+  /**
+   * @param earlier the value of an earlier such option, or 0
+   */
+  private static long requireLimit(Arguments args, int option, long earlier, long max, String unit) {
+    String name = "ERR " + args.text(option).toUpperCase(Locale.ROOT);
+    if (earlier != 0) {
+      throw new CommandException(name + " specified multiple times");
+    }
+    long value = Numbers.requireLong(args, option + 1);
+    if (value < 1 || value > max) {
+      throw new CommandException(name + " must be between 1 and " + max + " " + unit);
+    }
+    return value;
   }
 
   /** XLEN key: replies with the number of entries. */

@@ -263,8 +263,9 @@ final class StreamGroupCommands {
     List<StreamConsumer> busy =
         group.consumers().stream().filter(each -> each.pendingCount() > 0).toList();
     reply.array(4);
-    reply.integer(StreamConsumer.pendingCount(busy));
-    if (busy.isEmpty()) {
+    long pendingCount = StreamConsumer.pendingCount(busy) + group.releasedCount();
+    reply.integer(pendingCount);
+    if (pendingCount == 0) {
       reply.nullBulk();
       reply.nullBulk();
       reply.nullArray();
@@ -298,7 +299,7 @@ final class StreamGroupCommands {
     FoundBytes bytes = new FoundBytes(keyspace);
     StreamGroup.PendingVisitor visitor =
         each -> {
-          if (now - each.deliveredMillis() >= range.minIdleMillis || range.minIdleMillis == 0) {
+          if (each.isIdle(range.minIdleMillis, now)) {
             bytes.add(each.memoryBytes());
             found.add(each);
           }
@@ -312,7 +313,7 @@ final class StreamGroupCommands {
       reply.array(4);
       reply.bulk(each.id().toString());
       reply.bulk(each.consumer());
-      reply.integer(Math.max(0, now - each.deliveredMillis()));
+      reply.integer(each.isReleased() ? -1 : Math.max(0, now - each.deliveredMillis()));
       reply.integer(each.deliveryCount());
     }
   }

@@ -1,5 +1,6 @@
 package heartwood.server.command.data.stream;
 
+import heartwood.server.command.Numbers;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.StreamId;
@@ -34,6 +35,15 @@ final class StreamIds {
   /** Parses an id such as 5-1 or 5. Returns null if the argument is not an id. */
   static @Nullable StreamId tryParse(Arguments args, int argument) {
     return parse(args.bytes(argument), 0, FIRST);
+  }
+
+  /** Reads the number after the keyword IDS. At least that many arguments must follow it. */
+  static int requireCount(Arguments args, int argument, String notPositive, String tooMany) {
+    long count = Numbers.requireLong(args, argument, notPositive);
+    if (count < 1 || count >= args.count() - argument) {
+      throw new CommandException(count < 1 ? notPositive : tooMany);
+    }
+    return (int) count;
   }
 
   /** An id, or {@code -} for the first possible one, or {@code +} for the last. */

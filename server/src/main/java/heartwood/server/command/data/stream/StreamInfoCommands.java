@@ -1,5 +1,6 @@
 package heartwood.server.command.data.stream;
 
+import heartwood.server.keyspace.IdempotentIds;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -56,7 +57,7 @@ final class StreamInfoCommands {
       StreamCommands.collect(entries, stream, StreamId.ZERO, StreamId.MAX, false, count);
     }
     long blocks = stream.blockCount();
-    reply.map(isFull ? 9 : 10);
+    reply.map((isFull ? 9 : 10) + (stream.hasIdempotentIds() ? 6 : 0));
     number("length", stream.size(), reply);
     number("radix-tree-keys", blocks, reply);
     number("radix-tree-nodes", blocks + 1, reply);
@@ -64,6 +65,9 @@ final class StreamInfoCommands {
     id("max-deleted-entry-id", stream.highestDeletedId(), reply);
     number("entries-added", stream.entriesAdded(), reply);
     id("recorded-first-entry-id", stream.firstId(), reply);
+    if (stream.hasIdempotentIds()) { // Older clients expect the fields of Redis 7, by position.
+      idempotentIds(stream.idempotentIds(), reply);
+    }
     if (isFull) {
       reply.bulk("entries");
       entries.reply(reply);
@@ -78,6 +82,16 @@ final class StreamInfoCommands {
       edge("first-entry", stream, false, reply);
       edge("last-entry", stream, true, reply);
     }
+  }
+
+  private static void idempotentIds(IdempotentIds ids, ReplySink reply) {
+    IdempotentIds.Statistics statistics = ids.statistics();
+    number("idmp-duration", ids.seconds(), reply);
+    number("idmp-maxsize", ids.maxPerProducer(), reply);
+    number("pids-tracked", statistics.producerCount(), reply);
+    number("iids-tracked", statistics.idCount(), reply);
+    number("iids-added", statistics.addedCount(), reply);
+    number("iids-duplicates", statistics.duplicateCount(), reply);
   }
 
   private static void number(String name, long value, ReplySink reply) {
@@ -117,13 +131,16 @@ final class StreamInfoCommands {
 
   private static void fullGroup(StreamGroup group, long count, Keyspace keyspace, ReplySink reply) {
     List<StreamConsumer> consumers = group.consumers();
-    reply.map(7);
+    reply.map(group.hasDeliveryIndex() ? 8 : 7);
     reply.bulk("name");
     reply.bulk(group.name());
     id("last-delivered-id", group.lastDelivered(), reply);
     numberOrNull("entries-read", group.entriesRead(), reply);
     numberOrNull("lag", group.lag(), reply);
-    number("pel-count", StreamConsumer.pendingCount(consumers), reply);
+    number("pel-count", StreamConsumer.pendingCount(consumers) + group.releasedCount(), reply);
+    if (group.hasDeliveryIndex()) {
+      number("nacked-count", group.releasedCount(), reply);
+    }
     List<PendingEntry> pending = new ArrayList<>();
     group.forEachPending(StreamId.ZERO, StreamId.MAX, false, limited(pending, count, keyspace));
     reply.bulk("pending");
@@ -182,7 +199,7 @@ final class StreamInfoCommands {
       reply.bulk("name");
       reply.bulk(group.name());
       number("consumers", consumers.size(), reply);
-      number("pending", StreamConsumer.pendingCount(consumers), reply);
+      number("pending", StreamConsumer.pendingCount(consumers) + group.releasedCount(), reply);
       id("last-delivered-id", group.lastDelivered(), reply);
       numberOrNull("entries-read", group.entriesRead(), reply);
       numberOrNull("lag", group.lag(), reply);

@@ -1,5 +1,6 @@
 package heartwood.server.command.data.stream;
 
+import static java.util.Objects.requireNonNull;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -31,13 +32,13 @@ final class StreamReadCommands {
   }
 
   private static @Nullable BlockingRequest ofXread(Arguments args) {
-    return StreamRequest.parse(args)
+    return StreamRequest.parse(args, true)
         .waiting(args, StreamReadCommands::isReady, StreamReadCommands::begin);
   }
 
   /** Whether an XREAD would reply with entries or an error. */
   private static boolean isReady(Arguments args, Keyspace keyspace, boolean isFirst) {
-    StreamRequest request = StreamRequest.parse(args);
+    StreamRequest request = StreamRequest.parse(args, keyspace);
     boolean hasEntries = false;
     for (int i = 0; i < request.keyCount(); i++) {
       KeyEntry entry = keyspace.find(args.bytes(request.key(i)));
@@ -51,7 +52,7 @@ final class StreamReadCommands {
 
   /** Replaces {@code $} and {@code +}, which refer to the stream's current end, with fixed ids. */
   private static Arguments begin(Arguments args, Keyspace keyspace) {
-    StreamRequest request = StreamRequest.parse(args);
+    StreamRequest request = StreamRequest.parse(args, keyspace);
     byte[][] begun = new byte[args.count()][];
     Arrays.setAll(begun, args::bytes);
     for (int i = 0; i < request.keyCount(); i++) {
@@ -63,17 +64,18 @@ final class StreamReadCommands {
   }
 
   private static @Nullable BlockingRequest ofXreadgroup(Arguments args) {
-    return StreamRequest.parse(args).waiting(args, StreamReadCommands::isReadyForGroup, null);
+    return StreamRequest.parse(args, true).waiting(args, StreamReadCommands::isReadyForGroup, null);
   }
 
   /** Whether an XREADGROUP would reply with entries, or the group is gone. */
   private static boolean isReadyForGroup(Arguments args, Keyspace keyspace, boolean isFirst) {
-    StreamRequest request = StreamRequest.parse(args);
+    StreamRequest request = StreamRequest.parse(args, keyspace);
     boolean hasEntries = false;
     for (int i = 0; i < request.keyCount(); i++) {
       StreamGroup group = request.requireGroup(args, i, keyspace);
       if (request.isForNew(args, i)) {
-        hasEntries |= group.stream().hasAfter(group.lastDelivered());
+        hasEntries |= group.stream().hasAfter(group.lastDelivered())
+            || (request.claims() && group.hasIdle(request.minIdleMillis(), keyspace.context().clockMillis()));
       } else {
         request.requirePendingAfter(args, i);
         hasEntries = true;
@@ -115,7 +117,7 @@ final class StreamReadCommands {
    * entries after the ids.
    */
   private static void xread(Arguments args, Keyspace keyspace, ReplySink reply) {
-    StreamRequest request = StreamRequest.parse(args);
+    StreamRequest request = StreamRequest.parse(args, keyspace);
     List<StreamValue> streams = new ArrayList<>();
     List<StreamId> after = new ArrayList<>();
     for (int i = 0; i < request.keyCount(); i++) {
@@ -140,12 +142,12 @@ final class StreamReadCommands {
   }
 
   /**
-   * XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key [key
+   * XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time] [NOACK] STREAMS key [key
    * ...] id [id ...]: delivers new entries to the consumer, or replies with those that it has not
-   * acknowledged.
+   * acknowledged. With CLAIM, idle entries of any consumer come before the new ones.
    */
   private static void xreadgroup(Arguments args, Keyspace keyspace, ReplySink reply) {
-    StreamRequest request = StreamRequest.parse(args);
+    StreamRequest request = StreamRequest.parse(args, keyspace);
     List<@Nullable StreamId> after = new ArrayList<>();
     for (int i = 0; i < request.keyCount(); i++) {
       request.requireGroup(args, i, keyspace);
@@ -160,6 +162,9 @@ final class StreamReadCommands {
       StreamId id = after.get(i);
       FoundEntries found = new FoundEntries(bytes);
       if (id == null) {
+        if (request.claims()) {
+          claim(group, consumer, request, keyspace, found);
+        }
         deliverNew(group, consumer, request, found);
       } else {
         deliverAgain(group, consumer, id, request.count(), keyspace, found);
@@ -172,11 +177,31 @@ final class StreamReadCommands {
     reply(args, parts, reply);
   }
 
+  private static void claim(
+      StreamGroup group, StreamConsumer consumer, StreamRequest request, Keyspace keyspace, FoundEntries found) {
+    List<PendingEntry> idle = new ArrayList<>();
+    FoundBytes bytes = new FoundBytes(keyspace);
+    group.forEachIdle(
+        request.minIdleMillis(),
+        each -> {
+          bytes.add(each.memoryBytes());
+          return idle.add(each) && idle.size() < request.count();
+        });
+    long now = keyspace.context().stampMillis();
+    for (PendingEntry each : idle) {
+      found.add(
+          requireNonNull(group.stream().find(each.id())),
+          new FoundEntries.Delivery(now - each.deliveredMillis(), each.deliveryCount()));
+      group.deliver(each.id(), each, consumer, now, group.countAfter(each.deliveryCount()));
+      group.active(consumer);
+    }
+  }
+
   private static void deliverNew(
       StreamGroup group, StreamConsumer consumer, StreamRequest request, FoundEntries found) {
     StreamValue stream = group.stream();
     StreamId from = group.lastDelivered().next();
-    if (from == null) {
+    if (from == null || found.count() == request.count()) {
       return;
     }
     List<StreamId> ids = new ArrayList<>();
@@ -185,7 +210,7 @@ final class StreamReadCommands {
         StreamId.MAX,
         false,
         each -> {
-          found.add(each);
+          found.add(each, request.claims() ? FoundEntries.Delivery.NEVER : null);
           ids.add(each.id());
           return found.count() < request.count();
         });
@@ -223,7 +248,7 @@ final class StreamReadCommands {
         found.addDeleted(each.id());
       } else {
         found.add(entry);
-        group.deliver(each.id(), each, consumer, now, each.deliveryCount() + 1);
+        group.deliver(each.id(), each, consumer, now, group.countAfter(each.deliveryCount()));
       }
     }
   }

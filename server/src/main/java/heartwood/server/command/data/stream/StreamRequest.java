@@ -19,13 +19,21 @@ import org.jspecify.annotations.Nullable;
  * @param count the maximum number of entries per stream
  * @param timeout the argument with the milliseconds to wait, or 0
  * @param group the argument that names the group, before the consumer; 0 for XREAD
+ * @param minIdleMillis the argument of CLAIM, or {@link #NO_CLAIM}
  * @param needsAck false with NOACK
  * @param firstKey the first of the keys, which the ids follow
  */
 record StreamRequest(
-    long count, int timeout, int group, boolean needsAck, int firstKey, int keyCount) {
+    long count, int timeout, int group, long minIdleMillis, boolean needsAck, int firstKey, int keyCount) {
+  private static final long NO_CLAIM = -1;
 
-  static StreamRequest parse(Arguments args) {
+  /** Parses a request that is about to run. CLAIM needs cluster version 3. */
+  static StreamRequest parse(Arguments args, Keyspace keyspace) {
+    return parse(args, keyspace.rules() >= 3);
+  }
+
+  static StreamRequest parse(Arguments args, boolean mayClaim) {
+    long minIdleMillis = NO_CLAIM;
     boolean isOfGroup = args.is(0, "xreadgroup");
     long count = 0;
     int timeout = 0;
@@ -42,6 +50,9 @@ record StreamRequest(
         requireOfGroup(isOfGroup, "GROUP");
         group = i + 1;
         i += 2;
+      } else if (mayClaim && args.is(i, "claim") && more > 0) {
+        requireOfGroup(isOfGroup, "CLAIM");
+        minIdleMillis = requireMinIdle(args, ++i);
       } else if (args.is(i, "noack")) {
         requireOfGroup(isOfGroup, "NOACK");
         needsAck = false;
@@ -51,7 +62,7 @@ record StreamRequest(
           throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
         return new StreamRequest(
-            count <= 0 ? Long.MAX_VALUE : count, timeout, group, needsAck, i + 1, more / 2);
+            count <= 0 ? Long.MAX_VALUE : count, timeout, group, minIdleMillis, needsAck, i + 1, more / 2);
       } else {
         throw Errors.syntax();
       }
@@ -64,6 +75,14 @@ record StreamRequest(
         Numbers.requireLong(args, argument, "ERR timeout is not an integer or out of range");
     if (millis < 0) {
       throw new CommandException("ERR timeout is negative");
+    }
+    return millis;
+  }
+
+  private static long requireMinIdle(Arguments args, int argument) {
+    long millis = Numbers.requireLong(args, argument, "ERR min-idle-time is not an integer or out of range");
+    if (millis < 0) {
+      throw new CommandException("ERR min-idle-time must be a positive integer");
     }
     return millis;
   }
@@ -86,6 +105,10 @@ record StreamRequest(
               + (isOfGroup ? '>' : '$')
               + "' must be specified.");
     }
+  }
+
+  boolean claims() {
+    return minIdleMillis != NO_CLAIM;
   }
 
   /** The argument position of a key. */
@@ -112,13 +135,15 @@ record StreamRequest(
             firstKey,
             keyCount,
             readiness,
-            group == 0 ? BlockingRequest.EVERYONE : nameOfGroup(args),
+            group == 0 ? BlockingRequest.EVERYONE : rivals(args),
+            claims(),
             beginning);
   }
 
-  /** The group's name plus a zero byte, so that the result is never empty. */
-  private ByteBuffer nameOfGroup(Arguments args) {
-    return ByteBuffer.wrap(Arrays.copyOf(args.bytes(group), args.length(group) + 1));
+  /** Clients wait for the same entries if they have the same group and the same CLAIM. */
+  private ByteBuffer rivals(Arguments args) {
+    ByteBuffer rivals = ByteBuffer.allocate(args.length(group) + Long.BYTES);
+    return rivals.put(args.slice(group)).putLong(minIdleMillis).flip();
   }
 
   byte[] consumer(Arguments args) {

@@ -1,5 +1,8 @@
 package heartwood.server.command.data.stream;
 
+import heartwood.server.keyspace.Keyspace;
+import org.jspecify.annotations.Nullable;
+import heartwood.server.keyspace.StreamReferences;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
@@ -8,8 +11,8 @@ import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamValue;
 
 /**
- * The options of XADD and XTRIM: {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, and
- * NOMKSTREAM. Immutable.
+ * The options of XADD and XTRIM: {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, {@code KEEPREF |
+ * DELREF | ACKED}, and for XADD also NOMKSTREAM, IDMP and IDMPAUTO. Immutable.
  *
  * @param isTrimming whether there is a threshold
  * @param maxLength the maximum number of entries to keep
@@ -23,7 +26,9 @@ record TrimRequest(
     StreamId minId,
     boolean isApproximate,
     long limit,
+    StreamReferences.Policy policy,
     boolean mayCreate,
+    @Nullable Idempotency idempotency,
     int end) {
 
   /** Redis removes at most a hundred blocks of {@code stream-node-max-entries} at a time. */
@@ -31,7 +36,12 @@ record TrimRequest(
 
   private static final long NOT_GIVEN = -1;
 
-  static TrimRequest parse(Arguments args, boolean isAdding) {
+  /**
+   * @param rules the cluster version: the policy and idempotency need version 3
+   */
+  static TrimRequest parse(Arguments args, boolean isAdding, int rules) {
+    StreamReferences.Policy policy = null;
+    Idempotency idempotency = null;
     long maxLength = Long.MAX_VALUE;
     StreamId minId = StreamId.ZERO;
     boolean isTrimming = false;
@@ -62,7 +72,18 @@ record TrimRequest(
         limit = requirePositive(args, ++i, "LIMIT");
       } else if (isAdding && args.is(i, "nomkstream")) {
         mayCreate = false;
+      } else if (rules >= 3 && policy == null && policyAt(args, i) != null) {
+        policy = policyAt(args, i);
+      } else if (rules >= 3 && isAdding && Idempotency.isAt(args, i)) {
+        if (idempotency != null) {
+          throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+        }
+        idempotency = Idempotency.parse(args, i);
+        i = idempotency.lastArgument();
       } else if (isAdding) {
+        if (rules >= 3) {
+          requireId(args, i, idempotency != null);
+        }
         break;
       } else {
         throw Errors.syntax();
@@ -75,8 +96,34 @@ record TrimRequest(
         minId,
         isApproximate,
         limit == NOT_GIVEN ? USUAL_LIMIT : limit,
+        policy == null ? StreamReferences.Policy.KEEPREF : policy,
         mayCreate,
+        idempotency,
         i);
+  }
+
+  /** The policy that an argument names, or null. */
+  static StreamReferences.@Nullable Policy policyAt(Arguments args, int argument) {
+    if (args.is(argument, "keepref")) {
+      return StreamReferences.Policy.KEEPREF;
+    }
+    if (args.is(argument, "delref")) {
+      return StreamReferences.Policy.DELREF;
+    }
+    return args.is(argument, "acked") ? StreamReferences.Policy.ACKED : null;
+  }
+
+  /** Redis checks the id of XADD before it checks that the options fit together. */
+  private static void requireId(Arguments args, int argument, boolean mustBeAutomatic) {
+    if (args.is(argument, "*")) {
+      return;
+    }
+    if (StreamIds.timeOnly(args, argument) == null) {
+      StreamIds.require(args, argument);
+    }
+    if (mustBeAutomatic) {
+      throw new CommandException("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
+    }
   }
 
   private static long requirePositive(Arguments args, int argument, String option) {
@@ -103,9 +150,12 @@ record TrimRequest(
   }
 
   /** Removes old entries and returns how many. */
-  long apply(StreamValue stream) {
+  long apply(StreamValue stream, Keyspace keyspace) {
     if (!isTrimming) {
       return 0;
+    }
+    if (policy != StreamReferences.Policy.KEEPREF) { // As in Redis, ~ then only brings the limit.
+      return new StreamReferences(keyspace, stream).trim(maxLength, minId, isApproximate ? limit : 0, policy);
     }
     return isApproximate
         ? stream.trimBlocks(maxLength, minId, limit)

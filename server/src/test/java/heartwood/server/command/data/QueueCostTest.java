@@ -1,0 +1,101 @@
+package heartwood.server.command.data;
+
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+/** The rows that claiming, trimming and idempotent producers read and leave on large streams. */
+class QueueCostTest {
+  private static final int ENTRIES = 5_000;
+  private static final byte ELEMENTS = 3;
+  private static final String CLAIM_ONE = "XREADGROUP GROUP g bob COUNT 1 CLAIM 1000 STREAMS s >";
+
+  private final DataServer server = new DataServer();
+
+  @Test
+  void aClaimReadsOnlyWhatItTakesOnceOlderEntriesAreIndexed() {
+    deliverAll();
+    server.stampMillis += 1000;
+    for (int i = 1; i <= 3; i++) {
+      assertThat(call(CLAIM_ONE)).contains("\"" + i + "-0\"");
+    }
+
+    assertThat(call(CLAIM_ONE)).contains("\"4-0\"");
+
+    assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
+    assertThat(call("XREADGROUP GROUP g eve CLAIM 1000 STREAMS s >").split("\"f\"", -1)).hasSize(ENTRIES - 3);
+  }
+
+  @Test
+  void pendingEntriesThatWereTrimmedAreNotScannedAgain() {
+    deliverAll();
+    call("XTRIM s MAXLEN 0");
+    server.stampMillis += 1000;
+    for (int i = 0; i < 3; i++) {
+      call(CLAIM_ONE);
+    }
+
+    assertThat(call(CLAIM_ONE)).isEqualTo("nil");
+
+    assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
+    assertThat(call("XPENDING s g")).startsWith("[" + ENTRIES + ",");
+  }
+
+  @Test
+  void aDestroyedGroupLeavesNoRows() {
+    deliverAll();
+    call(CLAIM_ONE);
+    call("XNACK s g FAIL IDS 1 7");
+
+    call("XGROUP DESTROY s g");
+
+    assertThat(server.store.rowsOf(ELEMENTS)).isEqualTo(ENTRIES);
+  }
+
+  @Test
+  void trimmingKeepsExactlyThePendingEntries() {
+    deliverAll();
+    call("XACK s g" + IntStream.rangeClosed(1, ENTRIES).filter(i -> i % 1000 != 0).mapToObj(i -> " " + i).reduce("", String::concat));
+
+    assertThat(call("XTRIM s MAXLEN 0 ACKED")).isEqualTo(Integer.toString(ENTRIES - 5));
+
+    assertThat(call("XRANGE s - + COUNT 1")).contains("\"1000-0\"");
+    assertThat(call("XLEN s")).isEqualTo("5");
+  }
+
+  @Test
+  void trimmingWithDelrefDropsThePendingEntries() {
+    deliverAll();
+
+    assertThat(call("XTRIM s MAXLEN 2 DELREF")).isEqualTo(Integer.toString(ENTRIES - 2));
+
+    assertThat(call("XPENDING s g")).isEqualTo("[2, \"4999-0\", \"5000-0\", [[\"ann\", \"2\"]]]");
+  }
+
+  @Test
+  void theIdsOfProducersThatNeverReturnAreDeleted() {
+    for (int i = 0; i < 100; i++) {
+      call("XADD s MAXLEN 0 IDMP producer" + i + " id * f v");
+    }
+    server.stampMillis += 100_000;
+
+    for (int i = 0; i < 10; i++) {
+      call("XADD s MAXLEN 0 * f v");
+    }
+
+    assertThat(server.store.rowsOf(ELEMENTS)).isZero();
+  }
+
+  private void deliverAll() {
+    for (int i = 1; i <= ENTRIES; i++) {
+      call("XADD s " + i + " f v");
+    }
+    call("XGROUP CREATE s g 0");
+    call("XREADGROUP GROUP g ann STREAMS s >");
+  }
+
+  private String call(String line) {
+    return server.call(CommandLine.parse(line)).toString();
+  }
+}
