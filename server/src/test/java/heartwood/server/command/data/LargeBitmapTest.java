@@ -55,6 +55,14 @@ class LargeBitmapTest {
     assertThat(server.keyspace.budget().visitedRows()).isZero();
   }
 
+  @Test
+  void setbitWithoutAChangeWritesOnlyBeforeVersionThree() {
+    assertThat(writesOf("SETBIT b 1000000000 1")).isEmpty();
+
+    server.store.rules = 2;
+    assertThat(writesOf("SETBIT b 1000000000 1")).isNotEmpty();
+  }
+
   private List<String> writesOf(String line) {
     List<String> writes = new ArrayList<>();
     server.store.recordWrites(writes);

@@ -25,7 +25,7 @@ public final class BitCommands {
     BitfieldCommands.register(table);
   }
 
-  /** SETBIT key offset value: replies with the old bit. */
+  /** SETBIT key offset value: replies with the old bit. From cluster version 3 on, it writes only a change. */
   private static void setbit(Arguments args, Keyspace keyspace, ReplySink reply) {
     long offset = requireOffset(args);
     long bit = Numbers.requireLong(args, 3, Errors.BIT_VALUE);
@@ -36,8 +36,10 @@ public final class BitCommands {
     int shift = shift(offset);
     int former = string.byteAt(offset >>> 3);
     byte[] changed = {(byte) ((former & ~(1 << shift)) | ((int) bit << shift))};
-    string.overwrite(offset >>> 3, changed, 0, 1);
-    keyspace.events().ofKey(NotificationClass.STRING, "setbit", string.entry());
+    if (changed[0] != former || offset >>> 3 >= string.length() || keyspace.rules() < 3) {
+      string.overwrite(offset >>> 3, changed, 0, 1);
+      keyspace.events().ofKey(NotificationClass.STRING, "setbit", string.entry());
+    }
     reply.integer((former >>> shift) & 1);
   }
 
