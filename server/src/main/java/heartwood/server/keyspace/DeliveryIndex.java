@@ -1,13 +1,15 @@
 package heartwood.server.keyspace;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
-import heartwood.storage.Cursor;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 import static java.util.Objects.requireNonNull;
+
+import heartwood.storage.Cursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A group's pending entries in the order of their last delivery, so that XREADGROUP CLAIM finds the
  * idle ones without a scan. Released entries come first, because their time is 0. Confined to the
@@ -42,7 +44,9 @@ final class DeliveryIndex {
   private long nextOrder = OFF;
   private long releasedCount;
 
-  /** Invariant: the index has every pending entry below this id, unless it was deleted. Null: all. */
+  /**
+   * Invariant: the index has every pending entry below this id, unless it was deleted. Null: all.
+   */
   private @Nullable StreamId missingFrom = StreamId.ZERO;
 
   private boolean isChanged;
@@ -215,10 +219,12 @@ final class DeliveryIndex {
   }
 
   private byte[] prefix() {
-    return KeyLayout.streamGroupPosition(stream.entry().objectId(), KeyLayout.STREAM_DELIVERY_INDEX, group);
+    return KeyLayout.streamGroupPosition(
+        stream.entry().objectId(), KeyLayout.STREAM_DELIVERY_INDEX, group);
   }
 
   private byte[] rawKey(PendingEntry pending) {
-    return KeyLayout.streamDeliveryKey(stream.entry().objectId(), group, pending.deliveredMillis(), pending.order());
+    return KeyLayout.streamDeliveryKey(
+        stream.entry().objectId(), group, pending.deliveredMillis(), pending.order());
   }
 }

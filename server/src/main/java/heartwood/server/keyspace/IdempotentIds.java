@@ -1,16 +1,18 @@
 package heartwood.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
+import heartwood.storage.Cursor;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.nio.ByteBuffer;
-import heartwood.storage.Cursor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.function.Predicate;
-import heartwood.storage.Row;
-import static java.util.Objects.requireNonNull;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The idempotent ids that XADD IDMP remembers in a stream, by producer. Confined to the thread of
  * its keyspace, valid within one command.
@@ -78,14 +80,18 @@ public final class IdempotentIds {
     }
 
     void encode(ByteBuffer target) {
-      for (long each : new long[] {seconds, maxPerProducer, addedCount, duplicateCount, firstValid, producerCount, idCount}) {
+      for (long each :
+          new long[] {
+            seconds, maxPerProducer, addedCount, duplicateCount, firstValid, producerCount, idCount
+          }) {
         Varint.put(target, each);
       }
     }
   }
 
   /** What XINFO shows. The counts of producers and ids leave out what has expired. */
-  public record Statistics(long producerCount, long idCount, long addedCount, long duplicateCount) {}
+  public record Statistics(
+      long producerCount, long idCount, long addedCount, long duplicateCount) {}
 
   private record Known(long number, long stampMillis, byte[] producer, byte[] id, StreamId entry) {
     static Known decode(long number, ByteBuffer row) {
@@ -94,7 +100,8 @@ public final class IdempotentIds {
       byte[] producer = new byte[HASH_BYTES];
       byte[] id = new byte[HASH_BYTES];
       value.get(producer).get(id);
-      return new Known(number, stampMillis, producer, id, new StreamId(value.getLong(), value.getLong()));
+      return new Known(
+          number, stampMillis, producer, id, new StreamId(value.getLong(), value.getLong()));
     }
 
     byte[] encode() {
@@ -264,7 +271,11 @@ public final class IdempotentIds {
 
   /** After a change of the settings a producer has another hash, so its old ids do not count. */
   private byte[] producerHash(byte[] name) {
-    return hash(ByteBuffer.allocate(HASH_BYTES + Long.BYTES).put(hash(name)).putLong(summary.firstValid).array());
+    return hash(
+        ByteBuffer.allocate(HASH_BYTES + Long.BYTES)
+            .put(hash(name))
+            .putLong(summary.firstValid)
+            .array());
   }
 
   private static byte[] hash(byte[] bytes) {
@@ -272,7 +283,8 @@ public final class IdempotentIds {
   }
 
   private byte[] rawKey(byte kind, byte[] producer, byte[] rest) {
-    byte[] head = KeyLayout.elementPosition(stream.entry().objectId(), KeyLayout.STREAM_IDEMPOTENT_ID);
+    byte[] head =
+        KeyLayout.elementPosition(stream.entry().objectId(), KeyLayout.STREAM_IDEMPOTENT_ID);
     ByteBuffer raw = ByteBuffer.allocate(head.length + 1 + producer.length + rest.length);
     return raw.put(head).put(kind).put(producer).put(rest).array();
   }

@@ -22,7 +22,12 @@ import java.nio.ByteBuffer;
  * @param order the end of its key in the {@link DeliveryIndex}, or {@link #NOT_INDEXED}
  */
 public record PendingEntry(
-    StreamId id, byte[] consumer, long deliveredMillis, long deliveryCount, boolean isReleased, long order) {
+    StreamId id,
+    byte[] consumer,
+    long deliveredMillis,
+    long deliveryCount,
+    boolean isReleased,
+    long order) {
   static final long NOT_INDEXED = 0;
 
   private static final byte FORMAT = 1 << 4;
@@ -41,7 +46,8 @@ public record PendingEntry(
     long delivered = Varint.get(value);
     long count = Varint.get(value);
     long order = (format & HAS_ORDER) == 0 ? NOT_INDEXED : Varint.get(value);
-    return new PendingEntry(id, KeyLayout.bytes(value), delivered, count, (format & IS_RELEASED) != 0, order);
+    return new PendingEntry(
+        id, KeyLayout.bytes(value), delivered, count, (format & IS_RELEASED) != 0, order);
   }
 
   /** Whether another consumer may claim it. A released entry can always be claimed. */
@@ -60,7 +66,8 @@ public record PendingEntry(
 
   byte[] encode() {
     ByteBuffer row = ByteBuffer.allocate(1 + 3 * Varint.MAX_BYTES + consumer.length);
-    row.put((byte) (FORMAT | (order == NOT_INDEXED ? 0 : HAS_ORDER) | (isReleased ? IS_RELEASED : 0)));
+    row.put(
+        (byte) (FORMAT | (order == NOT_INDEXED ? 0 : HAS_ORDER) | (isReleased ? IS_RELEASED : 0)));
     Varint.put(row, deliveredMillis);
     Varint.put(row, deliveryCount);
     if (order != NOT_INDEXED) {

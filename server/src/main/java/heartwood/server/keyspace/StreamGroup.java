@@ -61,12 +61,24 @@ public final class StreamGroup {
     this(keyspace, stream, name, number, new PendingRows(keyspace, stream, number));
   }
 
-  private StreamGroup(Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows) {
-    this(keyspace, stream, name, number, pendingRows, new DeliveryIndex(keyspace, stream, number, pendingRows));
+  private StreamGroup(
+      Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows) {
+    this(
+        keyspace,
+        stream,
+        name,
+        number,
+        pendingRows,
+        new DeliveryIndex(keyspace, stream, number, pendingRows));
   }
 
   private StreamGroup(
-      Keyspace keyspace, StreamValue stream, byte[] name, long number, PendingRows pendingRows, DeliveryIndex deliveries) {
+      Keyspace keyspace,
+      StreamValue stream,
+      byte[] name,
+      long number,
+      PendingRows pendingRows,
+      DeliveryIndex deliveries) {
     this.keyspace = keyspace;
     this.stream = stream;
     this.name = name;
@@ -128,7 +140,11 @@ public final class StreamGroup {
     boolean isHashed = KeyLayout.isHashed(rawKey.length, KeyLayout.ELEMENT_HEAD);
     ByteBuffer row =
         ByteBuffer.allocate(
-            1 + 4 * Varint.MAX_BYTES + PendingRows.MAX_BYTES + DeliveryIndex.MAX_BYTES + (isHashed ? name.length : 0));
+            1
+                + 4 * Varint.MAX_BYTES
+                + PendingRows.MAX_BYTES
+                + DeliveryIndex.MAX_BYTES
+                + (isHashed ? name.length : 0));
     row.put(deliveries.isOn() ? (byte) (FORMAT | HAS_DELIVERY_INDEX) : FORMAT);
     Varint.put(row, number);
     StreamHead.putId(row, lastDelivered);
@@ -330,7 +346,8 @@ public final class StreamGroup {
           StreamId.MAX,
           false,
           each ->
-              each.isReleased() || !ByteBuffer.wrap(each.consumer()).equals(wanted)
+              each.isReleased()
+                  || !ByteBuffer.wrap(each.consumer()).equals(wanted)
                   || (visitor.visit(each) && --rest[0] > 0));
     }
   }
@@ -374,12 +391,16 @@ public final class StreamGroup {
       index.add(consumer, id);
     }
     deliveries.put(
-        new PendingEntry(id, consumer.name(), deliveredMillis, deliveryCount, false, PendingEntry.NOT_INDEXED), was);
+        new PendingEntry(
+            id, consumer.name(), deliveredMillis, deliveryCount, false, PendingEntry.NOT_INDEXED),
+        was);
   }
 
   /** The delivery count after one more delivery. From cluster version 3 on it cannot overflow. */
   public long countAfter(long deliveryCount) {
-    return deliveryCount == Long.MAX_VALUE && keyspace.rules() >= 3 ? deliveryCount : deliveryCount + 1;
+    return deliveryCount == Long.MAX_VALUE && keyspace.rules() >= 3
+        ? deliveryCount
+        : deliveryCount + 1;
   }
 
   /**
@@ -392,7 +413,8 @@ public final class StreamGroup {
       takeFrom(ownerOf(was), id);
     }
     deliveries.turnOn();
-    deliveries.put(new PendingEntry(id, new byte[0], 0, deliveryCount, true, PendingEntry.NOT_INDEXED), was);
+    deliveries.put(
+        new PendingEntry(id, new byte[0], 0, deliveryCount, true, PendingEntry.NOT_INDEXED), was);
   }
 
   /** The number of pending entries that have no consumer. */

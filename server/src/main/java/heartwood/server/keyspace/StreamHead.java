@@ -75,7 +75,9 @@ final class StreamHead {
   }
 
   byte[] encode() {
-    ByteBuffer target = ByteBuffer.allocate(MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
+    ByteBuffer target =
+        ByteBuffer.allocate(
+            MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
     target.put((byte) (FORMAT | (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS)));
     putId(target, last);
     putId(target, highestDeleted);

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /**
  * What the consumer groups of a stream still need of its entries, for the options DELREF and ACKED.
  * Confined to the thread of its keyspace, valid within one command.
@@ -33,7 +34,11 @@ public final class StreamReferences {
     this.keyspace = keyspace;
     this.stream = stream;
     groups = stream.groups();
-    readByAll = groups.stream().map(StreamGroup::lastDelivered).min(Comparator.naturalOrder()).orElse(StreamId.MAX);
+    readByAll =
+        groups.stream()
+            .map(StreamGroup::lastDelivered)
+            .min(Comparator.naturalOrder())
+            .orElse(StreamId.MAX);
   }
 
   /** Whether a group has not read an entry yet, or has not acknowledged it. */
@@ -70,7 +75,8 @@ public final class StreamReferences {
    */
   public long trim(long maxSize, StreamId minId, long limit, Policy policy) {
     Plan plan = new Plan(maxSize, minId, limit, policy == Policy.ACKED);
-    stream.forEach(StreamId.ZERO, policy == Policy.ACKED ? readByAll : StreamId.MAX, false, plan::add);
+    stream.forEach(
+        StreamId.ZERO, policy == Policy.ACKED ? readByAll : StreamId.MAX, false, plan::add);
     if (plan.count == 0) {
       return 0;
     }
@@ -142,7 +148,11 @@ public final class StreamReferences {
     StreamId from = StreamId.ZERO;
     while (from != null) {
       page.clear();
-      stream.forEach(from, last, false, each -> isNeeded(each.id()) || (page.add(each) && page.size() < PAGE_ROWS));
+      stream.forEach(
+          from,
+          last,
+          false,
+          each -> isNeeded(each.id()) || (page.add(each) && page.size() < PAGE_ROWS));
       stream.removeTrimmed(page);
       from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).id().next();
     }

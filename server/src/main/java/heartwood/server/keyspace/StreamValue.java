@@ -449,11 +449,16 @@ public final class StreamValue implements Value {
    * @param previous the entry before it, or null
    */
   boolean beginsBlockOfMore(@Nullable StreamEntry previous, StreamEntry first, long count) {
-    if (count >= StreamHead.BLOCK || (previous != null && StreamHead.isSameBlock(previous.place(), first.place()))) {
+    if (count >= StreamHead.BLOCK
+        || (previous != null && StreamHead.isSameBlock(previous.place(), first.place()))) {
       return false;
     }
     long[] found = {0};
-    forEach(first.id(), StreamId.MAX, false, each -> StreamHead.isSameBlock(each.place(), first.place()) && ++found[0] <= count);
+    forEach(
+        first.id(),
+        StreamId.MAX,
+        false,
+        each -> StreamHead.isSameBlock(each.place(), first.place()) && ++found[0] <= count);
     return found[0] > count;
   }
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Conversations as text files: each command after a {@code >}, and its reply on the next line. An
  * empty line ends a block. A block that begins with {@code # ours} is not for the real Redis; there
  * {@code ADVANCE ms} moves the clock. One that begins like {@code # needs SET IFEQ} is only for a
- * server that has this command and option. With {@code -Dscript.rewrite=true} our replies become the
- * expected ones.
+ * server that has this command and option. With {@code -Dscript.rewrite=true} our replies become
+ * the expected ones.
  */
 class CommandScriptTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/heartwood/server/command");

@@ -17,12 +17,13 @@ public final class RealRedis implements Server {
   private final Map<String, Boolean> features = new HashMap<>();
   private final RedisProcess process;
   private final SocketChannel channel;
-  private final StringBuilder received = new StringBuilder();
+  private final RespChannel wire;
   private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
 
   private RealRedis(RedisProcess process) throws IOException {
     this.process = process;
     this.channel = process.connect();
+    this.wire = new RespChannel(channel);
   }
 
   /** See {@link RedisProcess#start}. */
@@ -50,17 +51,17 @@ public final class RealRedis implements Server {
   public List<String> messagesOf(byte[]... command) {
     try {
       String end = "the end";
-      write(Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
-      write(List.of("ECHO", end));
+      wire.write(Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
+      wire.write(List.of("ECHO", end));
       List<String> messages = new ArrayList<>();
       while (true) {
-        Object value = RespValue.parse(receive());
+        Object value = RespValue.parse(wire.receive());
         if (value.equals(end)) {
           return messages;
         } else if (value.equals(">4")) {
-          receive(); // pmessage
-          receive(); // the pattern
-          messages.add(RespValue.parse(receive()) + " " + RespValue.parse(receive()));
+          wire.receive(); // pmessage
+          wire.receive(); // the pattern
+          messages.add(RespValue.parse(wire.receive()) + " " + RespValue.parse(wire.receive()));
         }
       }
     } catch (IOException e) {
@@ -88,10 +89,10 @@ public final class RealRedis implements Server {
   public void pipeline(String... lines) {
     try {
       for (String line : lines) {
-        write(List.of(line.split(" ", -1)));
+        wire.write(List.of(line.split(" ", -1)));
       }
       for (int i = 0; i < lines.length; i++) {
-        receive();
+        wire.receive();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -102,9 +103,9 @@ public final class RealRedis implements Server {
   public void pipelineUnparsed(List<String> lines) {
     try {
       for (String line : lines) {
-        write(List.of(line.split(" ", -1)));
+        wire.write(List.of(line.split(" ", -1)));
       }
-      write(List.of("ECHO", "the end"));
+      wire.write(List.of("ECHO", "the end"));
       String tail = "";
       while (!tail.endsWith("the end\r\n")) {
         int length = channel.read(buffer.clear());
@@ -123,38 +124,11 @@ public final class RealRedis implements Server {
   /** The reply as it goes over the wire, one char per byte; so are the words. */
   public String send(String... words) {
     try {
-      write(List.of(words));
-      return receive();
+      wire.write(List.of(words));
+      return wire.receive();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private void write(List<String> words) throws IOException {
-    StringBuilder request = new StringBuilder("*" + words.size() + "\r\n");
-    for (String word : words) {
-      request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
-    }
-    ByteBuffer bytes = ByteBuffer.wrap(request.toString().getBytes(StandardCharsets.ISO_8859_1));
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
-    }
-  }
-
-  private String receive() throws IOException {
-    int length = RespValue.completeLength(received.toString());
-    while (length < 0) {
-      buffer.clear();
-      if (channel.read(buffer) < 0) {
-        throw new IOException("closed; so far: " + received);
-      }
-      buffer.flip();
-      received.append(StandardCharsets.ISO_8859_1.decode(buffer));
-      length = RespValue.completeLength(received.toString());
-    }
-    String reply = received.substring(0, length);
-    received.delete(0, length);
-    return reply;
   }
 
   @Override

@@ -46,7 +46,23 @@ class RealRedisTest {
       List.of("command|getkeys", "command|getkeysandflags", "zrank", "zrevrank");
 
   /** Commands with an argument that Redis 7.0 does not have: NOVALUES, WITHSCORE and others. */
-  private static final List<String> HAS_MORE_ARGUMENTS = List.of("bitop", "geosearch", "geosearchstore", "hscan", "set", "xadd", "xreadgroup", "xtrim", "zinter", "zinterstore", "zscan", "zunion", "zunionstore", "zrank", "zrevrank");
+  private static final List<String> HAS_MORE_ARGUMENTS =
+      List.of(
+          "bitop",
+          "geosearch",
+          "geosearchstore",
+          "hscan",
+          "set",
+          "xadd",
+          "xreadgroup",
+          "xtrim",
+          "zinter",
+          "zinterstore",
+          "zscan",
+          "zunion",
+          "zunionstore",
+          "zrank",
+          "zrevrank");
 
   private static final List<String> NEWER_THAN_REDIS_7_0 =
       List.of(
@@ -70,7 +86,11 @@ class RealRedisTest {
           "httl",
           "increx",
           "msetex",
-          "waitaof", "xackdel", "xcfgset", "xdelex", "xnack");
+          "waitaof",
+          "xackdel",
+          "xcfgset",
+          "xdelex",
+          "xnack");
 
   @SuppressWarnings("NullAway.Init")
   private static RealRedis redis;

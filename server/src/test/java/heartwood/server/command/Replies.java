@@ -1,8 +1,8 @@
 package heartwood.server.command;
 
-import java.util.Collections;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +30,8 @@ public final class Replies {
       case "hgetall" -> sorted(array, 2).toString();
       case "scan" -> List.of(array.get(0), sorted((List<?>) array.get(1), 1)).toString();
       case "hscan", "zscan" ->
-          List.of(array.get(0), sorted((List<?>) array.get(1), hasNoScores(command) ? 1 : 2)).toString();
+          List.of(array.get(0), sorted((List<?>) array.get(1), hasNoScores(command) ? 1 : 2))
+              .toString();
       case "xpending" -> withoutIdleTimes(array).toString();
       case "xreadgroup" -> withoutClaimedIdleTimes(array).toString();
       case "xinfo" -> withoutCounts(array).toString();
@@ -42,11 +43,16 @@ public final class Replies {
     return new String(command[command.length - 1], StandardCharsets.UTF_8).equals("NOSCORES");
   }
 
-  private static List<?> withoutClaimedIdleTimes(List<?> streams) {
-    return streams.stream()
-        .map(each -> (List<?>) each)
-        .map(stream -> List.of(stream.get(0), withoutIdleTimes((List<?>) stream.get(1))))
-        .toList();
+  /** With CLAIM, an entry is its id, its fields, its idle time and its delivery count. */
+  private static Object withoutClaimedIdleTimes(Object reply) {
+    if (!(reply instanceof List<?> array)) {
+      return reply;
+    }
+    boolean isClaimed =
+        array.size() == 4 && array.get(1) instanceof List && array.get(3) instanceof String;
+    return isClaimed
+        ? List.of(array.get(0), array.get(1), array.get(3))
+        : array.stream().map(Replies::withoutClaimedIdleTimes).toList();
   }
 
   /** The third part of each pending entry is its idle time, which is -1 for a released one. */

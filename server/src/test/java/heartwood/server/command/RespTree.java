@@ -3,20 +3,30 @@ package heartwood.server.command;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** Reads a RESP2 reply, one char per byte, into what {@link TreeSink} would have made of it. */
-final class RespTree {
+/** Reads a reply, one char per byte, into what {@link TreeSink} would have made of it. */
+public final class RespTree {
   private static final String NIL = "nil";
 
   private final String text;
+  private final Set<Character> types = new TreeSet<>();
   private int at;
 
   private RespTree(String text) {
     this.text = text;
   }
 
-  static Object parse(String text) {
+  public static Object parse(String text) {
     return new RespTree(text).value();
+  }
+
+  /** The RESP types that occur in a reply. The tree does not show them all. */
+  public static Set<Character> types(String text) {
+    RespTree tree = new RespTree(text);
+    tree.value();
+    return tree.types;
   }
 
   private Object value() {
@@ -24,12 +34,16 @@ final class RespTree {
     String line = text.substring(at, end);
     String rest = line.substring(1);
     at = end + 2;
+    types.add(line.charAt(0));
     return switch (line.charAt(0)) {
       case '+', ':' -> rest;
       case '-' -> line;
       case '$' -> bulk(Integer.parseInt(rest));
-      case '*' -> array(Integer.parseInt(rest));
-      default -> throw new AssertionError("not RESP2: " + line);
+      case '*', '~' -> array(Integer.parseInt(rest));
+      case '%' -> array(2 * Integer.parseInt(rest));
+      case ',' -> '"' + rest + '"';
+      case '_' -> NIL;
+      default -> throw new AssertionError("unexpected type: " + line);
     };
   }
 

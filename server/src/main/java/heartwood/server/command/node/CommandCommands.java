@@ -11,7 +11,6 @@ import heartwood.server.command.RedisText;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.command.spec.KeySpec;
 import heartwood.server.keyspace.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;

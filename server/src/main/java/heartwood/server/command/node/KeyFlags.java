@@ -1,11 +1,12 @@
 package heartwood.server.command.node;
 
-import java.util.stream.Stream;
 import heartwood.server.command.Arguments;
-import java.util.stream.IntStream;
 import heartwood.server.command.spec.KeySpec;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /** The flags of a key in one request. With {@code variable_flags}, they depend on the options. */
 final class KeyFlags {
   private static final List<String> READ_AND_WRITE = List.of("RW", "access", "update");
@@ -31,7 +32,8 @@ final class KeyFlags {
   }
 
   private static boolean compares(Arguments request, int from) {
-    return Stream.of("ifeq", "ifne", "ifdeq", "ifdne").anyMatch(word -> hasWord(request, from, word));
+    return Stream.of("ifeq", "ifne", "ifdeq", "ifdne")
+        .anyMatch(word -> hasWord(request, from, word));
   }
 
   private static boolean hasWord(Arguments request, int from, String word) {

@@ -1,7 +1,5 @@
 package heartwood.server.command.data;
 
-import java.util.function.Function;
-import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
@@ -10,12 +8,15 @@ import heartwood.server.command.Replies;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
  * The same random commands here and on a real redis-server: every reply and the final state must be
- * the same. {@code -Dseed=…} replays a run, {@code -Dcommands=…} makes it longer.
+ * the same. {@code -Dseed=…} replays a run, {@code -Dcommands=…} makes it longer, and {@code
+ * -Dredis.server=…} names another server. See also {@link DifferentialRun}.
  */
 class DifferentialTest {
   private static final long SEED = Long.getLong("seed", 1);
@@ -64,22 +65,23 @@ class DifferentialTest {
   }
 
   @Test
-  void bitsReplyAsThoseOfARealRedis() {
+  void bitCommandsReplyAsInRedis() {
     compare(COMMANDS / 4, features -> amongOthers(new RandomBits(random, features)::next));
   }
 
   @Test
-  void conditionalWritesReplyAsThoseOfARealRedis() {
-    compare(COMMANDS / 6, features -> amongOthers(new RandomConditionalWrites(random, features)::next));
+  void conditionalWritesReplyAsInRedis() {
+    compare(
+        COMMANDS / 6, features -> amongOthers(new RandomConditionalWrites(random, features)::next));
   }
 
   @Test
-  void newerOptionsReplyAsThoseOfARealRedis() {
+  void newerOptionsReplyAsInRedis() {
     compare(COMMANDS / 6, features -> amongOthers(new RandomNewerOptions(random, features)::next));
   }
 
   @Test
-  void queuesReplyAsThoseOfARealRedis() {
+  void queueCommandsReplyAsInRedis() {
     compare(COMMANDS / 6, features -> new RandomQueueCommands(random, features)::next);
   }
 
@@ -100,10 +102,15 @@ class DifferentialTest {
     try (DataServer ours = new DataServer();
         RealRedis theirs = RealRedis.start()) {
       Supplier<byte[][]> commands = family.apply(theirs::has);
+      KnownDifferences known = new KnownDifferences(theirs);
       for (int i = 0; i < count; i++) {
         ours.stampMillis++;
         byte[][] command = commands.get();
-        String reply = Replies.normalized(command, ours.call(command));
+        String expected = known.comparable(command, theirs.call(command));
+        if (known.isRefusedOnlyThere(expected)) {
+          continue;
+        }
+        String reply = known.comparable(command, ours.call(command));
         lately.add(Replies.shown(command) + " -> " + Replies.shortened(reply));
         if (lately.size() > 12) {
           lately.remove();
@@ -112,7 +119,7 @@ class DifferentialTest {
         int number = i;
         assertThat(reply)
             .as(() -> "-Dseed=" + SEED + ", command " + number + "\n" + String.join("\n", lately))
-            .isEqualTo(Replies.normalized(command, theirs.call(command)));
+            .isEqualTo(expected);
       }
       assertThat(ours.executor.internalErrors()).isZero();
       compareStates(ours, theirs);

@@ -53,20 +53,21 @@ class KeyspaceNotificationsTest {
     long seed = Long.getLong("seed", 1);
     RandomCommands commands = new RandomCommands(seed);
     try (RealRedis redis = RealRedis.start("--notify-keyspace-events", "AEn")) {
-    List<Supplier<byte[][]>> families =
-        List.of(
-            commands::timeless,
-new RandomBits(commands, redis::has)::next,
-new RandomQueueCommands(commands, redis::has)::next,
-new RandomNewerOptions(commands, redis::has)::next,
-new RandomConditionalWrites(commands, redis::has)::next,
-            new RandomLists(seed)::next,
-            new RandomSetCommands(commands)::next,
-            new RandomSortedSetCommands(commands)::next,
-            new RandomSorts(seed)::next,
-            new RandomGeoCommands(seed)::next,
-            new RandomHyperLogLogs(seed)::next,
-            new RandomStreamCommands(commands)::next);
+      List<Supplier<byte[][]>> families =
+          List.of(
+              commands::timeless,
+              new RandomBits(commands, redis::has)::next,
+              new RandomQueueCommands(commands, redis::has)::next,
+              new RandomNewerOptions(commands, redis::has)::next,
+              new RandomConditionalWrites(commands, redis::has)::next,
+              new RandomLists(seed)::next,
+              new RandomSetCommands(commands)::next,
+              new RandomSortedSetCommands(commands)::next,
+              // Newer servers refuse to sort empty strings as numbers.
+              redis.has("WAITAOF") ? commands::timeless : new RandomSorts(seed)::next,
+              new RandomGeoCommands(seed)::next,
+              new RandomHyperLogLogs(seed)::next,
+              new RandomStreamCommands(commands)::next);
       redis.send("HELLO", "3");
       redis.messagesOf("PSUBSCRIBE".getBytes(StandardCharsets.US_ASCII), new byte[] {'*'});
       for (int i = 0; i < 30_000; i++) {

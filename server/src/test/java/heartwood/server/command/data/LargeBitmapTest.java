@@ -1,11 +1,13 @@
 package heartwood.server.command.data;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Bit commands on strings of the greatest length: what they read and write. */
 class LargeBitmapTest {
   private static final long LAST_BIT = (1L << 32) - 1;

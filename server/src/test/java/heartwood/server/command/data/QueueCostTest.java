@@ -1,10 +1,12 @@
 package heartwood.server.command.data;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** The rows that claiming, trimming and idempotent producers read and leave on large streams. */
 class QueueCostTest {
   private static final int ENTRIES = 5_000;
@@ -24,7 +26,8 @@ class QueueCostTest {
     assertThat(call(CLAIM_ONE)).contains("\"4-0\"");
 
     assertThat(server.keyspace.budget().visitedRows()).isLessThan(5);
-    assertThat(call("XREADGROUP GROUP g eve CLAIM 1000 STREAMS s >").split("\"f\"", -1)).hasSize(ENTRIES - 3);
+    assertThat(call("XREADGROUP GROUP g eve CLAIM 1000 STREAMS s >").split("\"f\"", -1))
+        .hasSize(ENTRIES - 3);
   }
 
   @Test
@@ -56,7 +59,12 @@ class QueueCostTest {
   @Test
   void trimmingKeepsExactlyThePendingEntries() {
     deliverAll();
-    call("XACK s g" + IntStream.rangeClosed(1, ENTRIES).filter(i -> i % 1000 != 0).mapToObj(i -> " " + i).reduce("", String::concat));
+    call(
+        "XACK s g"
+            + IntStream.rangeClosed(1, ENTRIES)
+                .filter(i -> i % 1000 != 0)
+                .mapToObj(i -> " " + i)
+                .reduce("", String::concat));
 
     assertThat(call("XTRIM s MAXLEN 0 ACKED")).isEqualTo(Integer.toString(ENTRIES - 5));
 

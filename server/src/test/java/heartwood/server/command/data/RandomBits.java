@@ -1,6 +1,7 @@
 package heartwood.server.command.data;
 
 import java.util.function.Predicate;
+
 /** Commands on bits, drawn from a seed. The strings are inline, in chunks, and sparse. */
 final class RandomBits {
   private final RandomCommands commands;

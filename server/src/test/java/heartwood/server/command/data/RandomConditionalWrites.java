@@ -3,6 +3,7 @@ package heartwood.server.command.data;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+
 /** Writes of strings that depend on a value, a digest or a bound, drawn from a seed. */
 final class RandomConditionalWrites {
   private static final String LONG_VALUE = "x".repeat(70_000);
@@ -67,7 +68,8 @@ final class RandomConditionalWrites {
 
   private String comparison() {
     return oneOf(
-        oneOf(" IFEQ ", " IFEQ ", " IFNE ") + value(), oneOf(" IFDEQ ", " IFDNE ") + oneOf(DIGESTS));
+        oneOf(" IFEQ ", " IFEQ ", " IFNE ") + value(),
+        oneOf(" IFDEQ ", " IFDNE ") + oneOf(DIGESTS));
   }
 
   private String increx(String by, Supplier<String> number) {

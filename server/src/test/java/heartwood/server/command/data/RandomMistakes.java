@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+
 /** Damages commands as a careless client would: a word is missing, repeated, moved or wrong. */
 final class RandomMistakes {
   private static final String[] WRONG_WORDS = {"", "0", "-1", "2", "1.5", "wrong", "+", "1-x"};

@@ -2,7 +2,10 @@ package heartwood.server.command.data;
 
 import java.util.Locale;
 import java.util.function.Predicate;
-/** Options of sorted sets, hashes and geo searches that only some servers have, drawn from a seed. */
+
+/**
+ * Options of sorted sets, hashes and geo searches that only some servers have, drawn from a seed.
+ */
 final class RandomNewerOptions {
   private final RandomCommands commands;
   private final RandomMistakes mistakes;
@@ -25,7 +28,12 @@ final class RandomNewerOptions {
           case 3, 4 -> ifHas("HSETEX NX", hsetex(), false);
           case 5, 6, 7 -> ifHas("GEOSEARCH BYPOLYGON", search(), commands.random.nextBoolean());
           case 8 -> words("DEL " + oneOf(scores(), "fields"));
-          case 9 -> words("GEOADD region" + point(oneOf("town", "world")) + " p" + commands.random.nextInt(300));
+          case 9 ->
+              words(
+                  "GEOADD region"
+                      + point(oneOf("town", "world"))
+                      + " p"
+                      + commands.random.nextInt(300));
           default -> words("ZADD " + scores() + " " + number() + " m" + commands.random.nextInt(6));
         });
   }
@@ -51,7 +59,9 @@ final class RandomNewerOptions {
         + oneOf("fields", "fields", commands.key())
         + oneOf(" NX", " XX", " NX XX", "")
         + oneOf(" FNX", " FXX", "")
-        + " FIELDS 1 f" + commands.random.nextInt(3) + " v";
+        + " FIELDS 1 f"
+        + commands.random.nextInt(3)
+        + " v";
   }
 
   private String search() {
@@ -63,7 +73,8 @@ final class RandomNewerOptions {
     }
     polygon.append(oneOf("", " ASC", " DESC COUNT 3", " COUNT 2 ANY"));
     return oneOf(
-        "GEOSEARCH region" + polygon + oneOf("", " WITHDIST"), "GEOSEARCHSTORE found region" + polygon);
+        "GEOSEARCH region" + polygon + oneOf("", " WITHDIST"),
+        "GEOSEARCHSTORE found region" + polygon);
   }
 
   private String point(String area) {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
+
 /**
  * Streams as work queues, drawn from a seed: releasing, claiming and deleting entries, and
  * idempotent producers. Idle times are 0 or longer than any run, so no reply depends on a clock.
@@ -50,6 +51,9 @@ final class RandomQueueCommands {
             "DEL jobs orders",
             "XGROUP CREATE jobs g1 0 MKSTREAM",
             "XGROUP CREATE jobs g2 0",
+            // Only the index of CLAIM knows the order of deliveries within one millisecond.
+            "XREADGROUP GROUP g1 ann CLAIM 0 STREAMS jobs >",
+            "XREADGROUP GROUP g2 ann CLAIM 0 STREAMS jobs >",
             "XADD orders " + FAR_MILLIS + " f v"));
   }
 
@@ -70,7 +74,8 @@ final class RandomQueueCommands {
               + ids()
               + oneOf("", "", " FORCE", " RETRYCOUNT 7");
       case 19 -> "XACK jobs" + group() + id() + id() + id() + id();
-      case 20 -> "XPENDING jobs" + group() + oneOf("", " - + 50", " IDLE 99999999 - + 50", " - + 9 ann");
+      case 20 ->
+          "XPENDING jobs" + group() + oneOf("", " - + 50", " IDLE 99999999 - + 50", " - + 9 ann");
       case 21 -> "XCLAIM jobs" + group() + consumer() + oneOf(" 0", " 99999999") + id();
       case 22 -> "XAUTOCLAIM jobs" + group() + consumer() + " 99999999" + id() + " COUNT 2";
       case 23 -> oneOf("XRANGE jobs - +", "XINFO STREAM orders", "XGROUP DELCONSUMER jobs g1 bob");
@@ -79,7 +84,10 @@ final class RandomQueueCommands {
               ? "XCFGSET orders IDMP-MAXSIZE " + oneOf("2", "3") + oneOf("", " IDMP-DURATION 86400")
               : "XREADGROUP GROUP" + group() + consumer() + " CLAIM 0 COUNT 2 STREAMS jobs" + id();
       case 25 -> "XCFGSET " + commands.key() + " IDMP-MAXSIZE " + oneOf("1", "10001");
-      default -> "XADD orders MAXLEN 20" + idempotency() + oneOf(" * a 1 b 2", " * b 2 a 1", " * a 2", " 5 a 2");
+      default ->
+          "XADD orders MAXLEN 20"
+              + idempotency()
+              + oneOf(" * a 1 b 2", " * b 2 a 1", " * a 2", " 5 a 2");
     };
   }
 
@@ -100,7 +108,8 @@ final class RandomQueueCommands {
 
   private String trimming() {
     String length = oneOf(" 10", " 40", " 150", " 400");
-    return oneOf(" MAXLEN" + length, " MAXLEN ~" + length + oneOf("", " LIMIT 60"), " MINID" + id());
+    return oneOf(
+        " MAXLEN" + length, " MAXLEN ~" + length + oneOf("", " LIMIT 60"), " MINID" + id());
   }
 
   private String policy() {
@@ -112,7 +121,8 @@ final class RandomQueueCommands {
   }
 
   private String id() {
-    return " " + Math.max(1, lastId + 1 - commands.random.nextInt(commands.random.nextBoolean() ? 8 : 60));
+    return " "
+        + Math.max(1, lastId + 1 - commands.random.nextInt(commands.random.nextBoolean() ? 8 : 60));
   }
 
   String key() {

@@ -151,7 +151,7 @@ public final class LongDouble {
   }
 
   public boolean isAbove(LongDouble other) {
-    return isFinite() && other.isFinite()
+    return (isFinite() && other.isFinite())
         ? value().compareTo(other.value()) > 0
         : infinitySign() > other.infinitySign();
   }

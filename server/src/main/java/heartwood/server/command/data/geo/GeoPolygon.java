@@ -1,14 +1,15 @@
 package heartwood.server.command.data.geo;
 
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.DoubleSummaryStatistics;
 
 /**
  * The area of BYPOLYGON. As in Valkey, its edges are straight in degrees, so none crosses the 180th
  * meridian, and distances are measured from the mean of the vertices on the sphere. Immutable.
  */
-record GeoPolygon(List<GeoPoint> vertices, GeoPoint centre, GeoArea.Bounds bounds) implements GeoArea {
+record GeoPolygon(List<GeoPoint> vertices, GeoPoint centre, GeoArea.Bounds bounds)
+    implements GeoArea {
   static GeoPolygon of(List<GeoPoint> vertices) {
     DoubleSummaryStatistics longitudes =
         vertices.stream().mapToDouble(GeoPoint::longitude).summaryStatistics();
@@ -17,7 +18,8 @@ record GeoPolygon(List<GeoPoint> vertices, GeoPoint centre, GeoArea.Bounds bound
     return new GeoPolygon(
         vertices,
         mean(vertices),
-        new Bounds(longitudes.getMin(), latitudes.getMin(), longitudes.getMax(), latitudes.getMax()));
+        new Bounds(
+            longitudes.getMin(), latitudes.getMin(), longitudes.getMax(), latitudes.getMax()));
   }
 
   private static GeoPoint mean(List<GeoPoint> vertices) {

@@ -1,15 +1,15 @@
 package heartwood.server.command.data.geo;
 
-import java.util.ArrayList;
-import heartwood.server.command.data.common.FoundBytes;
-import heartwood.server.keyspace.Keyspace;
-import java.util.List;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.command.data.zset.Scores;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.SortedSetValue;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,8 @@ final class GeoRequest {
   private int destination;
   private boolean storesDistance;
 
-  private GeoRequest(Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
+  private GeoRequest(
+      Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
     this.args = args;
     this.keyspace = keyspace;
     this.set = set;
@@ -76,7 +77,8 @@ final class GeoRequest {
    * @param set the sorted set to search
    * @param mayStore whether the command may write its result to a key
    */
-  static GeoRequest parse(Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
+  static GeoRequest parse(
+      Arguments args, Keyspace keyspace, SortedSetValue set, Form form, boolean mayStore) {
     GeoRequest request = new GeoRequest(args, keyspace, set, form, mayStore);
     int i = request.parseBeginning();
     while (i < args.count()) {

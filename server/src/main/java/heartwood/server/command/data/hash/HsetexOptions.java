@@ -6,8 +6,8 @@ import heartwood.server.command.Errors;
 import heartwood.server.keyspace.KeyEntry;
 
 /**
- * The options of HSETEX: {@code [NX | XX] [FNX | FXX] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL] FIELDS
- * count field value …}. Immutable.
+ * The options of HSETEX: {@code [NX | XX] [FNX | FXX] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]
+ * FIELDS count field value …}. Immutable.
  *
  * @param expiry the new expiry of the fields, or {@link KeyEntry#NO_EXPIRY} if no option sets one
  * @param firstField the first argument that is a field; fields and values alternate up to the last

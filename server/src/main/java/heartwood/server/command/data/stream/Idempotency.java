@@ -1,10 +1,10 @@
 package heartwood.server.command.data.stream;
 
-import heartwood.server.command.Arguments;
-import java.nio.ByteBuffer;
-import heartwood.server.command.CommandException;
 import com.dynatrace.hash4j.hashing.HashValue128;
 import com.dynatrace.hash4j.hashing.Hashing;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import java.nio.ByteBuffer;
 
 /**
  * The option IDMP or IDMPAUTO of XADD. Immutable.
@@ -21,7 +21,8 @@ record Idempotency(int producerAt, boolean isAutomatic) {
 
   static Idempotency parse(Arguments args, int option) {
     boolean isAutomatic = args.is(option, "idmpauto");
-    String requires = "ERR syntax error, " + (isAutomatic ? "IDMPAUTO" : "IDMP") + " requires a non-empty ";
+    String requires =
+        "ERR syntax error, " + (isAutomatic ? "IDMPAUTO" : "IDMP") + " requires a non-empty ";
     if (args.length(option + 1) == 0) {
       throw new CommandException(requires + "producer ID");
     }

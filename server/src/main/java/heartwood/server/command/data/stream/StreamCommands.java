@@ -1,13 +1,12 @@
 package heartwood.server.command.data.stream;
 
-import heartwood.server.keyspace.IdempotentIds;
-import java.util.Locale;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.IdempotentIds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.StreamId;
@@ -15,6 +14,7 @@ import heartwood.server.keyspace.StreamValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +74,8 @@ public final class StreamCommands {
     }
     Idempotency idempotency = trim.idempotency();
     if (idempotency == null) {
-      reply.bulk(add(args, trim, newId(stream, given, millis, keyspace), stream, keyspace).toString());
+      reply.bulk(
+          add(args, trim, newId(stream, given, millis, keyspace), stream, keyspace).toString());
       return;
     }
     byte[] producer = idempotency.producer(args);
@@ -251,14 +252,16 @@ public final class StreamCommands {
       }
     }
     IdempotentIds ids = stream.idempotentIds();
-    ids.configure(seconds == 0 ? ids.seconds() : seconds, maxIds == 0 ? ids.maxPerProducer() : maxIds);
+    ids.configure(
+        seconds == 0 ? ids.seconds() : seconds, maxIds == 0 ? ids.maxPerProducer() : maxIds);
     reply.ok();
   }
 
   /**
    * @param earlier the value of an earlier such option, or 0
    */
-  private static long requireLimit(Arguments args, int option, long earlier, long max, String unit) {
+  private static long requireLimit(
+      Arguments args, int option, long earlier, long max, String unit) {
     String name = "ERR " + args.text(option).toUpperCase(Locale.ROOT);
     if (earlier != 0) {
       throw new CommandException(name + " specified multiple times");

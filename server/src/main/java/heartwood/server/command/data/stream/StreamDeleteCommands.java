@@ -1,19 +1,19 @@
 package heartwood.server.command.data.stream;
 
+import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.keyspace.Keyspace;
-import java.util.List;
 import heartwood.server.keyspace.NotificationClass;
-import org.jspecify.annotations.Nullable;
 import heartwood.server.keyspace.PendingEntry;
-import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.StreamGroup;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamReferences;
-import heartwood.server.keyspace.StreamValue;
 import heartwood.server.keyspace.StreamReferences.Policy;
+import heartwood.server.keyspace.StreamValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** XDELEX and XACKDEL, which delete entries with regard to the consumer groups. */
 final class StreamDeleteCommands {
@@ -66,7 +66,9 @@ final class StreamDeleteCommands {
     }
   }
 
-  /** XDELEX key [KEEPREF | DELREF | ACKED] IDS numids id [id ...]: replies with a code for each id. */
+  /**
+   * XDELEX key [KEEPREF | DELREF | ACKED] IDS numids id [id ...]: replies with a code for each id.
+   */
   private static void xdelex(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamValue stream = keyspace.stream(args.bytes(1));
     Request request = Request.parse(args, 2);

@@ -1,8 +1,8 @@
 package heartwood.server.command.data.stream;
 
-import heartwood.server.command.Numbers;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
+import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.StreamId;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package heartwood.server.command.data.stream;
 
-import heartwood.server.keyspace.IdempotentIds;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -8,6 +7,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.keyspace.IdempotentIds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PendingEntry;
 import heartwood.server.keyspace.StreamConsumer;

@@ -1,6 +1,7 @@
 package heartwood.server.command.data.stream;
 
 import static java.util.Objects.requireNonNull;
+
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -74,8 +75,10 @@ final class StreamReadCommands {
     for (int i = 0; i < request.keyCount(); i++) {
       StreamGroup group = request.requireGroup(args, i, keyspace);
       if (request.isForNew(args, i)) {
-        hasEntries |= group.stream().hasAfter(group.lastDelivered())
-            || (request.claims() && group.hasIdle(request.minIdleMillis(), keyspace.context().clockMillis()));
+        hasEntries |=
+            group.stream().hasAfter(group.lastDelivered())
+                || (request.claims()
+                    && group.hasIdle(request.minIdleMillis(), keyspace.context().clockMillis()));
       } else {
         request.requirePendingAfter(args, i);
         hasEntries = true;
@@ -142,9 +145,10 @@ final class StreamReadCommands {
   }
 
   /**
-   * XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time] [NOACK] STREAMS key [key
-   * ...] id [id ...]: delivers new entries to the consumer, or replies with those that it has not
-   * acknowledged. With CLAIM, idle entries of any consumer come before the new ones.
+   * XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time]
+   * [NOACK] STREAMS key [key ...] id [id ...]: delivers new entries to the consumer, or replies
+   * with those that it has not acknowledged. With CLAIM, idle entries of any consumer come before
+   * the new ones.
    */
   private static void xreadgroup(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamRequest request = StreamRequest.parse(args, keyspace);
@@ -178,7 +182,11 @@ final class StreamReadCommands {
   }
 
   private static void claim(
-      StreamGroup group, StreamConsumer consumer, StreamRequest request, Keyspace keyspace, FoundEntries found) {
+      StreamGroup group,
+      StreamConsumer consumer,
+      StreamRequest request,
+      Keyspace keyspace,
+      FoundEntries found) {
     List<PendingEntry> idle = new ArrayList<>();
     FoundBytes bytes = new FoundBytes(keyspace);
     group.forEachIdle(

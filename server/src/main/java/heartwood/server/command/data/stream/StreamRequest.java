@@ -10,7 +10,6 @@ import heartwood.server.keyspace.StreamGroup;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamValue;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param firstKey the first of the keys, which the ids follow
  */
 record StreamRequest(
-    long count, int timeout, int group, long minIdleMillis, boolean needsAck, int firstKey, int keyCount) {
+    long count,
+    int timeout,
+    int group,
+    long minIdleMillis,
+    boolean needsAck,
+    int firstKey,
+    int keyCount) {
   private static final long NO_CLAIM = -1;
 
   /** Parses a request that is about to run. CLAIM needs cluster version 3. */
@@ -62,7 +67,13 @@ record StreamRequest(
           throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
         return new StreamRequest(
-            count <= 0 ? Long.MAX_VALUE : count, timeout, group, minIdleMillis, needsAck, i + 1, more / 2);
+            count <= 0 ? Long.MAX_VALUE : count,
+            timeout,
+            group,
+            minIdleMillis,
+            needsAck,
+            i + 1,
+            more / 2);
       } else {
         throw Errors.syntax();
       }
@@ -80,7 +91,8 @@ record StreamRequest(
   }
 
   private static long requireMinIdle(Arguments args, int argument) {
-    long millis = Numbers.requireLong(args, argument, "ERR min-idle-time is not an integer or out of range");
+    long millis =
+        Numbers.requireLong(args, argument, "ERR min-idle-time is not an integer or out of range");
     if (millis < 0) {
       throw new CommandException("ERR min-idle-time must be a positive integer");
     }

@@ -1,18 +1,18 @@
 package heartwood.server.command.data.stream;
 
-import heartwood.server.keyspace.Keyspace;
-import org.jspecify.annotations.Nullable;
-import heartwood.server.keyspace.StreamReferences;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StreamId;
+import heartwood.server.keyspace.StreamReferences;
 import heartwood.server.keyspace.StreamValue;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The options of XADD and XTRIM: {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, {@code KEEPREF |
- * DELREF | ACKED}, and for XADD also NOMKSTREAM, IDMP and IDMPAUTO. Immutable.
+ * The options of XADD and XTRIM: {@code MAXLEN | MINID [= | ~] threshold [LIMIT count]}, {@code
+ * KEEPREF | DELREF | ACKED}, and for XADD also NOMKSTREAM, IDMP and IDMPAUTO. Immutable.
  *
  * @param isTrimming whether there is a threshold
  * @param maxLength the maximum number of entries to keep
@@ -122,7 +122,8 @@ record TrimRequest(
       StreamIds.require(args, argument);
     }
     if (mustBeAutomatic) {
-      throw new CommandException("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
+      throw new CommandException(
+          "ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
     }
   }
 
@@ -155,7 +156,8 @@ record TrimRequest(
       return 0;
     }
     if (policy != StreamReferences.Policy.KEEPREF) { // As in Redis, ~ then only brings the limit.
-      return new StreamReferences(keyspace, stream).trim(maxLength, minId, isApproximate ? limit : 0, policy);
+      return new StreamReferences(keyspace, stream)
+          .trim(maxLength, minId, isApproximate ? limit : 0, policy);
     }
     return isApproximate
         ? stream.trimBlocks(maxLength, minId, limit)

@@ -1,16 +1,17 @@
 package heartwood.server.command.data.stream;
 
+import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
-import heartwood.server.keyspace.Keyspace;
-import java.util.List;
-import java.util.Locale;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PendingEntry;
-import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.StreamGroup;
 import heartwood.server.keyspace.StreamId;
+import java.util.List;
+import java.util.Locale;
+
 /** XNACK, which gives pending entries back to their group, so that any consumer can claim them. */
 final class XnackCommand {
   private static final long NOT_GIVEN = -1;
@@ -39,8 +40,8 @@ final class XnackCommand {
   }
 
   /**
-   * XNACK key group SILENT | FAIL | FATAL IDS numids id [id ...] [RETRYCOUNT count] [FORCE]: replies
-   * with the number of entries released. FORCE also releases entries that are not pending.
+   * XNACK key group SILENT | FAIL | FATAL IDS numids id [id ...] [RETRYCOUNT count] [FORCE]:
+   * replies with the number of entries released. FORCE also releases entries that are not pending.
    */
   private static void xnack(Arguments args, Keyspace keyspace, ReplySink reply) {
     StreamGroup group = StreamGroupCommands.requireGroupOfKey(args, keyspace);
@@ -51,7 +52,8 @@ final class XnackCommand {
       PendingEntry pending = group.pending(id);
       if (pending != null || (options.isForced && group.stream().contains(id))) {
         long count = mode.apply(pending == null ? 0 : pending.deliveryCount());
-        group.release(id, pending, options.deliveryCount == NOT_GIVEN ? count : options.deliveryCount);
+        group.release(
+            id, pending, options.deliveryCount == NOT_GIVEN ? count : options.deliveryCount);
         released++;
       }
     }
@@ -79,7 +81,10 @@ final class XnackCommand {
         if (hasNext && args.is(i, "ids")) {
           idCount =
               StreamIds.requireCount(
-                  args, i + 1, "ERR numids must be a positive integer", "ERR number of IDs doesn't match numids");
+                  args,
+                  i + 1,
+                  "ERR numids must be a positive integer",
+                  "ERR number of IDs doesn't match numids");
           firstId = i + 2;
           i += 1 + idCount;
         } else if (hasNext && args.is(i, "retrycount")) {
@@ -96,7 +101,8 @@ final class XnackCommand {
       if (idCount == 0) {
         throw new CommandException("ERR syntax error, expected IDS keyword");
       }
-      return new Options(StreamCommands.requireIds(args, firstId, firstId + idCount), deliveryCount, isForced);
+      return new Options(
+          StreamCommands.requireIds(args, firstId, firstId + idCount), deliveryCount, isForced);
     }
   }
 }

@@ -25,7 +25,10 @@ public final class BitCommands {
     BitfieldCommands.register(table);
   }
 
-  /** SETBIT key offset value: replies with the old bit. From cluster version 3 on, it writes only a change. */
+  /**
+   * SETBIT key offset value: replies with the old bit. From cluster version 3 on, it writes only a
+   * change.
+   */
   private static void setbit(Arguments args, Keyspace keyspace, ReplySink reply) {
     long offset = requireOffset(args);
     long bit = Numbers.requireLong(args, 3, Errors.BIT_VALUE);
@@ -164,7 +167,8 @@ public final class BitCommands {
     while (page < endByte) {
       byte[] bytes = string.range(page, (int) Math.min(PAGE_BYTES, endByte - page));
       for (int i = 0; i < bytes.length; i++) {
-        int wanted = (bytes[i] ^ inversion) & (page + i == firstByte ? 0xff >>> (range.from & 7) : 0xff);
+        int wanted =
+            (bytes[i] ^ inversion) & (page + i == firstByte ? 0xff >>> (range.from & 7) : 0xff);
         if (wanted != 0) {
           return (page + i) * 8 + Integer.numberOfLeadingZeros(wanted << 24);
         }

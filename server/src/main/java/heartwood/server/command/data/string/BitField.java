@@ -1,12 +1,13 @@
 package heartwood.server.command.data.string;
 
 import heartwood.server.command.Arguments;
-import java.util.Arrays;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
-import org.jspecify.annotations.Nullable;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.StringValue;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An integer at a bit offset of a string, with the most significant bit first. Immutable.
  *

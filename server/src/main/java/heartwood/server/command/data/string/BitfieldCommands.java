@@ -1,18 +1,19 @@
 package heartwood.server.command.data.string;
 
-import heartwood.server.keyspace.NotificationClass;
+import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import java.util.ArrayList;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.keyspace.StringValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import heartwood.server.command.Numbers;
-import heartwood.resp.ReplySink;
-import heartwood.server.keyspace.StringValue;
+
 /** BITFIELD and BITFIELD_RO. Each operation touches only the chunks that hold its field. */
 final class BitfieldCommands {
   /** The memory that a parsed operation needs. */
@@ -35,8 +36,8 @@ final class BitfieldCommands {
 
   /**
    * BITFIELD key [GET type offset | SET type offset value | INCRBY type offset increment | OVERFLOW
-   * WRAP | SAT | FAIL ...]: replies with a number for each operation: the value for GET, the old one
-   * for SET, the new one for INCRBY. An operation that fails has null.
+   * WRAP | SAT | FAIL ...]: replies with a number for each operation: the value for GET, the old
+   * one for SET, the new one for INCRBY. An operation that fails has null.
    */
   private static void bitfield(
       Arguments args, Keyspace keyspace, ReplySink reply, boolean mayWrite) {

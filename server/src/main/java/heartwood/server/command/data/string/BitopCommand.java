@@ -1,19 +1,19 @@
 package heartwood.server.command.data.string;
 
-import heartwood.server.keyspace.NotificationClass;
+import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import java.util.ArrayList;
-import java.util.Arrays;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.keyspace.StringValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
-import heartwood.resp.ReplySink;
-import heartwood.server.keyspace.StringValue;
-import java.util.BitSet;
 
 /**
  * BITOP. It works page by page, so it holds only the rows that it writes. It skips the pages in
@@ -84,7 +84,9 @@ final class BitopCommand {
   }
 
   private static boolean comparesFirstWithOthers(Operation operation) {
-    return operation == Operation.DIFF || operation == Operation.DIFF1 || operation == Operation.ANDOR;
+    return operation == Operation.DIFF
+        || operation == Operation.DIFF1
+        || operation == Operation.ANDOR;
   }
 
   private static void store(

@@ -1,17 +1,18 @@
 package heartwood.server.command.data.string;
 
+import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.keyspace.NotificationClass;
-import heartwood.server.command.Numbers;
-import heartwood.resp.ReplySink;
-import java.nio.charset.StandardCharsets;
 import heartwood.server.keyspace.StringValue;
+import java.nio.charset.StandardCharsets;
+
 /** INCREX: an increment with bounds and an expiry. Confined to one command. */
 final class IncrexCommand {
   private static final String CROSSED_BOUNDS = "ERR LBOUND can't be greater than UBOUND";
@@ -52,7 +53,8 @@ final class IncrexCommand {
     long value = CounterCommands.requireInteger(string);
     long sum = value + increment;
     boolean overflows = increment > 0 ? sum < value : sum > value;
-    long result = overflows ? (increment > 0 ? upper : lower) : Math.max(lower, Math.min(upper, sum));
+    long result =
+        overflows ? (increment > 0 ? upper : lower) : Math.max(lower, Math.min(upper, sum));
     if (options.saturates() || (!overflows && result == sum)) {
       require((result - value < 0) == (result < value), "ERR applied increment would overflow");
       store(string, Numbers.digits(result), "incrby", expiry);
@@ -71,7 +73,9 @@ final class IncrexCommand {
     long expiry = options.expiry(keyspace.context().stampMillis());
     StringValue string = keyspace.string(key);
     LongDouble value =
-        string.exists() ? LongDouble.parse(string.page(0), true, Errors.NOT_A_FLOAT) : LongDouble.ZERO;
+        string.exists()
+            ? LongDouble.parse(string.page(0), true, Errors.NOT_A_FLOAT)
+            : LongDouble.ZERO;
     require(value.isFinite(), "ERR value cannot be Infinity");
     LongDouble result = value.plusOrInfinite(increment);
     boolean isWithin = result.isFinite() && !result.isAbove(upper) && !lower.isAbove(result);

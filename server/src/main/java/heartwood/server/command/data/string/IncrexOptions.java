@@ -3,10 +3,11 @@ package heartwood.server.command.data.string;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
-import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.command.data.common.LongDouble;
-import org.jspecify.annotations.Nullable;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.LongDouble;
+import heartwood.server.keyspace.KeyEntry;
+import org.jspecify.annotations.Nullable;
+
 /** The options of INCREX. Each may be given once, in any order. Immutable once parsed. */
 final class IncrexOptions {
   private final Arguments args;
@@ -42,10 +43,12 @@ final class IncrexOptions {
   private boolean tryReadWithOperand(int i) {
     if (args.is(i, "byint") && !hasIncrement) {
       hasIncrement = true;
-      increment = Numbers.requireLong(args, i + 1, "ERR Increment is not an integer or out of range");
+      increment =
+          Numbers.requireLong(args, i + 1, "ERR Increment is not an integer or out of range");
     } else if (args.is(i, "byfloat") && !hasIncrement) {
       hasIncrement = true;
-      floatIncrement = LongDouble.parse(args.bytes(i + 1), true, "ERR Increment is not a valid float");
+      floatIncrement =
+          LongDouble.parse(args.bytes(i + 1), true, "ERR Increment is not a valid float");
       if (!floatIncrement.isFinite()) {
         throw new CommandException("ERR BYFLOAT increment cannot be Infinity");
       }
@@ -53,7 +56,9 @@ final class IncrexOptions {
       lowerBound = i + 1;
     } else if (args.is(i, "ubound") && upperBound == 0) {
       upperBound = i + 1;
-    } else if ((isInSeconds(i) || args.is(i, "px") || args.is(i, "pxat")) && expiration == 0 && !persists) {
+    } else if ((isInSeconds(i) || args.is(i, "px") || args.is(i, "pxat"))
+        && expiration == 0
+        && !persists) {
       expiration = i + 1;
     } else {
       return false;
@@ -99,7 +104,8 @@ final class IncrexOptions {
   }
 
   private long integer(int argument, String name) {
-    return Numbers.requireLong(args, argument, "ERR " + name + " is not an integer or out of range");
+    return Numbers.requireLong(
+        args, argument, "ERR " + name + " is not an integer or out of range");
   }
 
   LongDouble lowerFloat() {
@@ -133,6 +139,7 @@ final class IncrexOptions {
     }
     int unit = expiration - 1;
     boolean isAbsolute = args.is(unit, "exat") || args.is(unit, "pxat");
-    return StringOptions.expiry(args, expiration, isInSeconds(unit), isAbsolute, stampMillis, "increx");
+    return StringOptions.expiry(
+        args, expiration, isInSeconds(unit), isAbsolute, stampMillis, "increx");
   }
 }

@@ -1,11 +1,11 @@
 package heartwood.server.command.data.string;
 
-import heartwood.server.command.CommandException;
-import heartwood.server.command.Numbers;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
@@ -48,8 +48,9 @@ public final class StringCommands {
   }
 
   /**
-   * SET key value [NX | XX | condition operand] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]: replies OK, or null
-   * if the condition is not met. With GET, it always replies with the previous string or null.
+   * SET key value [NX | XX | condition operand] [GET] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]:
+   * replies OK, or null if the condition is not met. With GET, it always replies with the previous
+   * string or null.
    */
   private static void set(Arguments args, Keyspace keyspace, ReplySink reply) {
     KeyEntry entry;
@@ -264,7 +265,12 @@ public final class StringCommands {
   }
 
   private static void write(
-      Keyspace keyspace, KeyEntry entry, Arguments args, int value, StringOptions options, long expiry) {
+      Keyspace keyspace,
+      KeyEntry entry,
+      Arguments args,
+      int value,
+      StringOptions options,
+      long expiry) {
     if (!options.keepTtl()) {
       entry.setExpiry(expiry);
     }

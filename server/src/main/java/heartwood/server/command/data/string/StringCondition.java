@@ -1,11 +1,12 @@
 package heartwood.server.command.data.string;
 
 import heartwood.server.command.Arguments;
-import java.util.Arrays;
 import heartwood.server.command.CommandException;
+import heartwood.server.keyspace.StringValue;
+import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import heartwood.server.keyspace.StringValue;
+
 /** A condition of SET and DELEX on the current string. Its operand is the next argument. */
 enum StringCondition {
   IFEQ,
@@ -28,7 +29,7 @@ enum StringCondition {
   boolean isMet(StringValue string, Arguments args, int operand) {
     boolean isEqual =
         string.exists()
-            && (this == IFEQ || this == IFNE
+            && ((this == IFEQ || this == IFNE)
                 ? hasBytes(string, args, operand)
                 : hasDigest(string, args, operand));
     return isEqual == (this == IFEQ || this == IFDEQ);

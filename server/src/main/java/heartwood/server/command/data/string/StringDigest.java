@@ -1,9 +1,9 @@
 package heartwood.server.command.data.string;
 
-import java.util.HexFormat;
-import heartwood.server.keyspace.StringValue;
 import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import heartwood.server.keyspace.StringValue;
+import java.util.HexFormat;
 
 /** The digest of a string, as Redis defines it: XXH3 with 64 bits, in hexadecimal. Stateless. */
 final class StringDigest {

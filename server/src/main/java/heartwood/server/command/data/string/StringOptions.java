@@ -1,12 +1,12 @@
 package heartwood.server.command.data.string;
 
-import heartwood.server.keyspace.Keyspace;
-import org.jspecify.annotations.Nullable;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The options of SET, MSETEX and GETEX. Immutable once parsed. */
 final class StringOptions {

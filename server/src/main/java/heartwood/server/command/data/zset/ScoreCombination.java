@@ -97,7 +97,8 @@ final class ScoreCombination {
     }
     boolean isCount = combination.aggregate == Aggregate.COUNT;
     for (int i = 0; i < sources.size(); i++) {
-      combination.sources.add(new Weighted(sources.get(i), weights == null ? 1 : weights[i], isCount));
+      combination.sources.add(
+          new Weighted(sources.get(i), weights == null ? 1 : weights[i], isCount));
     }
     return combination;
   }

@@ -174,7 +174,7 @@ public final class SortedSetCommands {
                 if (options.matches(each.member(), keyspace.budget())) {
                   found.add(each.member());
                   if (!options.noValues()) {
-                  found.add(DoubleText.of(each.score()).getBytes(StandardCharsets.ISO_8859_1));
+                    found.add(DoubleText.of(each.score()).getBytes(StandardCharsets.ISO_8859_1));
                   }
                 }
               });

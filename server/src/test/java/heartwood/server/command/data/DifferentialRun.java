@@ -1,0 +1,188 @@
+package heartwood.server.command.data;
+
+import heartwood.server.command.RealRedis;
+import heartwood.server.command.Replies;
+import heartwood.server.command.RespChannel;
+import heartwood.server.command.RespTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The differential test at full size: all families of commands, in RESP2 and RESP3, through the
+ * proxy ports of a running cluster. <b>It deletes all keys of that cluster.</b>
+ *
+ * <pre>
+ *   DifferentialRun COMMANDS SEED PORT...      -Dredis.server=PATH names another real server
+ * </pre>
+ *
+ * <p>A round begins with empty databases, and sends one family in pipelines to one port. It ends at
+ * its first difference, which is printed. The exit code is 1 if there was any.
+ */
+final class DifferentialRun {
+  private static final int ROUND_COMMANDS = 4_000;
+  private static final int PIPELINE_COMMANDS = 200;
+  private static final int SHOWN_COMMANDS = 8;
+  private static final int SHOWN_CHARS = 400;
+
+  private interface Family {
+    Supplier<byte[][]> of(RandomCommands commands, long seed, Predicate<String> features);
+  }
+
+  private static final List<Family> FAMILIES =
+      List.of(
+          (commands, seed, features) -> commands::timeless,
+          (commands, seed, features) -> new RandomLists(seed)::next,
+          (commands, seed, features) ->
+              amongOthers(commands, new RandomSetCommands(commands)::next),
+          (commands, seed, features) ->
+              amongOthers(commands, new RandomSortedSetCommands(commands)::next),
+          (commands, seed, features) -> new RandomSorts(seed)::next,
+          (commands, seed, features) -> new RandomGeoCommands(seed)::next,
+          (commands, seed, features) -> new RandomHyperLogLogs(seed)::next,
+          (commands, seed, features) ->
+              amongOthers(commands, new RandomStreamCommands(commands)::next),
+          (commands, seed, features) ->
+              amongOthers(commands, new RandomBits(commands, features)::next),
+          (commands, seed, features) ->
+              amongOthers(commands, new RandomConditionalWrites(commands, features)::next),
+          (commands, seed, features) ->
+              amongOthers(commands, new RandomNewerOptions(commands, features)::next),
+          (commands, seed, features) -> new RandomQueueCommands(commands, features)::next);
+
+  private final RealRedis theirs;
+  private final KnownDifferences known;
+  private long comparedCount;
+  private long errorCount;
+  private long differenceCount;
+
+  private DifferentialRun(RealRedis theirs) {
+    this.theirs = theirs;
+    this.known = new KnownDifferences(theirs);
+  }
+
+  public static void main(String[] args) throws IOException {
+    long count = Long.parseLong(args[0]);
+    long seed = Long.parseLong(args[1]);
+    List<Integer> ports = Arrays.stream(args).skip(2).map(Integer::valueOf).toList();
+    DifferentialRun run;
+    try (RealRedis theirs = RealRedis.start()) {
+      run = new DifferentialRun(theirs);
+      for (int round = 0; run.comparedCount < count; round++) {
+        int pass = round / FAMILIES.size();
+        int port = ports.get(pass / 2 % ports.size());
+        run.round(FAMILIES.get(round % FAMILIES.size()), seed + round, port, 2 + pass % 2);
+      }
+    }
+    System.out.printf(
+        "compared=%d errorReplies=%d differences=%d%n",
+        run.comparedCount, run.errorCount, run.differenceCount);
+    System.exit(run.differenceCount == 0 ? 0 : 1);
+  }
+
+  /** One command of five is of another family. */
+  private static Supplier<byte[][]> amongOthers(
+      RandomCommands commands, Supplier<byte[][]> family) {
+    return () -> commands.random.nextInt(5) == 0 ? commands.timeless() : family.get();
+  }
+
+  private record Exchange(byte[][] command, String theirReply) {}
+
+  private void round(Family family, long seed, int port, int protocol) throws IOException {
+    Supplier<byte[][]> commands = family.of(new RandomCommands(seed), seed, theirs::has);
+    try (SocketChannel channel =
+        SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
+      RespChannel ours = new RespChannel(channel);
+      for (String line : List.of("HELLO " + protocol, "SELECT 0", "FLUSHALL")) {
+        theirs.send(line.split(" ", -1));
+        ours.write(List.of(line.split(" ", -1)));
+        ours.receive();
+      }
+      for (int i = 0; i < ROUND_COMMANDS; i += PIPELINE_COMMANDS) {
+        String difference = firstDifference(askTheirs(commands), ours);
+        if (difference != null) {
+          differenceCount++;
+          System.out.printf("seed=%d port=%d RESP%d%n%s%n%n", seed, port, protocol, difference);
+          return;
+        }
+      }
+    }
+  }
+
+  private List<Exchange> askTheirs(Supplier<byte[][]> commands) {
+    List<Exchange> exchanges = new ArrayList<>();
+    while (exchanges.size() < PIPELINE_COMMANDS) {
+      byte[][] command = commands.get();
+      String reply = theirs.send(words(command).toArray(String[]::new));
+      if (!known.isRefusedOnlyThere(reply)) {
+        exchanges.add(new Exchange(command, reply));
+      }
+    }
+    return exchanges;
+  }
+
+  private @Nullable String firstDifference(List<Exchange> exchanges, RespChannel ours)
+      throws IOException {
+    // Another thread writes, because a node stops reading from a client that does not read.
+    CompletableFuture<Void> written = CompletableFuture.runAsync(() -> write(exchanges, ours));
+    List<String> replies = new ArrayList<>();
+    while (replies.size() < exchanges.size()) {
+      replies.add(ours.receive());
+    }
+    written.join();
+    for (int i = 0; i < exchanges.size(); i++) {
+      Exchange each = exchanges.get(i);
+      String expected = comparable(each.command, each.theirReply);
+      String actual = comparable(each.command, replies.get(i));
+      comparedCount++;
+      errorCount += each.theirReply.startsWith("-") ? 1 : 0;
+      if (!actual.equals(expected)) {
+        return describe(
+            exchanges.subList(Math.max(0, i + 1 - SHOWN_COMMANDS), i + 1), expected, actual);
+      }
+    }
+    return null;
+  }
+
+  private static void write(List<Exchange> exchanges, RespChannel ours) {
+    try {
+      for (Exchange each : exchanges) {
+        ours.write(words(each.command));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String comparable(byte[][] command, String reply) {
+    return known.comparable(command, RespTree.parse(reply)) + " types " + RespTree.types(reply);
+  }
+
+  private static String describe(List<Exchange> last, String expected, String actual) {
+    StringBuilder text = new StringBuilder();
+    last.forEach(each -> text.append("  ").append(Replies.shown(each.command)).append('\n'));
+    int from =
+        Math.max(
+            0, Arrays.mismatch(expected.toCharArray(), actual.toCharArray()) - SHOWN_CHARS / 2);
+    return text + "theirs: " + excerpt(expected, from) + "\nours:   " + excerpt(actual, from);
+  }
+
+  private static String excerpt(String text, int from) {
+    return text.substring(from, Math.min(text.length(), from + SHOWN_CHARS));
+  }
+
+  private static List<String> words(byte[][] command) {
+    return Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList();
+  }
+}

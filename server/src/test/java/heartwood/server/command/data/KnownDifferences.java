@@ -1,0 +1,33 @@
+package heartwood.server.command.data;
+
+import heartwood.server.command.RealRedis;
+import heartwood.server.command.Replies;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** Where a newer server answers differently from Redis 7.0 and from us: see docs/commands.md. */
+final class KnownDifferences {
+  private static final Pattern COORDINATE = Pattern.compile("\"(-?\\d+\\.\\d{5,}(e-\\d+)?)\"");
+
+  private final boolean isNewer;
+
+  KnownDifferences(RealRedis theirs) {
+    isNewer = theirs.has("WAITAOF");
+  }
+
+  /** Whether the real server has refused a command that we may run. Then we must not get it. */
+  boolean isRefusedOnlyThere(String theirReply) {
+    return isNewer && theirReply.startsWith("-ERR One or more scores can't be converted");
+  }
+
+  /** {@link Replies#normalized}, and for a newer server with coordinates in one notation. */
+  String comparable(byte[][] command, Object reply) {
+    String text = Replies.normalized(command, reply);
+    if (!isNewer || !new String(command[0], StandardCharsets.ISO_8859_1).startsWith("GEO")) {
+      return text;
+    }
+    return COORDINATE
+        .matcher(text)
+        .replaceAll(found -> Long.toString(Math.round(Double.parseDouble(found.group(1)) * 1e9)));
+  }
+}
