@@ -15,6 +15,7 @@ import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.StreamBlockSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -73,6 +74,9 @@ public final class CommandTable {
 
   /** The id of the internal command that sets {@code notify-keyspace-events} on all nodes. */
   public static final int SET_KEY_EVENTS = 1340;
+
+  /** The id of the internal command that sets {@code stream-node-max-entries} on all nodes. */
+  public static final int SET_STREAM_BLOCK_SIZE = 1509;
 
   private static final int MAX_SHOWN_BYTES = 128;
   private static final int ROOM_FOR_INTERNAL_IDS = 100;
@@ -251,6 +255,9 @@ public final class CommandTable {
     }
     if (AsciiWords.equal(request, 2, KeyEventFlags.NAME)) {
       return requireId(SET_KEY_EVENTS);
+    }
+    if (AsciiWords.equal(request, 2, StreamBlockSize.NAME)) {
+      return requireId(SET_STREAM_BLOCK_SIZE);
     }
     return HistorySettingsText.isConfigSet(request) ? named("timeline|set") : subcommand;
   }

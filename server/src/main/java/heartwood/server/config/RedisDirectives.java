@@ -42,6 +42,7 @@ final class RedisDirectives {
    */
   private static final Map<String, String> REMARKS =
       Map.of(
+          "stream-node-max-entries", "all nodes share this setting: set it with CONFIG SET",
           "daemonize", "the node runs in the foreground",
           "syslog-enabled", "messages go to the logfile or to standard output",
           "dbfilename", "Redis data files are not read",

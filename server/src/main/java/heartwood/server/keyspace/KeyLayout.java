@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 07                                         → see HistorySettings
  *              01 │ 08                                         → see Exclusions
  *              01 │ 09                                         → see KeyEventFlags
+ *              01 │ 10                                         → see StreamBlockSize
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
@@ -101,6 +102,7 @@ final class KeyLayout {
   static final byte META_HISTORY_SETTINGS = 7;
   static final byte META_EXCLUSIONS = 8;
   static final byte META_KEY_EVENTS = 9;
+  static final byte META_STREAM_BLOCK_SIZE = 16;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * the thread of its keyspace.
  *
  * <p>Every entry has a place, which is a number. Entries belong to the same block if their places
- * divided by {@link #BLOCK} are equal. Redis stores a stream in such blocks, and {@code MAXLEN ~}
- * removes only whole ones. As in Redis, the entry after a block that has lost all its entries
+ * divided by {@link #blockSize} are equal. Redis stores a stream in such blocks, and {@code MAXLEN
+ * ~} removes only whole ones. As in Redis, the entry after a block that has lost all its entries
  * begins a new one.
  *
  * <pre>
- *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids
+ *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids, 2 a block size
  *   varint    the last id: ms    │ varint   sequence
  *   varint    the highest id that XDEL has deleted, the same way; 0-0 if there is none
  *   varint    the id of the first entry, the same way; 0-0 if there is none
@@ -24,18 +24,17 @@ import org.jspecify.annotations.Nullable;
  *   varint    the place of the first entry
  *   varint    entries in the first block, plus one; 0: not counted yet
  *   varint    the next number for the rows of a consumer group
+ *   varint    with the flag: the block size, if it is not the default
  *   varints   with the flag: see {@link IdempotentIds}
  * </pre>
  */
 final class StreamHead {
-  /** Redis' stream-node-max-entries. */
-  static final int BLOCK = 100;
-
   static final long NOT_COUNTED = -1;
 
   private static final byte FORMAT = 1 << 4;
   private static final byte HAS_IDEMPOTENT_IDS = 1;
-  private static final int MAX_BYTES = 1 + 12 * Varint.MAX_BYTES;
+  private static final byte HAS_BLOCK_SIZE = 2;
+  private static final int MAX_BYTES = 1 + 13 * Varint.MAX_BYTES;
 
   StreamId last = StreamId.ZERO;
   StreamId highestDeleted = StreamId.ZERO;
@@ -50,12 +49,15 @@ final class StreamHead {
   private long firstBlockCount;
   private long nextNumber = 1;
 
+  /** See {@link StreamBlockSize}. It may change only while the stream is empty. */
+  int blockSize = StreamBlockSize.DEFAULT;
+
   /** Null until the stream's first XADD IDMP or XCFGSET. */
   IdempotentIds.@Nullable Summary idempotentIds;
 
   static StreamHead decode(ByteBuffer payload) {
     byte format = payload.get();
-    if ((format & ~HAS_IDEMPOTENT_IDS) != FORMAT) {
+    if ((format & ~(HAS_IDEMPOTENT_IDS | HAS_BLOCK_SIZE)) != FORMAT) {
       throw new IllegalStateException("format of a stream: " + (format >> 4 & 0xf));
     }
     StreamHead head = new StreamHead();
@@ -68,6 +70,9 @@ final class StreamHead {
     head.firstPlace = Varint.get(payload);
     head.firstBlockCount = Varint.get(payload) - 1;
     head.nextNumber = Varint.get(payload);
+    if ((format & HAS_BLOCK_SIZE) != 0) {
+      head.blockSize = (int) Varint.get(payload);
+    }
     if ((format & HAS_IDEMPOTENT_IDS) != 0) {
       head.idempotentIds = IdempotentIds.Summary.decode(payload);
     }
@@ -78,7 +83,10 @@ final class StreamHead {
     ByteBuffer target =
         ByteBuffer.allocate(
             MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
-    target.put((byte) (FORMAT | (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS)));
+    boolean hasBlockSize = blockSize != StreamBlockSize.DEFAULT;
+    int flags =
+        (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS) | (hasBlockSize ? HAS_BLOCK_SIZE : 0);
+    target.put((byte) (FORMAT | flags));
     putId(target, last);
     putId(target, highestDeleted);
     putId(target, first);
@@ -88,6 +96,9 @@ final class StreamHead {
     Varint.put(target, firstPlace);
     Varint.put(target, firstBlockCount + 1);
     Varint.put(target, nextNumber);
+    if (hasBlockSize) {
+      Varint.put(target, blockSize);
+    }
     if (idempotentIds != null) {
       idempotentIds.encode(target);
     }
@@ -114,7 +125,7 @@ final class StreamHead {
       nextPlace = endOfBlock(nextPlace - 1);
     }
     long place = nextPlace++;
-    lastBlockCount = place % BLOCK == 0 ? 1 : lastBlockCount + 1;
+    lastBlockCount = place % blockSize == 0 ? 1 : lastBlockCount + 1;
     if (first.equals(StreamId.ZERO)) {
       first = id;
       firstPlace = place;
@@ -166,7 +177,7 @@ final class StreamHead {
     return isSameBlock(place, firstPlace);
   }
 
-  static boolean isSameBlock(long place, long other) {
+  boolean isSameBlock(long place, long other) {
     return endOfBlock(place) == endOfBlock(other);
   }
 
@@ -175,13 +186,13 @@ final class StreamHead {
   }
 
   /** The first place after the block that contains the given place. */
-  private static long endOfBlock(long place) {
-    return (Math.floorDiv(place, BLOCK) + 1) * BLOCK;
+  private long endOfBlock(long place) {
+    return (Math.floorDiv(place, blockSize) + 1) * blockSize;
   }
 
   /** How many blocks there are in a stream that is not empty. */
   long blockCount() {
-    return (endOfBlock(nextPlace - 1) - endOfBlock(firstPlace)) / BLOCK + 1;
+    return (endOfBlock(nextPlace - 1) - endOfBlock(firstPlace)) / blockSize + 1;
   }
 
   /** A lower bound on the number of entries before a place, in a stream of the given size. */

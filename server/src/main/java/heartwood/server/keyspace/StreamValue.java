@@ -21,7 +21,7 @@ public final class StreamValue implements Value {
   /** Means that the number of entries is unknown. */
   public static final long UNKNOWN = -1;
 
-  private static final int PAGE_ROWS = 512;
+  private static final int PAGE_ROWS = StreamBlockSize.MAX_ENTRIES; // A page holds any block.
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
@@ -83,6 +83,11 @@ public final class StreamValue implements Value {
   /** How many blocks there are, see {@link StreamHead}. */
   public long blockCount() {
     return size() == 0 ? 0 : head.blockCount();
+  }
+
+  /** The most entries that a block has. */
+  public int blockSize() {
+    return head.blockSize;
   }
 
   // Reading.
@@ -203,6 +208,9 @@ public final class StreamValue implements Value {
    */
   public void add(StreamId id, List<ByteBuffer> parts) {
     create();
+    if (size() == 0) {
+      head.blockSize = StreamBlockSize.forEmptyStream(keyspace);
+    }
     putRow(KeyLayout.streamKey(entry.objectId(), id), StreamEntry.encode(head.add(id), parts));
     save(size() + 1);
   }
@@ -339,7 +347,7 @@ public final class StreamValue implements Value {
             StreamId.ZERO,
             before,
             true,
-            each -> StreamHead.isSameBlock(each.place(), last.place()) && add(each) > 0);
+            each -> head.isSameBlock(each.place(), last.place()) && add(each) > 0);
       }
     }
   }
@@ -355,7 +363,7 @@ public final class StreamValue implements Value {
 
   /**
    * Like {@link #trim}, but removes only whole blocks, see {@link StreamHead}. So a stream that is
-   * trimmed with each new entry is actually trimmed only once per hundred entries.
+   * trimmed with each new entry is actually trimmed only once per block.
    *
    * @param limit how many entries to remove at most; 0: no limit
    */
@@ -449,8 +457,8 @@ public final class StreamValue implements Value {
    * @param previous the entry before it, or null
    */
   boolean beginsBlockOfMore(@Nullable StreamEntry previous, StreamEntry first, long count) {
-    if (count >= StreamHead.BLOCK
-        || (previous != null && StreamHead.isSameBlock(previous.place(), first.place()))) {
+    if (count >= head.blockSize
+        || (previous != null && head.isSameBlock(previous.place(), first.place()))) {
       return false;
     }
     long[] found = {0};
@@ -458,7 +466,7 @@ public final class StreamValue implements Value {
         first.id(),
         StreamId.MAX,
         false,
-        each -> StreamHead.isSameBlock(each.place(), first.place()) && ++found[0] <= count);
+        each -> head.isSameBlock(each.place(), first.place()) && ++found[0] <= count);
     return found[0] > count;
   }
 

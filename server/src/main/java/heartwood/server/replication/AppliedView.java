@@ -4,6 +4,7 @@ import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.StreamBlockSize;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -21,6 +22,7 @@ public final class AppliedView {
   private volatile long incarnation = UNBORN;
   private volatile int clusterVersion;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
+  private volatile long streamBlockSize = StreamBlockSize.DEFAULT;
 
   public Point present() {
     return present;
@@ -51,6 +53,15 @@ public final class AppliedView {
     return clusterVersion < RevisionMeter.SINCE_VERSION
         ? MemoryBounds.MAX_COMMAND_BYTES
         : Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND);
+  }
+
+  /** The setting {@code stream-node-max-entries}. */
+  public long streamBlockSize() {
+    return streamBlockSize;
+  }
+
+  void setStreamBlockSize(long ofState) {
+    streamBlockSize = ofState;
   }
 
   void setBudgetBytes(long ofState) {

@@ -15,6 +15,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.report.CommandObserver;
 import heartwood.storage.Applied;
@@ -112,6 +113,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
     applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
+    applied.setStreamBlockSize(StreamBlockSize.read(newStore.read()));
     if (state.isInitialized()) {
       applied.setIncarnation(state.keyspace().incarnation());
     }
@@ -295,6 +297,7 @@ public final class ReplicatedKeyspace implements StateMachine {
           "entry " + entry + ": commands end at " + offset + " (expected: " + payload.length + ")");
     }
     sweeper.endEntry(EntryFormat.isSweep(payload), seed);
+    applied.setStreamBlockSize(StreamBlockSize.read(state.store().read()));
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
         keyspace.writer().expiredFieldCount() - expiredFieldsBefore);

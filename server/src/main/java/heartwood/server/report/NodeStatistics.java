@@ -22,6 +22,9 @@ public interface NodeStatistics {
 
   History history();
 
+  /** The setting {@code stream-node-max-entries}, which all nodes share. */
+  long streamBlockSize();
+
   Scrub scrub();
 
   Cpu cpu();

@@ -187,6 +187,11 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public long streamBlockSize() {
+    return state.applied().streamBlockSize();
+  }
+
+  @Override
   public History history() {
     HistoryStats stats = state.store().historyStats();
     HorizonPoint point = state.statistics().horizon();

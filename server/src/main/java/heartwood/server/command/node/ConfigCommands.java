@@ -14,6 +14,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.GlobPattern;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.report.NodeStatistics;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,9 +23,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** CONFIG: reads and changes this node's configuration. */
 final class ConfigCommands {
+  /** The settings that are part of the state, and no directives. */
+  private static final List<String> SHARED =
+      Stream.concat(HistorySettingsText.NAMES.stream(), Stream.of(StreamBlockSize.NAME)).toList();
+
   private final LiveConfig config;
   private final NodeStatistics statistics;
   private final SharedPassword password;
@@ -61,7 +67,7 @@ final class ConfigCommands {
       }
     }
     ServerConfig current = config.current();
-    List<String> shared = HistorySettingsText.NAMES.stream().filter(matchesAny(args)).toList();
+    List<String> shared = SHARED.stream().filter(matchesAny(args)).toList();
     List<String> inert = InertSettings.names().stream().filter(matchesAny(args)).toList();
     reply.map(shownNames.size() + shared.size() + inert.size());
     for (String name : inert) {
@@ -75,7 +81,10 @@ final class ConfigCommands {
         });
     for (String name : shared) {
       reply.bulk(name);
-      reply.bulk(HistorySettingsText.get(statistics.history().settings(), name));
+      reply.bulk(
+          name.equals(StreamBlockSize.NAME)
+              ? Long.toString(statistics.streamBlockSize())
+              : HistorySettingsText.get(statistics.history().settings(), name));
     }
   }
 
@@ -108,7 +117,7 @@ final class ConfigCommands {
     for (int i = 2; i < args.count(); i += 2) {
       Directive<?> directive = Directives.named(args.text(i));
       String name = args.text(i).toLowerCase(Locale.ROOT);
-      if (HistorySettingsText.NAMES.contains(name) || name.equals(KeyEventFlags.NAME)) {
+      if (SHARED.contains(name) || name.equals(KeyEventFlags.NAME)) {
         reply.error(
             failure(args.text(i), "all nodes share this setting: set it in a command of its own"));
         return;

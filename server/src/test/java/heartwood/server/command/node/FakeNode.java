@@ -20,6 +20,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.dispatch.Admission;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
@@ -266,6 +267,11 @@ public final class FakeNode
   @Override
   public boolean startedWithoutState() {
     return false;
+  }
+
+  @Override
+  public long streamBlockSize() {
+    return StreamBlockSize.DEFAULT;
   }
 
   @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isTrimming whether there is a threshold
  * @param maxLength the maximum number of entries to keep
  * @param minId the lowest id to keep
- * @param limit how many entries to remove at most; 0: no limit
+ * @param limit how many entries to remove at most; 0: no limit; negative: the usual one
  * @param end the argument after the options
  */
 record TrimRequest(
@@ -31,8 +31,8 @@ record TrimRequest(
     @Nullable Idempotency idempotency,
     int end) {
 
-  /** Redis removes at most a hundred blocks of {@code stream-node-max-entries} at a time. */
-  private static final long USUAL_LIMIT = 10_000;
+  /** Without LIMIT, Redis removes at most this many blocks at a time. */
+  private static final long USUAL_LIMIT_BLOCKS = 100;
 
   private static final long NOT_GIVEN = -1;
 
@@ -95,7 +95,7 @@ record TrimRequest(
         maxLength,
         minId,
         isApproximate,
-        limit == NOT_GIVEN ? USUAL_LIMIT : limit,
+        limit,
         policy == null ? StreamReferences.Policy.KEEPREF : policy,
         mayCreate,
         idempotency,
@@ -155,12 +155,13 @@ record TrimRequest(
     if (!isTrimming) {
       return 0;
     }
+    long most = limit == NOT_GIVEN ? USUAL_LIMIT_BLOCKS * stream.blockSize() : limit;
     if (policy != StreamReferences.Policy.KEEPREF) { // As in Redis, ~ then only brings the limit.
       return new StreamReferences(keyspace, stream)
-          .trim(maxLength, minId, isApproximate ? limit : 0, policy);
+          .trim(maxLength, minId, isApproximate ? most : 0, policy);
     }
     return isApproximate
-        ? stream.trimBlocks(maxLength, minId, limit)
+        ? stream.trimBlocks(maxLength, minId, most)
         : stream.trim(maxLength, minId);
   }
 }

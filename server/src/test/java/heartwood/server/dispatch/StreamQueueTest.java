@@ -1,0 +1,87 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Stream features that need a node: blocked claims, and the block size that all nodes share. */
+class StreamQueueTest {
+  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final ScriptedClient worker = rig.client();
+  private final ScriptedClient other = rig.client();
+
+  @Test
+  void blockedClientClaimsAnEntryOnceItIsIdle() {
+    deliverOneToAnn();
+    send(worker, "XREADGROUP GROUP g bob BLOCK 0 CLAIM 200 STREAMS s >");
+    long index = rig.log.lastIndex();
+
+    pass(199);
+    assertThat(worker.heard).isEmpty();
+    assertThat(rig.log.lastIndex()).isEqualTo(index);
+
+    pass(1);
+    assertThat(worker.heard).singleElement().asString().endsWith("1-0 *2 $1 f $1 v :200 :1");
+  }
+
+  @Test
+  void clientThatDoesNotClaimHoldsUpNoOther() {
+    deliverOneToAnn();
+    send(other, "XREADGROUP GROUP g ann BLOCK 0 STREAMS s >");
+    send(worker, "XREADGROUP GROUP g bob BLOCK 0 CLAIM 200 STREAMS s >");
+
+    pass(200);
+
+    assertThat(worker.heard).hasSize(1);
+  }
+
+  @Test
+  void releasedEntryGoesToABlockedClientAtOnce() {
+    deliverOneToAnn();
+    send(worker, "XREADGROUP GROUP g bob BLOCK 0 CLAIM 60000 STREAMS s >");
+
+    send(other, "XNACK s g FAIL IDS 1 1");
+
+    assertThat(worker.heard).singleElement().asString().contains("1-0");
+  }
+
+  @Test
+  void blockSizeAppliesToStreamsThatAreEmptyAfterItIsSet() {
+    addEntries("old", 1);
+    send(other, "CONFIG SET stream-node-max-entries 10");
+    addEntries("old", 24);
+    addEntries("new", 25);
+
+    send(worker, "XTRIM old MAXLEN ~ 3", "XTRIM new MAXLEN ~ 3");
+
+    assertThat(worker.heard).containsExactly(":0", ":20");
+    assertThat(rig.engine.state().applied().streamBlockSize()).isEqualTo(10);
+  }
+
+  @Test
+  void blockSizeMustNotBeNegative() {
+    send(worker, "CONFIG SET stream-node-max-entries -1");
+
+    assertThat(worker.heard).singleElement().asString().contains("must be between 0 and");
+  }
+
+  private void deliverOneToAnn() {
+    send(other, "XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g ann STREAMS s >");
+  }
+
+  private void addEntries(String key, int count) {
+    for (int i = 0; i < count; i++) {
+      send(other, "XADD " + key + " * f v");
+    }
+  }
+
+  private void send(ScriptedClient client, String... commands) {
+    client.send(commands);
+    rig.settle();
+  }
+
+  private void pass(long millis) {
+    rig.clockMillis += millis;
+    rig.tick();
+  }
+}
