@@ -51,7 +51,8 @@ public final class RealRedis implements Server {
   public List<String> messagesOf(byte[]... command) {
     try {
       String end = "the end";
-      wire.write(Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
+      wire.write(
+          Stream.of(command).map(word -> new String(word, StandardCharsets.ISO_8859_1)).toList());
       wire.write(List.of("ECHO", end));
       List<String> messages = new ArrayList<>();
       while (true) {

@@ -55,6 +55,14 @@ class CommandBudgetTest extends SteppedServer {
   }
 
   @Test
+  void denseResultOfBitopChangesNothing() {
+    run("SETBIT k 4294967295 1");
+
+    assertThat(call("BITOP NOT k k")).isEqualTo(OVER_BUDGET);
+    assertThat(call("BITPOS k 1")).isEqualTo("4294967295");
+  }
+
+  @Test
   void theRepliesOfATransactionShareTheBudget() {
     run("SET k " + TEN_KB);
     List<String> commands = new ArrayList<>(Collections.nCopies(110, "GET k"));

@@ -16,7 +16,6 @@ class LargeBitmapTest {
   private final DataServer server = new DataServer();
 
   LargeBitmapTest() {
-    server.setBudget(1 << 20);
     call("SETBIT a " + LAST_BIT + " 1");
     call("SETBIT b 1000000000 1");
   }
@@ -31,14 +30,6 @@ class LargeBitmapTest {
     assertThat(server.store.rowsOf(ELEMENTS)).isLessThanOrEqualTo(4);
     assertThat(call("BITPOS a 1")).isEqualTo("1000000000");
     assertThat(call("BITPOS a 1 1000000001 -1 BIT")).isEqualTo(Long.toString(LAST_BIT));
-  }
-
-  @Test
-  void aResultAboveTheBudgetChangesNothing() {
-    assertThat(call("BITOP NOT b a")).contains("command-budget").endsWith("nothing was written");
-
-    assertThat(call("BITPOS b 1")).isEqualTo("1000000000");
-    assertThat(server.executor.internalErrors()).isZero();
   }
 
   @Test

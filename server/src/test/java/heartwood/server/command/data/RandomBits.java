@@ -20,7 +20,8 @@ final class RandomBits {
   byte[][] next() {
     String[] words = line().split(" ", -1);
     // Redis 7.0 looks at the key before it checks the range of BITCOUNT and BITPOS.
-    boolean isCheckedAlike = features.test("WAITAOF") || !words[0].matches("BITCOUNT|BITPOS");
+    // Valkey takes BITCOUNT without an end.
+    boolean isCheckedAlike = features.test("DELEX") || !words[0].matches("BITCOUNT|BITPOS");
     return RandomCommands.bytes(isCheckedAlike ? mistakes.sometimes(words) : words);
   }
 

@@ -27,7 +27,7 @@ final class RandomNewerOptions {
           case 2 -> ifHas("ZSCAN NOSCORES", "ZSCAN " + scores() + " 0 COUNT 1000 NOSCORES", false);
           case 3, 4 -> ifHas("HSETEX NX", hsetex(), false);
           case 5, 6, 7 -> ifHas("GEOSEARCH BYPOLYGON", search(), commands.random.nextBoolean());
-          case 8 -> words("DEL " + oneOf(scores(), "fields"));
+          case 8 -> words("DEL " + oneOf(scores(), "hash"));
           case 9 ->
               words(
                   "GEOADD region"
@@ -56,7 +56,7 @@ final class RandomNewerOptions {
 
   private String hsetex() {
     return "HSETEX "
-        + oneOf("fields", "fields", commands.key())
+        + oneOf("hash", "hash", commands.key())
         + oneOf(" NX", " XX", " NX XX", "")
         + oneOf(" FNX", " FXX", "")
         + " FIELDS 1 f"
