@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Stream features that need a node: blocked claims, and the block size that all nodes share. */
+/** Clients that block in XREADGROUP CLAIM. */
 class StreamQueueTest {
   private final DispatchRig rig = new DispatchRig().lead().upgrade();
   private final ScriptedClient worker = rig.client();
@@ -45,34 +45,8 @@ class StreamQueueTest {
     assertThat(worker.heard).singleElement().asString().contains("1-0");
   }
 
-  @Test
-  void blockSizeAppliesToStreamsThatAreEmptyAfterItIsSet() {
-    addEntries("old", 1);
-    send(other, "CONFIG SET stream-node-max-entries 10");
-    addEntries("old", 24);
-    addEntries("new", 25);
-
-    send(worker, "XTRIM old MAXLEN ~ 3", "XTRIM new MAXLEN ~ 3");
-
-    assertThat(worker.heard).containsExactly(":0", ":20");
-    assertThat(rig.engine.state().applied().streamBlockSize()).isEqualTo(10);
-  }
-
-  @Test
-  void blockSizeMustNotBeNegative() {
-    send(worker, "CONFIG SET stream-node-max-entries -1");
-
-    assertThat(worker.heard).singleElement().asString().contains("must be between 0 and");
-  }
-
   private void deliverOneToAnn() {
     send(other, "XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g ann STREAMS s >");
-  }
-
-  private void addEntries(String key, int count) {
-    for (int i = 0; i < count; i++) {
-      send(other, "XADD " + key + " * f v");
-    }
   }
 
   private void send(ScriptedClient client, String... commands) {

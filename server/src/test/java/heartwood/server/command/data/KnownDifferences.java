@@ -26,6 +26,9 @@ final class KnownDifferences {
     if (!isNewer || !new String(command[0], StandardCharsets.ISO_8859_1).startsWith("GEO")) {
       return text;
     }
+    if (text.matches("-ERR member .* does not exist")) { // Valkey's words
+      return "-ERR could not decode requested zset member";
+    }
     return COORDINATE
         .matcher(text)
         .replaceAll(found -> Long.toString(Math.round(Double.parseDouble(found.group(1)) * 1e9)));

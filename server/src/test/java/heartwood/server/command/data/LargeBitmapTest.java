@@ -41,6 +41,8 @@ class LargeBitmapTest {
 
   @Test
   void bitfieldWritesTheRowsThatSetbitWrites() {
+    call("SETBIT b 2000000000 1");
+
     List<String> ofSetbit = writesOf("SETBIT b 1000000001 1");
     List<String> ofBitfield = writesOf("BITFIELD b INCRBY u16 1000000002 1");
 

@@ -1,0 +1,54 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.TreeSink;
+import heartwood.server.keyspace.StreamBlockSize;
+import org.junit.jupiter.api.Test;
+
+/** The setting {@code stream-node-max-entries}. */
+class StreamBlockSizeTest {
+  private final DataServer server = new DataServer();
+
+  @Test
+  void appliesToStreamsThatAreEmptyAfterItIsSet() {
+    addEntries("old", 1);
+    assertThat(set("10")).isEqualTo("OK");
+    addEntries("old", 24);
+    addEntries("new", 25);
+
+    assertThat(call("XTRIM old MAXLEN ~ 3")).isEqualTo("0");
+    assertThat(call("XTRIM new MAXLEN ~ 3")).isEqualTo("20");
+  }
+
+  @Test
+  void mustNotBeNegative() {
+    assertThat(set("-1")).contains("must be between 0 and");
+  }
+
+  private String set(String value) {
+    TreeSink sink = new TreeSink();
+    server.executor.write(
+        DataServer.TABLE.requireId(CommandTable.SET_STREAM_BLOCK_SIZE).keyspaceCommand(),
+        Arguments.of("CONFIG", "SET", StreamBlockSize.NAME, value),
+        0,
+        server.store.write(++server.revision),
+        server.context(),
+        sink);
+    return sink.take().toString();
+  }
+
+  private void addEntries(String key, int count) {
+    for (int i = 0; i < count; i++) {
+      call("XADD " + key + " * f v");
+    }
+  }
+
+  private String call(String line) {
+    return server.call(CommandLine.parse(line)).toString();
+  }
+}
