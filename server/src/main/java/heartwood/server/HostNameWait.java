@@ -32,7 +32,7 @@ final class HostNameWait {
    * @throws StartException if the thread is interrupted
    */
   static void await(String host) {
-    String problem = IP_ADDRESS.matcher(host).matches() ? null : problemOf(host);
+    String problem = isAddress(host) ? null : problemOf(host);
     if (problem == null) {
       return;
     }
@@ -55,6 +55,11 @@ final class HostNameWait {
     }
     long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
     logger.info("this node's own name resolved host={} waitedMs={}", host, waitedMillis);
+  }
+
+  /** Whether a host is an IP address, which needs no resolver. */
+  static boolean isAddress(String host) {
+    return IP_ADDRESS.matcher(host).matches();
   }
 
   private static @Nullable String problemOf(String host) {

@@ -15,13 +15,16 @@ import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.MemberAddress;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.StateScrub;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
+import heartwood.server.founding.ProbeResponder;
 import heartwood.server.net.ClientService;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.Outboxes;
@@ -206,7 +209,14 @@ final class NodeCore {
         peer -> node.core().configuration().isMember(peer),
         node::receivePart,
         this::onMessage,
-        onGossip);
+        onGossip,
+        new ProbeResponder(
+            node,
+            data.identity().clusterId(),
+            MemberAddress.of(self),
+            data.log(),
+            ListenAddress.hasPeers(config.current()),
+            engine::clusterVersion));
     PubSubCommands.register(table, engine.exchange().hub());
     TrackingCommands.register(table, engine.copies(), network.clients());
   }

@@ -8,14 +8,11 @@ import heartwood.raft.node.DivergenceException;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.command.node.NodeCommands;
 import heartwood.server.command.node.NodeServices;
-import heartwood.server.config.Directives;
-import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
-import heartwood.server.config.MemberAddress;
-import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.trace.SpanSink;
 import heartwood.storage.DiskFault;
@@ -59,7 +56,8 @@ public final class ServerNode implements AutoCloseable {
 
   /**
    * Opens data, threads and listeners. Returns when the node accepts connections. Waits while the
-   * node's own host name does not resolve; an interrupt ends that wait.
+   * node's own host name does not resolve, and while an empty node waits for its {@code
+   * cluster-peers}; an interrupt ends the wait.
    *
    * @param configFile the file that CONFIG REWRITE writes, or null
    * @throws StartException if the node must not or cannot start. Its data is unchanged then
@@ -70,9 +68,11 @@ public final class ServerNode implements AutoCloseable {
 
   /** Like {@link #start(ServerConfig, Path)}, but with a given clock, for tests. */
   public static ServerNode start(ServerConfig config, @Nullable Path configFile, Clock clock) {
-    requireUsableNetwork(config);
+    requireStartable(config);
     try {
-      return start(config, configFile, clock, NodeData.open(config));
+      NodeData data =
+          NodeData.exists(config) ? NodeData.open(config) : FirstStart.createData(config);
+      return start(config, configFile, clock, data);
     } catch (UnusableDirectoryException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
@@ -83,7 +83,7 @@ public final class ServerNode implements AutoCloseable {
     ServerNode node = null;
     try {
       Member self = data.self(config); // Without cluster-members, only the data has the name.
-      awaitOwnName(config, self.host(), self.peerPort());
+      StartCheck.awaitOwnName(config, self.host(), self.peerPort());
       node = new ServerNode(new LiveConfig(data.complete(config), configFile), clock, data);
       node.open();
       return node;
@@ -111,22 +111,17 @@ public final class ServerNode implements AutoCloseable {
    * @throws StartException if they are not allowed or not free
    */
   public static void requireUsableNetwork(ServerConfig config) {
-    List<String> reasons = NetworkRules.reasonsNotToStart(config);
-    if (!reasons.isEmpty()) {
-      throw new StartException(String.join(" ", reasons));
-    }
-    MemberAddress own = ListenAddress.own(config);
-    if (own != null) {
-      awaitOwnName(config, own.host(), own.peerPort());
-    }
-    PortCheck.requireFree(config);
+    StartCheck.requireUsableNetwork(config);
   }
 
-  /** Only the peer port needs the name. */
-  private static void awaitOwnName(ServerConfig config, String host, int peerPort) {
-    if (peerPort != 0 || config.get(Directives.CLUSTER_PORT) != 0) {
-      HostNameWait.await(host);
-    }
+  /**
+   * Like {@link #requireUsableNetwork}, but also checks that the directory is free or may be
+   * created. Changes no data.
+   *
+   * @throws StartException with all problems, one on each line
+   */
+  public static void requireStartable(ServerConfig config) {
+    StartCheck.requireStartable(config);
   }
 
   private ServerNode(LiveConfig config, Clock clock, NodeData data) {
@@ -180,13 +175,14 @@ public final class ServerNode implements AutoCloseable {
         clientLoops.scheduleAtFixedRate(
             observability::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, MILLISECONDS));
     logger.info(
-        "ready to accept connections node={} host={} redirectPort={} proxyPort={} peerPort={} appliedIndex={}",
+        "ready to accept connections node={} host={} redirectPort={} proxyPort={} peerPort={} appliedIndex={} cluster={}",
         core.self.id(),
         core.self.host(),
         port(),
         proxyPort(),
         peerPort(),
-        core.engine.state().appliedIndex());
+        core.engine.state().appliedIndex(),
+        ClusterIds.text(data.identity().clusterId()));
     PortGuide.clientsByPort(
             core.config.current(),
             peerPort() == 0,

@@ -19,6 +19,8 @@ class PortCheckTest {
       ServerConfig config =
           ConfigReader.read(
               List.of(
+                  "--cluster-id",
+                  "a",
                   "--cluster-members",
                   "1@127.0.0.1:0:0:0:0",
                   "--port",
@@ -26,7 +28,7 @@ class PortCheckTest {
                   "--" + directive,
                   port));
 
-      assertThatThrownBy(() -> PortCheck.requireFree(config))
+      assertThatThrownBy(() -> StartCheck.requireUsableNetwork(config))
           .isInstanceOf(StartException.class)
           .hasMessageContaining(directive + " " + port + " on 127.0.0.1 cannot be bound");
     }

@@ -49,7 +49,7 @@ public final class EventQueue {
    * Removes the next event and sets the time to that of the event. Null if there are no more
    * events.
    */
-  @Nullable Runnable next() {
+  public @Nullable Runnable next() {
     if (count == 0) {
       return null;
     }

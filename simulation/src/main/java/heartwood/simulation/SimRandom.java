@@ -6,7 +6,7 @@ import heartwood.raft.core.SplitMix64;
 public final class SimRandom {
   private final SplitMix64 random;
 
-  SimRandom(long seed) {
+  public SimRandom(long seed) {
     random = new SplitMix64(seed);
   }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe; different seeds may run in different threads.
  */
-public final class Simulation {
+public final class Simulation implements SeededRun {
   /**
    * The result of a run.
    *
@@ -131,12 +131,7 @@ public final class Simulation {
         (int) random.between(20, 300));
   }
 
-  /**
-   * Runs both phases.
-   *
-   * @param faultySteps the number of steps in the first phase
-   * @throws SimulationFailure if an invariant was broken; the message has the details
-   */
+  @Override
   public Result run(long faultySteps) {
     try {
       nodes.forEach(SimNode::start);
@@ -459,6 +454,7 @@ public final class Simulation {
     return trace;
   }
 
+  @Override
   public Coverage coverage() {
     return coverage;
   }

@@ -30,7 +30,7 @@ public final class Trace {
   /**
    * @param out receives every line at once; null for none
    */
-  Trace(EventQueue events, @Nullable PrintStream out) {
+  public Trace(EventQueue events, @Nullable PrintStream out) {
     this.events = events;
     this.out = out;
   }
@@ -56,11 +56,11 @@ public final class Trace {
     hash ^= hash >>> 32;
   }
 
-  long hash() {
+  public long hash() {
     return hash;
   }
 
-  List<String> lastLines() {
+  public List<String> lastLines() {
     List<String> lines = new ArrayList<>();
     for (long i = Math.max(0, lineCount - KEPT_LINES); i < lineCount; i++) {
       lines.add(last[(int) (i % KEPT_LINES)].toString());

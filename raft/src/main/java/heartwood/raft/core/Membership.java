@@ -135,10 +135,11 @@ final class Membership {
     for (NodeId learner : configuration.joining()) {
       Progress progress = followers.of(learner);
       if (progress != null && progress.catchesUp(state.log().lastIndex(), electionTimeoutTicks)) {
+        voters.removeAll(configuration.replacedBy(learner));
         voters.add(learner);
       }
     }
-    if (voters.size() > configuration.voters().size() && whyNotChange() == null) {
+    if (!voters.equals(configuration.voters()) && whyNotChange() == null) {
       append(configuration.enterJoint(voters));
     }
   }

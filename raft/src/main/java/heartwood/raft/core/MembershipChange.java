@@ -12,6 +12,13 @@ public sealed interface MembershipChange {
    */
   record Add(Member member, boolean joins) implements MembershipChange {}
 
+  /**
+   * Adds a node that takes the place of the members at its address, which must be silent. Learners
+   * there leave at once. A voter leaves in the joint change that makes the new node a voter. The
+   * number must be at least {@code Configuration.nextNumber()}.
+   */
+  record Replace(Member member) implements MembershipChange {}
+
   /** Makes a learner a voter as soon as it has caught up. */
   record Promote(NodeId node) implements MembershipChange {}
 

@@ -41,6 +41,9 @@ final class Reconfiguration {
           ? Outcome.refused(Reason.MEMBER_ALREADY)
           : Outcome.of(now.withLearner(add.member(), add.joins()));
     }
+    if (change instanceof MembershipChange.Replace replace) {
+      return replace(now, replace.member(), isHealthy);
+    }
     if (change instanceof MembershipChange.Promote promote) {
       return promote(now, promote.node());
     }
@@ -57,6 +60,20 @@ final class Reconfiguration {
           : Outcome.of(now.withAddresses(move.member()));
     }
     throw new AssertionError(change);
+  }
+
+  private static Outcome replace(Configuration now, Member member, Predicate<NodeId> isHealthy) {
+    Set<NodeId> replaced = now.othersAt(member);
+    if (member.id().number() < now.nextNumber() || replaced.stream().anyMatch(isHealthy)) {
+      return Outcome.refused(Reason.MEMBER_ALREADY);
+    }
+    Configuration next = now.counted().withLearner(member, true);
+    for (NodeId each : replaced) {
+      if (!now.isVoter(each)) {
+        next = next.withoutLearner(each);
+      }
+    }
+    return Outcome.of(next);
   }
 
   private static Outcome promote(Configuration now, NodeId node) {

@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param outgoing the old voters while the configuration is joint, otherwise empty
  * @param learners members that get the log but do not vote (thesis §4.2.1)
  * @param joining learners that become voters once they have caught up
+ * @param lastNumber the highest number that a member has ever had, if the cluster chooses the
+ *     numbers of its nodes; otherwise 0
  */
 public record Configuration(
     List<Member> members,
     Set<NodeId> voters,
     Set<NodeId> outgoing,
     Set<NodeId> learners,
-    Set<NodeId> joining) {
+    Set<NodeId> joining,
+    int lastNumber) {
 
   /** The configuration of a node that has not heard from any leader yet. */
   public static final Configuration NONE = of(List.of());
@@ -37,6 +40,16 @@ public record Configuration(
     outgoing = Set.copyOf(outgoing);
     learners = Set.copyOf(learners);
     joining = Set.copyOf(joining);
+  }
+
+  /** Creates a configuration of a cluster whose operator chooses the numbers. */
+  public Configuration(
+      List<Member> members,
+      Set<NodeId> voters,
+      Set<NodeId> outgoing,
+      Set<NodeId> learners,
+      Set<NodeId> joining) {
+    this(members, voters, outgoing, learners, joining, 0);
   }
 
   /** Creates a configuration without joining nodes. */
@@ -82,6 +95,41 @@ public record Configuration(
     return null;
   }
 
+  /** The number after the highest one that this configuration knows of. */
+  public int nextNumber() {
+    int highest = lastNumber;
+    for (Member member : members) {
+      highest = Math.max(highest, member.id().number());
+    }
+    return highest + 1;
+  }
+
+  /** This configuration in a cluster that chooses the numbers of its nodes from now on. */
+  public Configuration counted() {
+    return new Configuration(members, voters, outgoing, learners, joining, nextNumber() - 1);
+  }
+
+  /** The other members that have the same host and peer port as this one. */
+  public Set<NodeId> othersAt(Member member) {
+    Set<NodeId> others = new TreeSet<>();
+    for (Member each : members) {
+      if (each.host().equalsIgnoreCase(member.host()) && each.peerPort() == member.peerPort()) {
+        others.add(each.id());
+      }
+    }
+    others.remove(member.id());
+    return others;
+  }
+
+  /**
+   * The members that leave when a learner becomes a voter: those at its address. An operator who
+   * chooses the numbers also removes the members.
+   */
+  public Set<NodeId> replacedBy(NodeId learner) {
+    Member member = member(learner);
+    return lastNumber == 0 || member == null ? Set.of() : othersAt(member);
+  }
+
   /** Adds a learner. If {@code joins} is true, it becomes a voter once it has caught up. */
   public Configuration withLearner(Member member, boolean joins) {
     return new Configuration(
@@ -89,17 +137,20 @@ public record Configuration(
         voters,
         outgoing,
         plus(learners, member.id()),
-        joins ? plus(joining, member.id()) : joining);
+        joins ? plus(joining, member.id()) : joining,
+        lastNumber == 0 ? 0 : Math.max(lastNumber, member.id().number()));
   }
 
   /** Changes the addresses of a member. */
   public Configuration withAddresses(Member member) {
-    return new Configuration(with(members, member), voters, outgoing, learners, joining);
+    return new Configuration(
+        with(members, member), voters, outgoing, learners, joining, lastNumber);
   }
 
   /** Marks a learner as joining: it becomes a voter once it has caught up. */
   public Configuration withJoining(NodeId learner) {
-    return new Configuration(members, voters, outgoing, learners, plus(joining, learner));
+    return new Configuration(
+        members, voters, outgoing, learners, plus(joining, learner), lastNumber);
   }
 
   /** Removes a learner. It has no vote, so no joint configuration is needed. */
@@ -109,7 +160,8 @@ public record Configuration(
         voters,
         outgoing,
         minus(learners, learner),
-        minus(joining, learner));
+        minus(joining, learner),
+        lastNumber);
   }
 
   /** The joint configuration that begins a change of the voters (Raft §6: C-old,new). */
@@ -118,7 +170,7 @@ public record Configuration(
     others.removeAll(newVoters);
     Set<NodeId> othersJoining = new TreeSet<>(joining);
     othersJoining.removeAll(newVoters);
-    return new Configuration(members, newVoters, voters, others, othersJoining);
+    return new Configuration(members, newVoters, voters, others, othersJoining, lastNumber);
   }
 
   /**
@@ -128,7 +180,7 @@ public record Configuration(
   public Configuration leaveJoint() {
     List<Member> staying = new ArrayList<>(members);
     staying.removeIf(each -> !voters.contains(each.id()) && !learners.contains(each.id()));
-    return new Configuration(staying, voters, Set.of(), learners, joining);
+    return new Configuration(staying, voters, Set.of(), learners, joining, lastNumber);
   }
 
   private static List<Member> with(List<Member> members, Member member) {

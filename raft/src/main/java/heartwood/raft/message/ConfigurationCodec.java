@@ -12,18 +12,23 @@ import java.util.TreeSet;
  * Encodes a configuration, big endian. Equal configurations give equal bytes. Stateless.
  *
  * <pre>
- *   version(1) memberCount(2) member…  voters outgoing learners joining
+ *   version(1) memberCount(2) member…  voters outgoing learners joining [lastNumber(4)]
  *   member = node(4) redirectPort(4) proxyPort(4) peerPort(4) adminPort(4) hostLength(2) host
  *   voters, outgoing, learners, joining = count(2) node(4)…
  * </pre>
+ *
+ * <p>Only version 3 has {@code lastNumber}. Without one the version is 2, which every release
+ * reads.
  */
 public final class ConfigurationCodec {
   private static final byte VERSION = 2;
+  private static final byte COUNTED_VERSION = 3;
 
   private ConfigurationCodec() {}
 
   public static byte[] encode(Configuration configuration) {
-    int bytes = 1 + 2;
+    boolean isCounted = configuration.lastNumber() != 0;
+    int bytes = 1 + 2 + (isCounted ? 4 : 0);
     for (Member member : configuration.members()) {
       bytes += 5 * 4 + 2 + host(member).length;
     }
@@ -32,7 +37,9 @@ public final class ConfigurationCodec {
     bytes += nodeSetBytes(configuration.learners());
     bytes += nodeSetBytes(configuration.joining());
     ByteBuffer target = ByteBuffer.allocate(bytes);
-    target.put(VERSION).putShort((short) configuration.members().size());
+    target
+        .put(isCounted ? COUNTED_VERSION : VERSION)
+        .putShort((short) configuration.members().size());
     for (Member member : configuration.members()) {
       byte[] host = host(member);
       target
@@ -48,6 +55,9 @@ public final class ConfigurationCodec {
     putNodes(target, configuration.outgoing());
     putNodes(target, configuration.learners());
     putNodes(target, configuration.joining());
+    if (isCounted) {
+      target.putInt(configuration.lastNumber());
+    }
     return target.array();
   }
 
@@ -55,8 +65,8 @@ public final class ConfigurationCodec {
     try {
       ByteBuffer source = ByteBuffer.wrap(bytes);
       byte version = source.get();
-      if (version != VERSION) {
-        throw new MalformedException("configuration version: " + version + " (expected: 2)");
+      if (version != VERSION && version != COUNTED_VERSION) {
+        throw new MalformedException("configuration version: " + version + " (expected: 2..3)");
       }
       int count = source.getShort();
       List<Member> members = new ArrayList<>();
@@ -77,7 +87,13 @@ public final class ConfigurationCodec {
                 peerPort,
                 adminPort));
       }
-      return new Configuration(members, nodes(source), nodes(source), nodes(source), nodes(source));
+      return new Configuration(
+          members,
+          nodes(source),
+          nodes(source),
+          nodes(source),
+          nodes(source),
+          version == VERSION ? 0 : source.getInt());
     } catch (BufferUnderflowException e) {
       throw new MalformedException("configuration: cut short");
     } catch (IllegalArgumentException | NegativeArraySizeException e) {

@@ -94,6 +94,11 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
     return 4 + length;
   }
 
+  /** The kind of the complete frame at the source's position, before it is checked. */
+  public static byte kindOf(ByteBuffer source) {
+    return source.get(source.position() + 7);
+  }
+
   /**
    * Checks and opens the frame that fills the source from position to limit.
    *

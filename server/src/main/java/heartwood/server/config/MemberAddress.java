@@ -1,5 +1,8 @@
 package heartwood.server.config;
 
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +36,27 @@ public record MemberAddress(
         port(matcher.group(4)),
         port(matcher.group(5)),
         port(matcher.group(6)));
+  }
+
+  /** The address of a member. */
+  public static MemberAddress of(Member member) {
+    return new MemberAddress(
+        member.id().number(),
+        member.host(),
+        member.redirectPort(),
+        member.proxyPort(),
+        member.peerPort(),
+        member.adminPort());
+  }
+
+  /** Where the member listens for its peers. */
+  public PeerAddress peer() {
+    return new PeerAddress(host.toLowerCase(Locale.ROOT), peerPort);
+  }
+
+  /** The member with this address and a given number. */
+  public Member asMember(NodeId number) {
+    return new Member(number, host, redirectPort, proxyPort, peerPort, adminPort);
   }
 
   private static int port(String digits) throws ConfigException {

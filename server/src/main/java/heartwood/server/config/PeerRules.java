@@ -18,10 +18,13 @@ final class PeerRules {
     if (config.get(Directives.NODE_ID) == Directives.AUTO) {
       reasons.add("node-id: auto needs cluster-peers; list the peers, or give a number.");
     }
-    for (Directive<String> each : List.of(Directives.CLUSTER_SELF, Directives.CLUSTER_EXPECT_ID)) {
-      if (!config.get(each).isEmpty()) {
-        reasons.add(each + ": needs cluster-peers; list the peers, or remove it.");
-      }
+    if (!config.get(Directives.CLUSTER_SELF).isEmpty()) {
+      reasons.add("cluster-self: needs cluster-peers; list the peers, or remove it.");
+    }
+    if (!config.get(Directives.CLUSTER_EXPECT_ID).isEmpty()
+        && !config.get(Directives.CLUSTER_JOIN)) {
+      reasons.add(
+          "cluster-expect-id: needs cluster-peers or cluster-join yes; set one, or remove it.");
     }
     return reasons;
   }

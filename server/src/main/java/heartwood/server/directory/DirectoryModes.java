@@ -20,7 +20,7 @@ final class DirectoryModes {
 
   private static final Pattern OURS =
       Pattern.compile(
-          "(log|state)(\\.new)?|log\\.recovered|log-before-recovery.*|recoveries\\.txt|RUNNING|METERED|PASSWORD.*");
+          "(log|state)(\\.new)?|log\\.recovered|log-before-recovery.*|recoveries\\.txt|RUNNING|METERED|(PASSWORD|FOUNDING).*");
 
   private DirectoryModes() {}
 

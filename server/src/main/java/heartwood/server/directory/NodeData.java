@@ -14,6 +14,7 @@ import heartwood.server.config.MemberAddress;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.MembershipRequests;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.storage.Applied;
 import heartwood.storage.DirectoryLock;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
  *   dir/RUNNING         exists while a process uses the directory, and after a crash: {@link RunningMark}
  *   dir/METERED         exists if a heap below 1 GB is enough for the log: {@link MeteredMark}
  *   dir/PASSWORD        the last password that was set while the cluster was running
+ *   dir/FOUNDING        exists only while the node founds a cluster: {@link FoundingFile}
  * </pre>
  *
  * <p>A directory is created once, with an explicit setting. An existing one is opened, or refused
@@ -88,6 +90,23 @@ public final class NodeData {
     }
   }
 
+  /** Creates the data of a node that has founded or joined a cluster of {@code cluster-peers}. */
+  public static NodeData create(
+      ServerConfig config, NodeIdentity identity, Configuration configuration) {
+    Path directory = directoryOf(config);
+    try {
+      DirectoryModes.tighten(directory);
+      return create(config, directory, identity, configuration);
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw unusable(directory, e);
+    }
+  }
+
+  /** Whether the directory has a node's log. */
+  public static boolean exists(ServerConfig config) {
+    return Files.exists(directoryOf(config).resolve("log"));
+  }
+
   /**
    * Checks that the directory is free or may be created, without opening its data.
    *
@@ -101,6 +120,7 @@ public final class NodeData {
       } else {
         requireMayCreate(config, directory);
         requireWritable(directory);
+        StateFiles.requireUnused(directory.resolve("state"), stateOptions(config));
       }
     } catch (StorageException | UncheckedIOException e) {
       throw unusable(directory, e);
@@ -111,12 +131,15 @@ public final class NodeData {
     Path parent = directory.getParent();
     if (!Files.exists(directory) && parent != null) {
       requireWritable(parent);
-    } else if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+    } else if (!Files.isDirectory(directory)) {
+      throw new StorageException.WrongDirectory(directory + ": is a file, not a directory");
+    } else if (!Files.isWritable(directory)) {
       throw new StorageException.WrongDirectory(directory + ": not a writable directory");
     }
   }
 
-  private static Path directoryOf(ServerConfig config) {
+  /** The absolute path of {@code dir}. */
+  public static Path directoryOf(ServerConfig config) {
     return Path.of(config.get(Directives.DIR)).toAbsolutePath().normalize();
   }
 
@@ -129,7 +152,7 @@ public final class NodeData {
   private static void requireMayCreate(ServerConfig config, Path directory) {
     RecoveryMark.requireNoneCutShort(directory);
     if (ListenAddress.hasPeers(config)) {
-      throw new UnusableDirectoryException("cluster-peers cannot found a cluster in this build.");
+      return; // The peers decide.
     }
     if (config.get(Directives.CLUSTER_JOIN)) {
       requireJoinable(config);
@@ -150,13 +173,19 @@ public final class NodeData {
     boolean joins = config.get(Directives.CLUSTER_JOIN);
     SecureRandom random = new SecureRandom();
     String name = config.get(Directives.CLUSTER_ID);
-    long clusterId = name.isEmpty() ? random.nextLong() : clusterId(name);
+    long clusterId =
+        ClusterIds.expected(config).orElse(name.isEmpty() ? random.nextLong() : clusterId(name));
     NodeIdentity identity =
         new NodeIdentity(
             clusterId,
             new NodeId(config.get(Directives.NODE_ID)),
             random.nextLong() & Long.MAX_VALUE);
     Configuration configuration = joins ? Configuration.NONE : configuration(config, members);
+    return create(config, directory, identity, configuration);
+  }
+
+  private static NodeData create(
+      ServerConfig config, Path directory, NodeIdentity identity, Configuration configuration) {
     StateFiles.create(
         directory.resolve("state"),
         new Applied(0, 0, 0, 0, 0, ConfigurationCodec.encode(configuration)),
@@ -166,7 +195,7 @@ public final class NodeData {
   }
 
   private static void requireJoinable(ServerConfig config) {
-    if (config.get(Directives.CLUSTER_ID).isEmpty() || addressOf(config) == null) {
+    if (config.get(Directives.CLUSTER_ID).isEmpty() || ListenAddress.own(config) == null) {
       throw new UnusableDirectoryException(
           "cluster-join needs the cluster-id, and the address of this node, "
               + config.get(Directives.NODE_ID)
@@ -175,9 +204,9 @@ public final class NodeData {
   }
 
   /** The address of this node in the configuration, or null. */
-  public static @Nullable Member addressOf(ServerConfig config) {
+  public static @Nullable Member addressOf(ServerConfig config, NodeId self) {
     MemberAddress told = ListenAddress.own(config);
-    return told == null ? null : MembershipRequests.member(told);
+    return told == null ? null : told.asMember(self);
   }
 
   private static NodeData reopenMarked(ServerConfig config, Path directory) {
@@ -230,6 +259,9 @@ public final class NodeData {
 
   /** Tells the operator how to replace this node. */
   private static String replacement(ServerConfig config) {
+    if (ListenAddress.hasPeers(config)) {
+      return "Move the contents of the directory away and start the node: it joins under a new number. If a majority of the cluster is lost, see heartwood recover.";
+    }
     int number = config.get(Directives.NODE_ID);
     return "Remove the node with heartwood cluster remove "
         + number
@@ -241,21 +273,27 @@ public final class NodeData {
 
   private static void requireOurs(ServerConfig config, Path directory, NodeIdentity identity) {
     String name = config.get(Directives.CLUSTER_ID);
-    boolean isOurs =
-        identity.nodeId().number() == config.get(Directives.NODE_ID)
-            && (name.isEmpty() || identity.clusterId() == clusterId(name));
-    if (!isOurs) {
+    int number = config.get(Directives.NODE_ID);
+    long id = identity.clusterId();
+    if (id != ClusterIds.expected(config).orElse(id)) {
+      throw new UnusableDirectoryException(
+          "cluster-expect-id: dir "
+              + directory
+              + " belongs to cluster "
+              + ClusterIds.text(id)
+              + "; correct one of the two directives."
+              + RecoveryMark.renamed(directory));
+    }
+    boolean isOurCluster = name.isEmpty() || ClusterIds.haveSameName(id, clusterId(name));
+    if (!isOurCluster || (number != Directives.AUTO && number != identity.nodeId().number())) {
       throw new UnusableDirectoryException(
           "dir "
               + directory
               + " belongs to node "
               + identity.nodeId().number()
-              + (name.isEmpty() || identity.clusterId() == clusterId(name)
-                  ? ""
-                  : " of another cluster")
-              + ", not to node "
-              + config.get(Directives.NODE_ID)
-              + " of this one."
+              + (isOurCluster ? "" : " of another cluster")
+              + (number == Directives.AUTO ? ", not to a node" : ", not to node " + number)
+              + " of this one. Correct dir, node-id or cluster-id."
               + RecoveryMark.renamed(directory));
     }
   }
@@ -268,6 +306,7 @@ public final class NodeData {
       RunningMark mark) {
     StateFiles files = null;
     try {
+      new FoundingFile(directory).delete();
       files = openState(config, directory.resolve("state"), log, mark);
       Applied applied = files.store().applied();
       if (!applied.isLost() && LogVerdict.reconcile(applied, log) == LogVerdict.DISCARD) {
@@ -350,9 +389,12 @@ public final class NodeData {
    */
   private static boolean hasOthers(ServerConfig config, LmdbLogStore log) {
     boolean isOneOfSeveral =
-        config.get(Directives.CLUSTER_MEMBERS).size() > 1 || config.get(Directives.CLUSTER_JOIN);
+        config.get(Directives.CLUSTER_MEMBERS).size() > 1
+            || config.get(Directives.CLUSTER_PEERS).size() > 1
+            || config.get(Directives.CLUSTER_JOIN);
     Configuration last = lastConfiguration(log);
-    return addressOf(config) != null && (last == null ? isOneOfSeveral : last.members().size() > 1);
+    return ListenAddress.own(config) != null
+        && (last == null ? isOneOfSeveral : last.members().size() > 1);
   }
 
   private static @Nullable Configuration lastConfiguration(LmdbLogStore log) {
@@ -451,7 +493,7 @@ public final class NodeData {
 
   /** The address of this node: from its own settings, or from the cluster's configuration. */
   public Member self(ServerConfig config) {
-    Member told = addressOf(config);
+    Member told = addressOf(config, identity.nodeId());
     Member self = told != null ? told : configuration.member(identity.nodeId());
     if (self == null) {
       throw new UnusableDirectoryException(
@@ -465,7 +507,7 @@ public final class NodeData {
     Member self = self(config);
     return hasPlaceholder(config, self)
         ? config
-        : ListenAddress.complete(config, MembershipRequests.address(self));
+        : ListenAddress.complete(config, MemberAddress.of(self));
   }
 
   /**

@@ -85,16 +85,30 @@ public final class StateFiles implements AutoCloseable {
                 ? StateDirectory.open(path, options)
                 : StateDirectory.create(path, options);
         LmdbTables tables = directory.openTables()) {
-      Long index = VersionedStore.appliedIndexOf(tables);
-      if (index != null && index != 0) {
-        throw new StorageException(
-            path
-                + (index == Applied.LOST
-                    ? " belongs to a node that had lost its state"
-                    : " holds the state of index " + index)
-                + ", but its log is missing");
-      }
+      requireUnused(path, tables);
       VersionedStore.initialize(tables, applied);
+    }
+  }
+
+  /** Throws unless {@link #create} may replace what is at the path. */
+  static void requireUnused(Path path, LmdbOptions options) {
+    if (Files.exists(path)) {
+      try (StateDirectory directory = StateDirectory.open(path, options);
+          LmdbTables tables = directory.openTables()) {
+        requireUnused(path, tables);
+      }
+    }
+  }
+
+  private static void requireUnused(Path path, LmdbTables tables) {
+    Long index = VersionedStore.appliedIndexOf(tables);
+    if (index != null && index != 0) {
+      throw new StorageException(
+          path
+              + (index == Applied.LOST
+                  ? " belongs to a node that had lost its state"
+                  : " holds the state of index " + index)
+              + ", but its log is missing");
     }
   }
 

@@ -109,24 +109,7 @@ public final class MembershipRequests {
 
   /** Converts an address from a command or a configuration into a member. */
   public static Member member(MemberAddress address) {
-    return new Member(
-        new NodeId(address.id()),
-        address.host(),
-        address.redirectPort(),
-        address.proxyPort(),
-        address.peerPort(),
-        address.adminPort());
-  }
-
-  /** Converts a member into its address. */
-  public static MemberAddress address(Member member) {
-    return new MemberAddress(
-        member.id().number(),
-        member.host(),
-        member.redirectPort(),
-        member.proxyPort(),
-        member.peerPort(),
-        member.adminPort());
+    return address.asMember(new NodeId(address.id()));
   }
 
   private static NodeId nodeOf(MembershipChange change) {

@@ -21,6 +21,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.PendingBytes;
+import heartwood.server.founding.ProbeResponder;
 import heartwood.server.net.peer.NettyTransport;
 import heartwood.server.net.peer.PeerFaults;
 import heartwood.server.net.peer.PeerGossip;
@@ -175,7 +176,8 @@ public final class NodeNetwork {
       Predicate<NodeId> isMember,
       Consumer<NodeId> onPart,
       BiConsumer<NodeId, Message> onMessage,
-      BiConsumer<NodeId, PeerGossip> onGossip) {
+      BiConsumer<NodeId, PeerGossip> onGossip,
+      ProbeResponder responder) {
     List<EventExecutor> loops = new ArrayList<>();
     clientLoops.forEach(loops::add);
     if (!loops.contains(raftLoop)) {
@@ -231,7 +233,8 @@ public final class NodeNetwork {
             question -> {
               apply.execute(() -> engine.exchange().receive(question));
               return engine.exchange().answer(question);
-            });
+            },
+            responder);
     NettyTransport links = transport;
     if (links != null) {
       engine.exchange().attachTo(links.questions());

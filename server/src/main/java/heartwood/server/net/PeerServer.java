@@ -7,15 +7,20 @@ import heartwood.raft.message.Message;
 import heartwood.raft.message.MessageCodec;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandTable;
+import heartwood.server.founding.Probe;
+import heartwood.server.founding.ProbeFormat;
+import heartwood.server.founding.ProbeResponder;
 import heartwood.server.net.peer.FragmentWriter;
 import heartwood.server.net.peer.PeerFrameDecoder;
 import heartwood.server.net.peer.PeerFrames;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestFormat;
+import heartwood.server.net.probe.ProbeFrames;
 import heartwood.server.pubsub.PubSubRequest;
 import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -58,6 +63,7 @@ final class PeerServer {
   private final BiConsumer<NodeId, Message> onMessage;
   private final BiConsumer<NodeId, PeerGossip> onGossip;
   private final Function<PubSubRequest, SubscriberCounts> onQuestion;
+  private final ProbeResponder responder;
   private final Set<String> refusals = new TreeSet<>();
 
   /**
@@ -88,7 +94,8 @@ final class PeerServer {
       Consumer<Member> onMet,
       BiConsumer<NodeId, Message> onMessage,
       BiConsumer<NodeId, PeerGossip> onGossip,
-      Function<PubSubRequest, SubscriberCounts> onQuestion) {
+      Function<PubSubRequest, SubscriberCounts> onQuestion,
+      ProbeResponder responder) {
     this.network = network;
     this.loop = loop;
     this.context = context;
@@ -99,6 +106,7 @@ final class PeerServer {
     this.onMessage = onMessage;
     this.onGossip = onGossip;
     this.onQuestion = onQuestion;
+    this.responder = responder;
   }
 
   /** Binds and returns the listening channel, or throws what the socket throws. */
@@ -149,6 +157,10 @@ final class PeerServer {
     @Override
     protected void onFrame(ChannelHandlerContext ctx, Frame frame) {
       PeerFrames.Hello known = hello;
+      if (known == null && frame.kind() == PeerFrames.PROBE) {
+        onProbe(ctx, ProbeFormat.decodeProbe(ProbeFrames.bodyOf(frame)));
+        return;
+      }
       if (known == null) {
         onHello(ctx, frame);
         return;
@@ -168,6 +180,15 @@ final class PeerServer {
       } else {
         throw new MalformedException("unexpected frame of kind " + frame.kind());
       }
+    }
+
+    private void onProbe(ChannelHandlerContext ctx, Probe probe) {
+      responder.onProbe(
+          probe,
+          answer ->
+              ctx.writeAndFlush(
+                      Unpooled.wrappedBuffer(ProbeFrames.seal(ProbeFormat.encode(answer))))
+                  .addListener(ChannelFutureListener.CLOSE));
     }
 
     /** Answers at once. The message itself is delivered by the apply thread. */

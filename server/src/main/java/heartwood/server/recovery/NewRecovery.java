@@ -15,6 +15,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
@@ -177,7 +178,7 @@ final class NewRecovery implements Recovery {
   @Override
   public void carryOut(String newClusterId) {
     long newId = NodeData.clusterId(newClusterId);
-    if (newId == identity.clusterId()) {
+    if (ClusterIds.haveSameName(newId, identity.clusterId())) {
       throw new StartException("the new cluster needs a name that differs from the old one");
     }
     if (newClusterId.isBlank() || newClusterId.indexOf('\n') >= 0) {
@@ -244,7 +245,7 @@ final class NewRecovery implements Recovery {
 
   /** The node's address from its configuration or, if there is none, from the old cluster. */
   private Member self() {
-    @Nullable Member told = NodeData.addressOf(config);
+    @Nullable Member told = NodeData.addressOf(config, identity.nodeId());
     Member self = told == null ? before.member(identity.nodeId()) : told;
     if (self == null) {
       throw new StartException(

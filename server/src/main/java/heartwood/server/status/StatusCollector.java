@@ -2,6 +2,7 @@ package heartwood.server.status;
 
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogStore;
+import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
@@ -300,7 +301,6 @@ public final class StatusCollector implements NodeReporter {
     RaftStatus raft = view.raft();
     long stoodMillis =
         isSampled(status) ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sampledNanos) : 0;
-    boolean isMember = status.configuration().isMember(self);
     return List.of(
         new HealthCheck(
             "raft-loop",
@@ -308,7 +308,7 @@ public final class StatusCollector implements NodeReporter {
             stoodMillis > MAX_STANDSTILL_MILLIS
                 ? "has done nothing for " + stoodMillis + " ms"
                 : ""),
-        new HealthCheck("member", false, isMember ? "" : self + " is not a member of a cluster"),
+        new HealthCheck("member", false, memberFailure(status.configuration())),
         new HealthCheck(
             "leader", false, leadership.present().isKnown() ? "" : "no leader is known"),
         new HealthCheck("state", false, stateFailure(raft)),
@@ -327,6 +327,23 @@ public final class StatusCollector implements NodeReporter {
             LogClock.isOff(raft.clockOffsetMillis())
                 ? "differs from log time by " + raft.clockOffsetMillis() + " ms"
                 : ""));
+  }
+
+  /**
+   * A joining node is not ready before it votes. Otherwise a rolling restart would stop the next
+   * node while the cluster has no voter to spare.
+   */
+  private String memberFailure(Configuration configuration) {
+    if (!configuration.isMember(self)) {
+      return self + " is not a member of a cluster";
+    }
+    boolean isBecomingVoter =
+        configuration.isJoint()
+            && configuration.isVoter(self)
+            && !configuration.outgoing().contains(self);
+    return isBecomingVoter || configuration.joining().contains(self)
+        ? self + " is joining and does not vote yet"
+        : "";
   }
 
   private static String stateFailure(RaftStatus raft) {

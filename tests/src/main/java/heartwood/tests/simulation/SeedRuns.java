@@ -1,6 +1,7 @@
 package heartwood.tests.simulation;
 
 import heartwood.simulation.Coverage;
+import heartwood.simulation.SeededRun;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import java.io.PrintStream;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SeedRuns {
   private static final long NOTE_NANOS = 1_000_000_000L;
 
-  private final LongFunction<Simulation> simulations;
+  private final LongFunction<? extends SeededRun> simulations;
   private final long first;
   private final long maxSeeds;
   private final long stepsPerSeed;
@@ -46,7 +47,7 @@ final class SeedRuns {
    * @param limit after this time no further seed begins; null: no limit
    */
   SeedRuns(
-      LongFunction<Simulation> simulations,
+      LongFunction<? extends SeededRun> simulations,
       long first,
       long maxSeeds,
       long stepsPerSeed,
@@ -87,7 +88,7 @@ final class SeedRuns {
     while (seed != Long.MAX_VALUE) {
       long beganNanos = cpuNanosOfThread();
       try {
-        Simulation simulation = simulations.apply(seed);
+        SeededRun simulation = simulations.apply(seed);
         Simulation.Result result = simulation.run(stepsPerSeed);
         onDone(result, simulation.coverage(), cpuNanosOfThread() - beganNanos);
       } catch (Throwable e) {

@@ -1,10 +1,13 @@
 package heartwood.tests.simulation;
 
+import heartwood.simulation.SeededRun;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
+import heartwood.tests.simulation.founding.FoundingSimulation;
 import heartwood.tests.simulation.mutation.MutantsCommand;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.Subcommand;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -59,23 +62,38 @@ public final class SimulateCommand implements Subcommand {
   @Option(
       names = "--mode",
       converter = ModeConverter.class,
-      description = "core: consensus alone, for volume; node: commands and store too.",
+      description =
+          "core: consensus alone, for volume; node: commands and store too; founding: empty nodes and lost disks.",
       defaultValue = "core")
-  private SimulationMode mode = SimulationMode.CORE;
+  private Mode mode = Mode.CORE;
 
   @Option(names = "--trace", description = "Print every step.")
   private boolean isTracing;
 
+  enum Mode {
+    CORE,
+    NODE,
+    FOUNDING;
+
+    SeededRun of(long seed, @Nullable PrintStream trace) {
+      return switch (this) {
+        case CORE -> new Simulation(seed, SimulationMode.CORE, trace);
+        case NODE -> new Simulation(seed, SimulationMode.NODE, trace);
+        case FOUNDING -> new FoundingSimulation(seed, trace);
+      };
+    }
+  }
+
   /** Parses a mode name, ignoring case. */
-  static final class ModeConverter implements ITypeConverter<SimulationMode> {
+  static final class ModeConverter implements ITypeConverter<Mode> {
     @Override
-    public SimulationMode convert(String word) {
-      for (SimulationMode mode : SimulationMode.values()) {
+    public Mode convert(String word) {
+      for (Mode mode : Mode.values()) {
         if (mode.name().equals(word.toUpperCase(Locale.ROOT))) {
           return mode;
         }
       }
-      throw new TypeConversionException("'" + word + "' (expected: core or node)");
+      throw new TypeConversionException("'" + word + "' (expected: core, node or founding)");
     }
   }
 
@@ -101,9 +119,8 @@ public final class SimulateCommand implements Subcommand {
   }
 
   private int replay(long chosen) {
-    Simulation.Result result =
-        new Simulation(chosen, mode, isTracing ? System.out : null).run(steps);
-    Simulation.Result again = new Simulation(chosen, mode).run(steps);
+    Simulation.Result result = mode.of(chosen, isTracing ? System.out : null).run(steps);
+    Simulation.Result again = mode.of(chosen, null).run(steps);
     System.out.println(result);
     if (!again.equals(result)) {
       System.out.println("FAILED: the same seed took another course: " + again);
@@ -115,8 +132,7 @@ public final class SimulateCommand implements Subcommand {
   private int runMany() throws InterruptedException {
     Duration limit = duration;
     long count = seeds != null ? seeds : limit != null ? Long.MAX_VALUE : DEFAULT_SEEDS;
-    new SeedRuns(each -> new Simulation(each, mode), first, count, steps, limit, System.out)
-        .run(threads);
+    new SeedRuns(each -> mode.of(each, null), first, count, steps, limit, System.out).run(threads);
     return 0;
   }
 }

@@ -4,6 +4,7 @@ import heartwood.server.StartException;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.Recovery;
 import heartwood.tools.console.ExitCode;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +32,14 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "For a cluster on this machine, use --dir and --node.",
-      "Otherwise use the node's CONFIG file and --new-cluster-id.",
+      "Otherwise use the node's CONFIG file, or its HEARTWOOD_ variables, and --new-cluster-id.",
       "Stop all nodes of the cluster first. Choose the surviving node with the longest log.",
       "Other nodes can join the new cluster only with empty data directories.",
       "If a run is interrupted, repeat it."
     })
 public final class RecoverCommand implements Callable<Integer> {
+  private static final String USAGE = "either --dir DIR --node N, or CONFIG --new-cluster-id NAME";
+
   @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
   private @Nullable Path directory;
 
@@ -76,19 +80,34 @@ public final class RecoverCommand implements Callable<Integer> {
     try {
       if (local != null && file == null && number > 0) {
         recoverLocal(ClusterFiles.open(local), name);
-      } else if (local == null && file != null && name != null) {
-        recover(ConfigReader.read(file), name);
-        System.out.printf(
-            "Now change %s: set cluster-id to %s, and list only this node in cluster-members.%n",
-            file, name);
+      } else if (local == null && name != null) {
+        recoverConfigured(file, name);
       } else {
-        throw Failure.usage("either --dir DIR --node N, or CONFIG --new-cluster-id NAME");
+        throw Failure.usage(USAGE);
       }
       return ExitCode.OK;
     } catch (ConfigException e) {
       throw Failure.usage(e.reason());
     } catch (StartException e) {
       throw Failure.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void recoverConfigured(@Nullable Path file, String name) throws ConfigException {
+    List<String> arguments = file == null ? List.of() : List.of(file.toString());
+    ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});
+    if (file == null && !config.isGiven(Directives.DIR)) {
+      throw Failure.usage(USAGE);
+    }
+    recover(config, name);
+    if (ListenAddress.hasPeers(config)) {
+      System.out.printf(
+          "Now set cluster-id to %s on all nodes, remove any cluster-expect-id, and start the other nodes with empty directories. They join by themselves.%n",
+          name);
+    } else {
+      System.out.printf(
+          "Now change %s: set cluster-id to %s, and list only this node in cluster-members.%n",
+          file == null ? "the environment" : file, name);
     }
   }
 

@@ -1,11 +1,8 @@
 package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
-import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.directory.NodeData;
-import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +35,7 @@ final class WarmUp {
     if (seconds == 0) {
       return;
     }
-    requireStartable(config);
+    ServerNode.requireStartable(config); // Reports the usual mistakes before the long wait.
     logger.info("warming up before the node starts seconds={}", seconds);
     try {
       long commands = runSilently(config, Duration.ofSeconds(seconds), parent);
@@ -47,16 +44,6 @@ final class WarmUp {
       logger.warn("warm-up has failed, starting without it error=\"{}\"", FileFault.told(e));
     }
     System.gc(); // Collects the temporary nodes now, while no client waits.
-  }
-
-  /** Reports the usual mistakes before the long wait. */
-  private static void requireStartable(ServerConfig config) {
-    ServerNode.requireUsableNetwork(config);
-    try {
-      NodeData.requireAvailable(config);
-    } catch (UnusableDirectoryException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
-    }
   }
 
   /** The temporary nodes do not log, because an operator would take them for the real ones. */

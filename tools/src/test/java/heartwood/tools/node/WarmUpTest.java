@@ -119,7 +119,7 @@ class WarmUpTest {
     assertThatThrownBy(
             () -> WarmUp.before(onPort(0).with(Directives.DIR, belowFile.toString()), temporary))
         .isInstanceOf(StartException.class)
-        .hasMessageEndingWith("file: not a writable directory");
+        .hasMessageEndingWith("file: is a file, not a directory");
   }
 
   @Test

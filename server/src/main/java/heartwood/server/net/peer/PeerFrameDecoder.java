@@ -108,7 +108,8 @@ public abstract class PeerFrameDecoder extends ByteToMessageDecoder {
           return;
         }
         available.limit(available.position() + frameBytes);
-        Frame frame = Frame.open(available, clusterId);
+        boolean isProbe = Frame.kindOf(available) == PeerFrames.PROBE;
+        Frame frame = Frame.open(available, isProbe ? PeerFrames.NO_CLUSTER : clusterId);
         in.skipBytes(frameBytes);
         if (frame.kind() == PeerFrames.FRAGMENT) {
           addFragment(ctx, frame);

@@ -29,6 +29,7 @@ import java.util.List;
  *   NEWS     facts about the sender, see {@link PeerGossip}      control connections, from protocol 1 on
  *   QUESTION, ANSWER                                       see {@link PubSubRequestFormat}; on a control
  *                                                          connection, from protocol 2 on
+ *   PROBE    a probe or its answer, see {@code ProbeFormat} the only frame of a connection of its own
  * </pre>
  */
 public final class PeerFrames {
@@ -42,6 +43,10 @@ public final class PeerFrames {
   public static final byte NEWS = 8;
   public static final byte QUESTION = 9;
   public static final byte ANSWER = 10;
+  public static final byte PROBE = 11;
+
+  /** The cluster in the header of a probe, whose sender belongs to none yet. */
+  public static final long NO_CLUSTER = 0;
 
   /** Peers with an older protocol close the connection when they get news. */
   static final int NEWS_PROTOCOL = 1;

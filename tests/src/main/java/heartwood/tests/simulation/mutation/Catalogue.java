@@ -8,9 +8,11 @@ import java.util.stream.Stream;
  * Stateless.
  */
 public final class Catalogue {
-  /** The core mutants, followed by the node mutants. */
+  /** The mutants of each mode in turn. */
   public static final List<Mutant> ALL =
-      Stream.concat(CoreMutants.all().stream(), NodeMutants.all().stream()).toList();
+      Stream.of(CoreMutants.all(), NodeMutants.all(), FoundingMutants.all())
+          .flatMap(List::stream)
+          .toList();
 
   private Catalogue() {}
 }

@@ -16,7 +16,9 @@ public record Mutant(
     /** Consensus alone, with a few registers as its state. */
     CORE("core"),
     /** Whole nodes with commands, store and clients. */
-    NODE("node");
+    NODE("node"),
+    /** Empty nodes that found or join a cluster. */
+    FOUNDING("founding");
 
     private final String word;
 

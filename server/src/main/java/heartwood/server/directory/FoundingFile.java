@@ -1,0 +1,88 @@
+package heartwood.server.directory;
+
+import heartwood.raft.message.MalformedException;
+import heartwood.server.config.ConfigFile;
+import heartwood.server.founding.Answer;
+import heartwood.server.founding.ProbeFormat;
+import heartwood.storage.Directories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file {@code FOUNDING}: the incarnation of a directory without a log, and the founding records
+ * that it has prepared. Confined to one thread.
+ *
+ * <pre>
+ *   one line, hexadecimal: an empty node's answer (see ProbeFormat), a space, and its CRC-32C
+ * </pre>
+ */
+public final class FoundingFile {
+  private final Path directory;
+  private final Path file;
+
+  public FoundingFile(Path directory) {
+    this.directory = directory;
+    this.file = directory.resolve("FOUNDING");
+  }
+
+  /** Returns null if the directory has prepared nothing. */
+  public Answer.@Nullable Empty read() {
+    if (!Files.exists(file)) {
+      return null;
+    }
+    try {
+      String line = Files.readString(file).strip();
+      byte[] bytes = HexFormat.of().parseHex(line.split(" ", -1)[0]);
+      if (line.equals(line(bytes))
+          && ProbeFormat.decodeAnswer(bytes) instanceof Answer.Empty state) {
+        return state;
+      }
+      throw damaged();
+    } catch (IllegalArgumentException | MalformedException | CharacterCodingException e) {
+      throw damaged();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private UnusableDirectoryException damaged() {
+    return new UnusableDirectoryException(
+        file + " is damaged: remove it, and the node starts as an empty one.");
+  }
+
+  /** Writes the file, and creates the directory if necessary. Both are durable on return. */
+  public void write(Answer.Empty state) {
+    if (!Files.isDirectory(directory)) {
+      Directories.create(directory);
+    }
+    try {
+      ConfigFile.replace(file, List.of(line(ProbeFormat.encode(state))));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Must be durable before Raft starts. Otherwise a node that later lost only its log would take
+   * its old place again, without its votes.
+   */
+  void delete() {
+    if (Files.exists(file)) {
+      Directories.delete(file);
+      Directories.sync(directory);
+    }
+  }
+
+  private static String line(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return HexFormat.of().formatHex(bytes) + " " + Long.toHexString(crc.getValue());
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * How a node with an empty directory becomes a member when {@code cluster-peers} is set: it founds
+ * a cluster with its peers, or joins theirs under a new number. Begin with {@link
+ * heartwood.server.founding.Founding}, the empty node's side. {@link
+ * heartwood.server.founding.ProbeResponder} is the side of a node that has data.
+ *
+ * <pre>
+ *   empty ── Prepare ──► prepared ── Activate ──► founding member
+ *     │                   │  ▲
+ *     │                   └──┘ Prepare
+ *     └───────────────────┴── Join ──► learner ── catches up ──► voter; the silent member leaves
+ * </pre>
+ *
+ * <p>The package knows no socket, file, thread or clock, so the simulation runs it. {@code
+ * FirstStart} runs it in a server, before Raft starts.
+ */
+@NullMarked
+package heartwood.server.founding;
+
+import org.jspecify.annotations.NullMarked;

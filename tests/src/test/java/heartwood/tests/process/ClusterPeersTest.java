@@ -1,0 +1,202 @@
+package heartwood.tests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.ServerNode;
+import heartwood.server.StartException;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.server.config.MemberAddress;
+import heartwood.server.config.ServerConfig;
+import heartwood.storage.Directories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes that found a cluster by themselves, and that lose their disks. */
+@Tag("slow")
+class ClusterPeersTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+
+  private final List<MemberAddress> addresses = ClusterLayout.create(3).members();
+  private final List<Integer> adminPorts = FreePorts.find(3);
+  private final ExecutorService starters = Executors.newCachedThreadPool();
+  private final Map<Integer, ServerNode> nodes = new ConcurrentHashMap<>();
+  private final List<Process> processes = new ArrayList<>();
+  private final Path directory;
+
+  ClusterPeersTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @AfterEach
+  void stopAll() throws InterruptedException {
+    for (Process process : processes) {
+      process.destroyForcibly().waitFor();
+    }
+    starters.shutdownNow();
+    assertThat(starters.awaitTermination(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    nodes.values().forEach(ServerNode::crash);
+  }
+
+  @Test
+  void aWipedNodeReplacesItselfButTwoFoundNoCluster() throws Exception {
+    for (int peer = 0; peer < 3; peer++) {
+      startInBackground(peer);
+    }
+    for (int peer = 0; peer < 3; peer++) {
+      awaitReady(peer);
+    }
+    awaitReply(1, "OK", "SET", "key", "kept");
+    awaitReply(1, "raft_cluster_version:3", "INFO", "raft");
+    assertThat(directoryOf(0).resolve("FOUNDING")).doesNotExist();
+
+    wipe(0);
+    startProcess(0);
+    awaitReady(0);
+    awaitReply(0, "kept", "GET", "key");
+    awaitReply(0, "raft_members:3", "INFO", "raft");
+    assertThat(call(0, "RAFT", "MEMBERS")).contains("n2", "n3").doesNotContain("n1");
+
+    processes.get(0).destroyForcibly().waitFor();
+    Directories.delete(directoryOf(0));
+    wipe(1);
+    Await.until("the survivor has no leader", BOUND, () -> !isReady(2));
+    startInBackground(1);
+    startProcess(0);
+    Await.until(this::processLog, BOUND, () -> processLog().contains("but no leader that can add"));
+    assertThat(directoryOf(0)).doesNotExist();
+    assertThat(directoryOf(1)).doesNotExist();
+  }
+
+  @Test
+  void bootstrapIsRefusedForANumberThatAMemberHasMet() throws Exception {
+    nodes.put(0, ServerNode.start(bootstrapping(0), null));
+    nodes.put(1, ServerNode.start(bootstrapping(1), null));
+    awaitReply(0, "OK", "SET", "key", "kept");
+    wipe(1);
+
+    assertThatThrownBy(() -> nodes.put(1, ServerNode.start(bootstrapping(1), null)))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("knew node 2 with other data");
+    assertThat(directoryOf(1)).doesNotExist();
+
+    nodes.put(2, ServerNode.start(bootstrapping(2), null)); // A late founder is no risk.
+    awaitReply(2, "kept", "GET", "key");
+  }
+
+  private ServerConfig bootstrapping(int peer) throws ConfigException {
+    List<String> flags = new ArrayList<>(List.of("--dir", directoryOf(peer).toString()));
+    flags.addAll(List.of("--cluster-id", "shop", "--cluster-bootstrap", "yes"));
+    flags.addAll(List.of("--node-id", String.valueOf(peer + 1), "--cluster-members"));
+    addresses.forEach(address -> flags.add(address.toString()));
+    return ConfigReader.read(flags);
+  }
+
+  private Map<String, String> environment(int peer) {
+    MemberAddress own = addresses.get(peer);
+    String peers =
+        addresses.stream().map(each -> each.peer().toString()).collect(Collectors.joining(","));
+    return Map.of(
+        "HEARTWOOD_CLUSTER_ID", "shop",
+        "HEARTWOOD_CLUSTER_PEERS", peers,
+        "HEARTWOOD_CLUSTER_SELF", own.peer().toString(),
+        "HEARTWOOD_NODE_ID", "auto",
+        "HEARTWOOD_PORT", String.valueOf(own.redirectPort()),
+        "HEARTWOOD_PROXY_PORT", String.valueOf(own.proxyPort()),
+        "HEARTWOOD_ADMIN_PORT", String.valueOf(adminPorts.get(peer)),
+        "HEARTWOOD_DIR", directoryOf(peer).toString());
+  }
+
+  private void startInBackground(int peer) throws ConfigException {
+    ServerConfig config = ConfigReader.read(List.of(), environment(peer), remark -> {});
+    starters.execute(
+        () -> {
+          try {
+            nodes.put(peer, ServerNode.start(config, null));
+          } catch (StartException e) {
+            if (!starters.isShutdown()) {
+              throw e;
+            }
+          }
+        });
+  }
+
+  private void startProcess(int peer) throws IOException {
+    List<String> command = new ArrayList<>(NodeProcess.java());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeMain.class.getName()));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putAll(environment(peer));
+    processes.add(builder.redirectOutput(directory.resolve("process.log").toFile()).start());
+  }
+
+  private void wipe(int peer) {
+    Await.until("the node has started", BOUND, () -> nodes.containsKey(peer));
+    Objects.requireNonNull(nodes.remove(peer)).crash();
+    Directories.delete(directoryOf(peer));
+  }
+
+  private Path directoryOf(int peer) {
+    return directory.resolve("peer-" + peer);
+  }
+
+  private String processLog() {
+    try {
+      return Files.readString(directory.resolve("process.log"), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void awaitReady(int peer) {
+    Await.until("peer " + peer + " is ready", BOUND, () -> isReady(peer));
+  }
+
+  private boolean isReady(int peer) {
+    URI uri = URI.create("http://127.0.0.1:" + adminPorts.get(peer) + "/readyz");
+    try {
+      HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+      try {
+        return request.getResponseCode() == HttpURLConnection.HTTP_OK;
+      } finally {
+        request.disconnect();
+      }
+    } catch (IOException e) {
+      return false; // The port opens when the node has data.
+    }
+  }
+
+  /** Repeats a command, because a busy machine may cause elections. */
+  private void awaitReply(int peer, String part, String... command) {
+    Await.until(
+        () -> part + " in " + call(peer, command), BOUND, () -> call(peer, command).contains(part));
+  }
+
+  private String call(int peer, String... command) {
+    try (RawConnection client = RawConnection.open(addresses.get(peer).proxyPort(), BOUND)) {
+      return client.call(command).toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
