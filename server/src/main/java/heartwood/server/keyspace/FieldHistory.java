@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * stretch, the field is compared with the same field of the previous object, because RENAME and
  * COPY can bring the same field from another key. An expired field counts as absent even if it
  * still has a row.
+ *
+ * <p>Each version of a packed value is a stretch of its own, and knows which revision wrote the
+ * field. The conversion to rows writes all fields, and marks those that have no event there.
  */
 public final class FieldHistory {
   private static final byte[] IS_MEMBER = {'1'};
@@ -74,7 +77,7 @@ public final class FieldHistory {
     }
     if (goesOn && before != null && before.hasFields()) {
       long seen = Math.max(keyHistory.horizon(), from - 1);
-      base = fieldOf(before, seen);
+      base = fieldOf(before, seen, hasValues);
     }
     return true;
   }
@@ -86,7 +89,7 @@ public final class FieldHistory {
 
   private boolean onKeyEvent(HistoryEvent event) {
     HistoryEvent younger = stretch;
-    if (younger != null && !younger.isSameObject(event)) {
+    if (younger != null && (!younger.isSameObject(event) || event.packed() != null)) {
       endStretch(event);
       stretchLast = younger.revision() - 1;
     }
@@ -107,7 +110,8 @@ public final class FieldHistory {
       }
       return;
     }
-    HistoryEvent atBegin = endHash(begin);
+    HistoryEvent atBegin =
+        begin.packed() != null ? fieldOf(begin, begin.revision(), hasValues) : endHash(begin);
     if (goesOn) {
       visitBegin(begin.revision(), hashBefore, begin, atBegin);
     }
@@ -118,8 +122,13 @@ public final class FieldHistory {
       @Nullable HistoryEvent hashBefore,
       HistoryEvent hash,
       @Nullable HistoryEvent atBegin) {
-    HistoryEvent wasField = hashBefore == null ? null : fieldOf(hashBefore, revision - 1);
+    HistoryEvent wasField =
+        hashBefore == null ? null : fieldOf(hashBefore, revision - 1, hasValues);
     if (hashBefore != null && hashBefore.isSameObject(hash)) {
+      boolean isConverted = hashBefore.packed() != null && hash.packed() == null;
+      if (isConverted && isCarried(hash, revision)) {
+        return;
+      }
       if (atBegin != null && atBegin.revision() == revision) {
         visit(atBegin);
       } else if (atBegin == null && wasField != null) {
@@ -153,9 +162,14 @@ public final class FieldHistory {
             && Arrays.equals(scoreAt(before, revision - 1), scoreAt(after, revision)));
   }
 
-  private byte[] scoreAt(HistoryEvent sortedSet, long revision) {
-    Row row = requireNonNull(past.at(revision).get(rawKey(sortedSet)));
-    return SortedSetValue.copyOfScore(row.value());
+  private byte @Nullable [] scoreAt(HistoryEvent sortedSet, long revision) {
+    return requireNonNull(fieldOf(sortedSet, revision, true)).value();
+  }
+
+  /** Whether the field's row at a revision comes from the conversion of a packed value. */
+  private boolean isCarried(HistoryEvent hash, long revision) {
+    Row row = past.at(revision).get(rawKey(hash));
+    return row != null && PackedLayout.isCarried(row.value());
   }
 
   /**
@@ -180,7 +194,7 @@ public final class FieldHistory {
           visit(HistoryEvent.absence(died));
         }
         youngerBorn = versions.born();
-        HistoryEvent event = event(begin, versions.born(), versions.value());
+        HistoryEvent event = event(begin, versions.born(), versions.value(), hasValues);
         if (versions.born() <= first) {
           return event;
         }
@@ -196,7 +210,7 @@ public final class FieldHistory {
     goesOn = visitor.test(event);
   }
 
-  private HistoryEvent event(HistoryEvent hash, long revision, ByteBuffer row) {
+  private HistoryEvent event(HistoryEvent hash, long revision, ByteBuffer row, boolean withValue) {
     boolean isOfHash = hash.type() == KeyType.HASH;
     long expiry = isOfHash ? HashValue.expiryOf(row) : KeyEntry.NO_EXPIRY;
     boolean isGoneWithKey = expiry == KeyEntry.NO_EXPIRY || !hash.isThereAt(expiry);
@@ -207,17 +221,40 @@ public final class FieldHistory {
         isOfHash ? HashValue.lengthOfValue(row) : valueOfMember(hash, row).length,
         expiry,
         isGoneWithKey ? hash.goneAt() : expiry,
-        !hasValues ? null : isOfHash ? HashValue.copyOfValue(row) : valueOfMember(hash, row));
+        !withValue ? null : isOfHash ? HashValue.copyOfValue(row) : valueOfMember(hash, row),
+        null);
   }
 
   private static byte[] valueOfMember(HistoryEvent set, ByteBuffer row) {
     return set.type() == KeyType.SET ? IS_MEMBER : SortedSetValue.copyOfScore(row);
   }
 
-  /** The field's row at a revision, expired or not; or null. */
-  private @Nullable HistoryEvent fieldOf(HistoryEvent hash, long revision) {
+  /** The field at a revision, expired or not; or null. */
+  private @Nullable HistoryEvent fieldOf(HistoryEvent hash, long revision, boolean withValue) {
+    PackedElements packed = hash.packed();
+    if (packed != null) {
+      return packedFieldOf(hash, packed, withValue);
+    }
     Row row = past.at(revision).get(rawKey(hash));
-    return row == null ? null : event(hash, row.born(), row.value());
+    return row == null ? null : event(hash, row.born(), row.value(), withValue);
+  }
+
+  private @Nullable HistoryEvent packedFieldOf(
+      HistoryEvent hash, PackedElements packed, boolean withValue) {
+    int position = packed.find(field);
+    if (position == PackedElements.NONE) {
+      return null;
+    }
+    byte[] value = hash.type() == KeyType.SET ? IS_MEMBER : packed.copyOfValue(position);
+    return new HistoryEvent(
+        packed.revision(position),
+        hash.type(),
+        KeyEntry.NO_OBJECT,
+        value.length,
+        KeyEntry.NO_EXPIRY,
+        hash.goneAt(),
+        withValue ? value : null,
+        null);
   }
 
   private byte[] rawKey(HistoryEvent of) {

@@ -1,19 +1,24 @@
 package heartwood.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash: one row per field under an object id, in the order of the fields' hashes. Confined to the
- * thread of its keyspace, valid within one command.
+ * A hash. A small one without field expiries is packed ({@link PackedLayout}), with its fields in
+ * the order of insertion. Any other has one row per field under an object id, in the order of the
+ * fields' hashes. Confined to the thread of its keyspace, valid within one command.
  *
  * <pre>
  *   field row   03 │ object id 8 │ 02 │ hash 8 │ field …   →
  *
  *   offset  bytes
- *   0       1      format 1 (high four bits) │ flags (low four bits): 1 expiry, 2 full field
+ *   0       1      format 1 (high four bits) │ flags (low four bits): 1 expiry, 2 full field,
+ *                  4 {@link PackedLayout#IS_CARRIED}
  *   1       8      expiry: milliseconds since 1970
  *           4      length of the full field
  *           n      the full field, when the raw key holds only its hash
@@ -45,11 +50,13 @@ public final class HashValue implements Value {
   private final Keyspace keyspace;
   private final KeyEntry entry;
   private final FieldExpiries expiries;
+  private final PackedLayout packed;
 
   HashValue(Keyspace keyspace, KeyEntry entry) {
     this.keyspace = keyspace;
     this.entry = entry;
     this.expiries = new FieldExpiries(keyspace, entry);
+    this.packed = new PackedLayout(keyspace, entry);
   }
 
   public boolean exists() {
@@ -70,6 +77,11 @@ public final class HashValue implements Value {
     if (!entry.exists()) {
       return null;
     }
+    if (entry.isPacked()) {
+      PackedElements fields = entry.packed();
+      int position = fields.find(field);
+      return position == PackedElements.NONE ? null : fields.value(position);
+    }
     byte[] rawKey = rawKey(field);
     ByteBuffer row = row(rawKey, field);
     return row == null || !isVisible(row) ? null : valueOf(row);
@@ -79,6 +91,9 @@ public final class HashValue implements Value {
   public long expiry(byte[] field) {
     if (!entry.exists()) {
       return NO_FIELD;
+    }
+    if (entry.isPacked()) {
+      return get(field) == null ? NO_FIELD : KeyEntry.NO_EXPIRY;
     }
     ByteBuffer row = row(rawKey(field), field);
     return row == null || !isVisible(row) ? NO_FIELD : expiryOf(row);
@@ -101,8 +116,39 @@ public final class HashValue implements Value {
 
   private boolean put(byte[] field, byte[] value, long newExpiry, boolean keepsExpiry) {
     if (!entry.exists()) {
-      entry.setObject(KeyType.HASH, keyspace.writer().newObjectId());
+      packed.create(KeyType.HASH);
     }
+    if (entry.isPacked()) {
+      PackedElements fields = entry.packed();
+      int position = fields.find(field);
+      if (newExpiry != KeyEntry.NO_EXPIRY
+          || !fields.fits(entry.size(), position, field.length, value.length)) {
+        unpack();
+      } else if (position == PackedElements.NONE) {
+        packed.insert(fields.end(), field, value);
+        return true;
+      } else {
+        packed.replace(position, field, value);
+        return false;
+      }
+    }
+    return putRow(field, value, newExpiry, keepsExpiry, 0);
+  }
+
+  private void unpack() {
+    PackedElements fields = packed.unpack();
+    for (int at = fields.first(); at < fields.end(); at = fields.next(at)) {
+      putRow(
+          fields.name(at),
+          fields.copyOfValue(at),
+          KeyEntry.NO_EXPIRY,
+          false,
+          packed.flagsOf(fields, at));
+    }
+  }
+
+  private boolean putRow(
+      byte[] field, byte[] value, long newExpiry, boolean keepsExpiry, int flags) {
     byte[] rawKey = rawKey(field);
     ByteBuffer row = row(rawKey, field);
     long storedExpiry = row == null ? KeyEntry.NO_EXPIRY : expiryOf(row);
@@ -120,7 +166,9 @@ public final class HashValue implements Value {
     }
     keyspace.writer().touch(entry);
     replaceExpiry(rawKey, storedExpiry, expiry);
-    keyspace.writer().putElement(entry, rawKey, encode(rawKey, field, value, expiry));
+    byte[] encoded = encode(rawKey, field, value, expiry);
+    encoded[0] |= (byte) flags;
+    keyspace.writer().putElement(entry, rawKey, encoded);
     return row == null || wasDue;
   }
 
@@ -138,6 +186,10 @@ public final class HashValue implements Value {
 
   /** Changes the expiry of an existing field to a future time, or to none. */
   public void setExpiry(byte[] field, long expiry) {
+    if (entry.isPacked()) {
+      put(field, KeyLayout.bytes(requireNonNull(get(field))), expiry);
+      return;
+    }
     byte[] rawKey = rawKey(field);
     ByteBuffer row = row(rawKey, field);
     if (row == null) {
@@ -159,6 +211,9 @@ public final class HashValue implements Value {
     if (!entry.exists()) {
       return false;
     }
+    if (entry.isPacked()) {
+      return packed.remove(field);
+    }
     byte[] rawKey = rawKey(field);
     ByteBuffer row = row(rawKey, field);
     if (row == null || !isVisible(row)) {
@@ -176,15 +231,21 @@ public final class HashValue implements Value {
   }
 
   public void forEach(Visitor visitor) {
-    if (entry.exists()) {
-      keyspace.budget().willVisit(entry.size());
+    keyspace.budget().willVisit(entry.size());
+    if (entry.isPacked()) {
+      PackedElements fields = entry.packed();
+      for (int at = fields.first(); at < fields.end(); at = fields.next(at)) {
+        visitor.field(fields.name(at), fields.value(at));
+      }
+    } else if (entry.exists()) {
       scan().all(each(visitor));
     }
   }
 
   /** A page of HSCAN: visits at least {@code count} fields and returns the next cursor or 0. */
   public long page(long cursor, long count, Visitor visitor) {
-    if (!entry.exists()) {
+    if (!entry.hasElementRows()) {
+      forEach(visitor); // One page, so no cursor outlives the layout.
       return 0;
     }
     keyspace.budget().willVisit(Math.min(count, entry.size()));
@@ -193,12 +254,20 @@ public final class HashValue implements Value {
 
   /** Visits {@code count} different fields drawn at random. Invariant: count <= size. */
   public void randomDistinct(long count, Visitor visitor) {
-    scan().randomDistinct(count, size(), each(visitor));
+    if (entry.isPacked()) {
+      packed.randomDistinct(count, eachPacked(visitor));
+    } else {
+      scan().randomDistinct(count, size(), each(visitor));
+    }
   }
 
   /** Visits {@code count} random fields. A field may be drawn more than once. */
   public void randomRepeated(long count, Visitor visitor) {
-    scan().randomRepeated(count, size(), each(visitor));
+    if (entry.isPacked()) {
+      packed.randomRepeated(count, eachPacked(visitor));
+    } else {
+      scan().randomRepeated(count, size(), each(visitor));
+    }
   }
 
   @Override
@@ -217,6 +286,11 @@ public final class HashValue implements Value {
       return "hashtable";
     }
     return entry.mayElementsExpire() ? "listpackex" : "listpack";
+  }
+
+  private IntConsumer eachPacked(Visitor visitor) {
+    PackedElements fields = entry.packed();
+    return position -> visitor.field(fields.name(position), fields.value(position));
   }
 
   private static MemberScan.Visitor each(Visitor visitor) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     hash may disappear with its last field, and a field with its key
  * @param value of a field or a short string; null for other types, and if the caller did not
  *     request values
+ * @param packed the elements of a packed value, or null
  */
 public record HistoryEvent(
     long revision,
@@ -23,7 +24,8 @@ public record HistoryEvent(
     long size,
     long expiry,
     long goneAt,
-    byte @Nullable [] value) {
+    byte @Nullable [] value,
+    @Nullable PackedElements packed) {
 
   /** The event of a revision that deleted the key or field. */
   static HistoryEvent absence(long revision) {
@@ -33,7 +35,7 @@ public record HistoryEvent(
   /** The event of a revision that wrote a value of this type, without the other details. */
   static HistoryEvent ofType(long revision, @Nullable KeyType type) {
     return new HistoryEvent(
-        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null);
+        revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null, null);
   }
 
   /** The event of a revision that wrote this directory row. */
@@ -52,12 +54,13 @@ public record HistoryEvent(
         entry.size(),
         entry.expiry(),
         entry.goneAt(),
-        value);
+        value,
+        entry.isPacked() ? entry.packed() : null);
   }
 
   /** Returns a copy of this event with the given revision. */
   HistoryEvent in(long laterRevision) {
-    return new HistoryEvent(laterRevision, type, objectId, size, expiry, goneAt, value);
+    return new HistoryEvent(laterRevision, type, objectId, size, expiry, goneAt, value, packed);
   }
 
   /** Whether both events belong to the same object. Its fields or members may differ. */

@@ -40,6 +40,7 @@ public final class HistoryPurge {
    */
   public boolean purge(byte[] key, long revision) {
     long horizon = past.horizon();
+    FormerNames formerNames = new FormerNames(past, floors);
     List<Namespaces.Span> spans =
         Namespaces.spans(past, keyspace.databases().selected(), horizon, keyspace.lastRevision());
     for (int i = 0; i < spans.size(); i++) {
@@ -49,6 +50,9 @@ public final class HistoryPurge {
       long from = Math.max(horizon, floors.floorOf(rawKey));
       if (floor > from) {
         floors.add(rawKey, from, floor, MAX_VERSIONS + 1 - floors.versionCount());
+        if (keyspace.rules() >= 3) {
+          formerNames.add(rawKey, from, floor);
+        }
         byte[] death =
             KeyLayout.deadKey(span.last() + 1, KeyLayout.DEAD_NAMESPACE, span.namespace());
         if (floor == span.last() + 1 && keyspace.reads().get(death) != null) {
@@ -56,7 +60,9 @@ public final class HistoryPurge {
         }
       }
     }
-    if (floors.versionCount() > MAX_VERSIONS || floors.objectCount() > MAX_OBJECTS) {
+    if (!formerNames.purge()
+        || floors.versionCount() > MAX_VERSIONS
+        || floors.objectCount() > MAX_OBJECTS) {
       return false;
     }
     removeExpired(key, revision);

@@ -41,6 +41,8 @@ final class KeyCopy {
     to.takeValueOf(from);
     if (from.hasObject()) {
       to.setObjectId(keyspace.writer().newObjectId());
+    }
+    if (from.hasElementRows()) {
       copyElements(from.objectId(), KeyLayout.objectPosition(from.objectId()), to);
     }
     save(keyspace, to, leftOutFields);

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,10 @@ public final class KeyEntry {
   long storedExpiringElements;
   long storedObjectId = NO_OBJECT;
   boolean storedIsMoved;
+
+  /** Whether the stored object has no rows, so that nothing is left to sweep when it dies. */
+  boolean storedIsPacked;
+
   long storedVersion;
 
   private @Nullable Exclusion exclusion;
@@ -55,6 +61,7 @@ public final class KeyEntry {
 
   private boolean mayElementsExpire;
   private boolean isMoved;
+  private boolean isPacked;
 
   /** Invariant: 0 exactly when there is no first and no last expiry; never more than the size. */
   private long expiringElements;
@@ -88,6 +95,7 @@ public final class KeyEntry {
     isStored = true;
     storedVersion = stored.born();
     storedIsMoved = MetadataRow.isMoved(value);
+    storedIsPacked = MetadataRow.isPacked(value);
     storedExpiry = MetadataRow.expiryOf(value);
     storedObjectId = MetadataRow.objectIdOf(value);
     if (storedObjectId != NO_OBJECT) {
@@ -113,6 +121,7 @@ public final class KeyEntry {
     objectId = storedObjectId;
     isLarge = MetadataRow.isLarge(value);
     isMoved = storedIsMoved;
+    isPacked = storedIsPacked;
     row = value;
     payloadOffset = MetadataRow.payloadPosition(value);
     payloadLength = value.limit() - payloadOffset;
@@ -246,6 +255,36 @@ public final class KeyEntry {
     return objectId != NO_OBJECT;
   }
 
+  /** Whether the elements are rows under the object id. */
+  boolean hasElementRows() {
+    return hasObject() && !isPacked;
+  }
+
+  /** Whether the elements are in the payload: see {@link PackedLayout}. */
+  public boolean isPacked() {
+    return isPacked;
+  }
+
+  /** The elements of a packed value. They stay valid after writes. */
+  PackedElements packed() {
+    detach();
+    return new PackedElements(requireNonNull(payload), payloadOffset, payloadLength);
+  }
+
+  /** Makes a new value a packed one. */
+  void setPacked(PackedElements elements) {
+    isPacked = true;
+    elements.storeIn(this);
+  }
+
+  /** Makes a packed value one without elements, whose object will get rows. */
+  void setUnpacked() {
+    isPacked = false;
+    storedIsPacked &= storedObjectId != objectId;
+    size = 0;
+    setPayload(EMPTY, 0, 0);
+  }
+
   long objectId() {
     return objectId;
   }
@@ -258,6 +297,7 @@ public final class KeyEntry {
   void setObject(KeyType newType, long newObjectId) {
     type = newType;
     setObjectId(newObjectId);
+    isPacked = false;
     size = 0;
     isLarge = false;
     setElementsLasting();
@@ -268,6 +308,7 @@ public final class KeyEntry {
   void setInline(KeyType newType, byte[] bytes, int offset, int length) {
     type = newType;
     setObjectId(NO_OBJECT);
+    isPacked = false;
     size = length;
     isLarge = false;
     setElementsLasting();
@@ -312,7 +353,7 @@ public final class KeyEntry {
 
   /** Marks an object that was moved to a name that is excluded from history. */
   void setMoved() {
-    isMoved = hasObject();
+    isMoved = hasElementRows();
   }
 
   /** The exclusion that keeps the key out of history now, or null. */
@@ -373,6 +414,7 @@ public final class KeyEntry {
     firstElementExpiry = other.firstElementExpiry;
     lastElementExpiry = other.lastElementExpiry;
     isMoved = other.isMoved;
+    isPacked = other.isPacked;
     payload = other.payload;
     payloadOffset = other.payloadOffset;
     payloadLength = other.payloadLength;
@@ -384,6 +426,7 @@ public final class KeyEntry {
     type = null;
     expiry = NO_EXPIRY;
     setObjectId(NO_OBJECT);
+    isPacked = false;
     size = 0;
     isLarge = false;
     setElementsLasting();

@@ -234,7 +234,7 @@ public final class KeyWriter {
     }
     Exclusion exclusion = keyspace.history().exclusionOf(entry);
     if (entry.storedObjectId != entry.objectId()) {
-      if (entry.storedObjectId != KeyEntry.NO_OBJECT) {
+      if (entry.storedObjectId != KeyEntry.NO_OBJECT && !entry.storedIsPacked) {
         queueDead(txn, entry, exclusion);
         if (entry.storedObjectId >= keyspace.state().nextObjectId().kept()
             && keyspace.meter().isOn()) {
@@ -255,6 +255,7 @@ public final class KeyWriter {
       grown.add(entry.rawKey);
     }
     entry.isStored = row != null;
+    entry.storedIsPacked = entry.isPacked();
     count(entry, entry.rawKey.length + (row == null ? 0 : row.length));
   }
 

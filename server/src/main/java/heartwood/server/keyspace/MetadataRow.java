@@ -13,7 +13,7 @@ import java.util.Arrays;
  *   offset  bytes
  *   0       1      format 1 (high four bits) │ type (low four bits)
  *   1       1      flags: 01 expiry, 02 object, 04 full key, 08 large encoding,
- *                         10 elements may expire, 20 moved
+ *                         10 elements may expire, 20 moved, 40 packed
  *   2       8      expiry: milliseconds since 1970
  *           8      object id
  *           8      size: bytes of a string, elements of any other type, expired ones included
@@ -22,7 +22,8 @@ import java.util.Arrays;
  *           8      the last of their expiries, or 0
  *           4      length of the full key
  *           n      the full key, when the raw key holds only its hash
- *           rest   payload: a string without an object; else the type's own details
+ *           rest   payload: a string without an object; {@link PackedElements} if the value is
+ *                  packed; else the type's own details
  * </pre>
  *
  * <p>"Large encoding" is used only by OBJECT ENCODING. It means that Redis would have switched from
@@ -32,6 +33,8 @@ import java.util.Arrays;
  *
  * <p>"Moved": RENAME brought the object from a name that has a history to one that is excluded from
  * it.
+ *
+ * <p>"Packed", from cluster version 3 on: the object has no rows, see {@link PackedLayout}.
  */
 final class MetadataRow {
   private static final int FORMAT = 1 << 4;
@@ -41,6 +44,7 @@ final class MetadataRow {
   private static final int IS_LARGE = 0x08;
   private static final int MAY_ELEMENTS_EXPIRE = 0x10;
   private static final int IS_MOVED = 0x20;
+  private static final int IS_PACKED = 0x40;
 
   private static final int HEAD_BYTES = 2;
   private static final int OBJECT_BYTES = 16;
@@ -57,7 +61,8 @@ final class MetadataRow {
             | (isHashed ? HAS_FULL_KEY : 0)
             | (entry.isLarge() ? IS_LARGE : 0)
             | (entry.mayElementsExpire() ? MAY_ELEMENTS_EXPIRE : 0)
-            | (entry.isMoved() ? IS_MOVED : 0);
+            | (entry.isMoved() ? IS_MOVED : 0)
+            | (entry.isPacked() ? IS_PACKED : 0);
     int position = fullKeyOffset(flags);
     int keyBytes = isHashed ? 4 + entry.key.length : 0;
     byte[] row = new byte[position + keyBytes + entry.payloadLength()];
@@ -167,6 +172,17 @@ final class MetadataRow {
 
   static boolean isMoved(ByteBuffer row) {
     return (flags(row) & IS_MOVED) != 0;
+  }
+
+  static boolean isPacked(ByteBuffer row) {
+    return (flags(row) & IS_PACKED) != 0;
+  }
+
+  /** A copy of the elements of a packed value. */
+  static PackedElements packedOf(ByteBuffer row) {
+    int position = payloadPosition(row);
+    byte[] payload = KeyLayout.bytes(row.slice(position, row.limit() - position));
+    return new PackedElements(payload, 0, payload.length);
   }
 
   /** Whether the row stores the number of expiring elements and their first and last expiry. */

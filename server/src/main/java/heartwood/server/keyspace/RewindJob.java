@@ -167,7 +167,7 @@ public final class RewindJob {
   private boolean prepare(RewindTarget target, Slice slice) {
     Keyspace then = momentOf(target);
     KeyEntry was = then.find(target.key);
-    if (!was.hasObject() || rewinding.isOver(target.key, then)) {
+    if (!was.hasElementRows() || rewinding.isOver(target.key, then)) {
       return true;
     }
     KeyEntry is = keyspace.find(target.key);

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * One key of a {@link RewindJob}, and how far its work has come. Confined to the thread of its
  * keyspace, valid within one revision.
  *
- * <p>Only an old value with elements needs work. It is compared at most once and copied at most
+ * <p>Only an old value with element rows needs work. It is compared at most once and copied at most
  * once, so a job ends however often clients write the key:
  *
  * <pre>

@@ -30,7 +30,7 @@ final class ScoreNode {
   private static final int INNER = FORMAT | 1;
   private static final int COUNTS = FORMAT | 2;
 
-  private static final byte[] NOT_COMPARED = {};
+  static final byte[] NOT_COMPARED = {};
 
   final long id;
 

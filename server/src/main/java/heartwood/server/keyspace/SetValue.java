@@ -2,26 +2,30 @@ package heartwood.server.keyspace;
 
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
- * A set: one row per member under an object id, in the order of the members' hashes. Confined to
- * the thread of its keyspace, valid within one command.
+ * A set. A small one is packed ({@link PackedLayout}): in ascending order while it has only had
+ * integers, and then in the order of insertion. Any other has one row per member under an object
+ * id, in the order of the members' hashes. Confined to the thread of its keyspace, valid within one
+ * command.
  *
  * <pre>
  *   member row   03 │ object id 8 │ 05 │ hash 8 │ member …   →
  *
  *   offset  bytes
- *   0       1      format 1 (high four bits) │ flags (low four bits): 2 full member
+ *   0       1      format 1 (high four bits) │ flags (low four bits): 2 full member,
+ *                  4 {@link PackedLayout#IS_CARRIED}
  *           rest   the full member, when the raw key holds only its hash
  * </pre>
  *
- * <p>The directory row has a payload of 0, 1 or 5 bytes:
+ * <p>The directory row of a set in rows has a payload of 0, 1 or 5 bytes. The first is also the
+ * byte of details in a packed set:
  *
  * <pre>
  *   0       1      1 if the set ever had a member that is no integer, for OBJECT ENCODING
@@ -43,13 +47,12 @@ public final class SetValue implements Value {
   /** A move also requires more than this many removals per remaining member. */
   private static final int MAX_REMOVED_A_MEMBER = 4;
 
-  /** Redis' set-max-intset-entries, set-max-listpack-entries and set-max-listpack-value. */
-  private static final int MAX_INTSET_ENTRIES = 512;
-
+  /** Redis' set-max-listpack-entries and set-max-listpack-value. */
   private static final int MAX_LISTPACK_ENTRIES = 128;
+
   private static final int MAX_LISTPACK_BYTES = 64;
 
-  private static final int MAX_LONG_DIGITS = 20;
+  private static final byte[] NO_VALUE = {};
   private static final int PAGE_ROWS = 512;
 
   /** The members of a page are copied, so a page is also limited in bytes. */
@@ -57,10 +60,13 @@ public final class SetValue implements Value {
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
+  private final PackedLayout packed;
 
   SetValue(Keyspace keyspace, KeyEntry entry) {
     this.keyspace = keyspace;
     this.entry = entry;
+    this.packed = new PackedLayout(keyspace, entry);
+    entry.detach(); // A walk reads the details, and the command may have written by then.
   }
 
   public boolean exists() {
@@ -78,14 +84,52 @@ public final class SetValue implements Value {
   }
 
   public boolean contains(byte[] member) {
+    if (entry.isPacked()) {
+      return entry.packed().find(member) != PackedElements.NONE;
+    }
     return entry.exists() && isStored(rawKey(member), member);
   }
 
   /** Adds a member and returns whether it is new. Writes nothing if it is not. */
   public boolean add(byte[] member) {
     if (!entry.exists()) {
-      entry.setObject(KeyType.SET, keyspace.writer().newObjectId());
+      packed.create(KeyType.SET);
     }
+    if (entry.isPacked()) {
+      if (contains(member)) {
+        return false;
+      }
+      if (entry.packed().fits(size(), PackedElements.NONE, member.length, 0)) {
+        addPacked(member);
+        return true;
+      }
+      unpack();
+    }
+    return addRow(member, 0);
+  }
+
+  private void addPacked(byte[] member) {
+    if (!hasText() && !IntegerMembers.isInteger(member)) {
+      entry.packed().withDetails((byte) 1).storeIn(entry);
+    }
+    PackedElements members = entry.packed();
+    int at = hasText() ? members.end() : members.first();
+    while (at < members.end() && IntegerMembers.compare(members.name(at), member) < 0) {
+      at = members.next(at);
+    }
+    packed.insert(at, member, NO_VALUE);
+  }
+
+  private void unpack() {
+    boolean hadText = hasText();
+    PackedElements members = packed.unpack();
+    setDetails(hadText, 0);
+    for (int at = members.first(); at < members.end(); at = members.next(at)) {
+      addRow(members.name(at), packed.flagsOf(members, at));
+    }
+  }
+
+  private boolean addRow(byte[] member, int flags) {
     byte[] rawKey = rawKey(member);
     if (isStored(rawKey, member)) {
       return false;
@@ -93,15 +137,17 @@ public final class SetValue implements Value {
     keyspace.writer().touch(entry);
     entry.setSize(entry.size() + 1);
     chooseEncoding(member);
-    keyspace.writer().putElement(entry, rawKey, encode(rawKey, member));
+    byte[] row = encode(rawKey, member);
+    row[0] |= (byte) flags;
+    keyspace.writer().putElement(entry, rawKey, row);
     return true;
   }
 
   private void chooseEncoding(byte[] member) {
-    if (!hasText() && !isInteger(member)) {
+    if (!hasText() && !IntegerMembers.isInteger(member)) {
       setDetails(true, removedCount());
     }
-    int maxEntries = hasText() ? MAX_LISTPACK_ENTRIES : MAX_INTSET_ENTRIES;
+    int maxEntries = hasText() ? MAX_LISTPACK_ENTRIES : IntegerMembers.MAX_COUNT;
     if (entry.size() > maxEntries || member.length > MAX_LISTPACK_BYTES) {
       entry.setLarge(true);
     }
@@ -112,6 +158,9 @@ public final class SetValue implements Value {
    * existed.
    */
   public boolean remove(byte[] member) {
+    if (entry.isPacked()) {
+      return packed.remove(member);
+    }
     if (!contains(member)) {
       return false;
     }
@@ -203,9 +252,35 @@ public final class SetValue implements Value {
    * one too if it was opened again.
    */
   public void walk(Predicate<byte[]> visitor) {
-    if (entry.exists()) {
+    if (isListedByHash()) {
       walk(scan(), visitor);
+      return;
     }
+    for (byte[] member : orderedMembers()) {
+      if (!visitor.test(member)) {
+        return;
+      }
+    }
+  }
+
+  /** Whether the members are listed in the order of their rows. A small set has Redis' order. */
+  boolean isListedByHash() {
+    return entry.hasElementRows() && (keyspace.rules() < 3 || entry.isLarge() || hasText());
+  }
+
+  /** The members of a packed set, or of a set of integers that Redis would keep in order. */
+  private List<byte[]> orderedMembers() {
+    List<byte[]> members = new ArrayList<>((int) size());
+    if (entry.isPacked()) {
+      PackedElements elements = entry.packed();
+      for (int at = elements.first(); at < elements.end(); at = elements.next(at)) {
+        members.add(elements.name(at));
+      }
+    } else if (entry.exists()) {
+      scan().all(each(members::add));
+      members.sort(IntegerMembers::compare);
+    }
+    return members;
   }
 
   private static void walk(MemberScan scan, Predicate<byte[]> visitor) {
@@ -225,15 +300,18 @@ public final class SetValue implements Value {
   }
 
   public void forEach(Consumer<byte[]> visitor) {
-    if (entry.exists()) {
-      keyspace.budget().willVisit(entry.size());
+    keyspace.budget().willVisit(entry.size());
+    if (isListedByHash()) {
       scan().all(each(visitor));
+    } else {
+      orderedMembers().forEach(visitor);
     }
   }
 
   /** A page of SSCAN: visits at least {@code count} members and returns the next cursor or 0. */
   public long page(long cursor, long count, Consumer<byte[]> visitor) {
-    if (!entry.exists()) {
+    if (!isListedByHash()) {
+      forEach(visitor); // One page, so no cursor outlives the order.
       return 0;
     }
     keyspace.budget().willVisit(Math.min(count, entry.size()));
@@ -242,12 +320,22 @@ public final class SetValue implements Value {
 
   /** Visits {@code count} different members drawn at random. Invariant: count <= size. */
   public void randomDistinct(long count, Consumer<byte[]> visitor) {
-    scan().randomDistinct(count, size(), each(visitor));
+    if (count == size() && !isListedByHash()) {
+      forEach(visitor);
+    } else if (entry.isPacked()) {
+      packed.randomDistinct(count, eachPacked(visitor));
+    } else {
+      scan().randomDistinct(count, size(), each(visitor));
+    }
   }
 
   /** Visits {@code count} random members. A member may be drawn more than once. */
   public void randomRepeated(long count, Consumer<byte[]> visitor) {
-    scan().randomRepeated(count, size(), each(visitor));
+    if (entry.isPacked()) {
+      packed.randomRepeated(count, eachPacked(visitor));
+    } else {
+      scan().randomRepeated(count, size(), each(visitor));
+    }
   }
 
   @Override
@@ -263,6 +351,11 @@ public final class SetValue implements Value {
       return "hashtable";
     }
     return hasText() ? "listpack" : "intset";
+  }
+
+  private IntConsumer eachPacked(Consumer<byte[]> visitor) {
+    PackedElements members = entry.packed();
+    return position -> visitor.accept(members.name(position));
   }
 
   private static MemberScan.Visitor each(Consumer<byte[]> visitor) {
@@ -307,17 +400,5 @@ public final class SetValue implements Value {
 
   private static boolean isHashed(int rawLength) {
     return KeyLayout.isHashed(rawLength, KeyLayout.MEMBER_HEAD);
-  }
-
-  private static boolean isInteger(byte[] member) {
-    if (member.length == 0 || member.length > MAX_LONG_DIGITS) {
-      return false;
-    }
-    String text = new String(member, StandardCharsets.ISO_8859_1);
-    try {
-      return Long.toString(Long.parseLong(text)).equals(text);
-    } catch (NumberFormatException e) {
-      return false;
-    }
   }
 }

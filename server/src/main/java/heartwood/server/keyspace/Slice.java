@@ -27,6 +27,11 @@ final class Slice {
     return tryTake(ROW_BYTES + keyAndValueBytes);
   }
 
+  /** Like {@link #tryTakeRow}, for short rows that must be read together. */
+  boolean tryTakeRows(long count) {
+    return tryTake(ROW_BYTES * count);
+  }
+
   /** Like {@link #tryTakeRow}, for work that is not a row. */
   boolean tryTake(long bytes) {
     if (takenBytes > 0 && bytes > maxBytes - takenBytes) {

@@ -7,18 +7,22 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted set: a row with the score of each member, in the order of the members' hashes, and the
- * rows of {@link ScoreTree}. Confined to the thread of its keyspace, valid within one command.
+ * A sorted set. A small one is packed ({@link PackedLayout}), with its members in their order. Any
+ * other has a row with the score of each member, in the order of the members' hashes, and the rows
+ * of {@link ScoreTree}. Confined to the thread of its keyspace, valid within one command.
  *
  * <pre>
  *   member row   03 │ object id 8 │ 06 │ hash 8 │ member …   →
  *
  *   offset  bytes
- *   0       1      format 1 (high four bits) │ flags (low four bits): 2 full member
+ *   0       1      format 1 (high four bits) │ flags (low four bits): 2 full member,
+ *                  4 {@link PackedLayout#IS_CARRIED}
  *   1       8      score: a double
  *           rest   the full member, when the raw key holds only its hash
  * </pre>
@@ -43,11 +47,13 @@ public final class SortedSetValue implements Value {
   private final Keyspace keyspace;
   private final KeyEntry entry;
   private final ScoreTree order;
+  private final PackedLayout packed;
 
   SortedSetValue(Keyspace keyspace, KeyEntry entry) {
     this.keyspace = keyspace;
     this.entry = entry;
     this.order = new ScoreTree(keyspace, entry);
+    this.packed = new PackedLayout(keyspace, entry);
   }
 
   public boolean exists() {
@@ -66,6 +72,11 @@ public final class SortedSetValue implements Value {
 
   /** The score of a member, or null if it does not exist. */
   public @Nullable Double score(byte[] member) {
+    if (entry.isPacked()) {
+      PackedElements members = entry.packed();
+      int position = members.find(member);
+      return position == PackedElements.NONE ? null : members.score(position);
+    }
     return entry.exists() ? score(rawKey(member), member) : null;
   }
 
@@ -84,9 +95,15 @@ public final class SortedSetValue implements Value {
   /** Adds a member or changes its score. Writes nothing if it has this score already. */
   public void put(byte[] member, double newScore) {
     if (!entry.exists()) {
-      entry.setObject(KeyType.SORTED_SET, keyspace.writer().newObjectId());
+      packed.create(KeyType.SORTED_SET);
     }
     double score = newScore + 0.0; // -0.0 becomes 0.0
+    if (entry.isPacked()) {
+      if (tryPutPacked(member, score)) {
+        return;
+      }
+      unpack();
+    }
     byte[] rawKey = rawKey(member);
     Double stored = score(rawKey, member);
     if (stored != null && stored == score) {
@@ -107,6 +124,40 @@ public final class SortedSetValue implements Value {
     countNew(member);
   }
 
+  /** Returns false, without a change, if the member does not fit. */
+  private boolean tryPutPacked(byte[] member, double score) {
+    PackedElements members = entry.packed();
+    int stored = members.find(member);
+    if (stored == PackedElements.NONE) {
+      if (!members.fits(size(), stored, member.length, Double.BYTES)) {
+        return false;
+      }
+    } else if (members.score(stored) == score) {
+      return true;
+    } else {
+      packed.cut(stored, members.next(stored), 1);
+      members = entry.packed();
+    }
+    ScorePoint point = ScorePoint.ofMember(score, member, false);
+    int at = members.first();
+    while (at < members.end() && isAfter(point, members, at)) {
+      at = members.next(at);
+    }
+    packed.insert(at, member, ByteBuffer.allocate(Double.BYTES).putDouble(score).array());
+    return true;
+  }
+
+  private void unpack() {
+    PackedElements members = packed.unpack();
+    if (members.first() < members.end()) {
+      ScoreTreeBuilder builder = new ScoreTreeBuilder(order);
+      for (int at = members.first(); at < members.end(); at = members.next(at)) {
+        append(memberAt(members, at), packed.flagsOf(members, at), builder);
+      }
+      builder.finish();
+    }
+  }
+
   private void countNew(byte[] member) {
     entry.setSize(entry.size() + 1);
     if (entry.size() > MAX_LISTPACK_ENTRIES || member.length > MAX_LISTPACK_BYTES) {
@@ -116,7 +167,7 @@ public final class SortedSetValue implements Value {
 
   /** Creates the sorted set, which must not exist, from one or more different members. */
   public void create(List<ScoredMember> members) {
-    if (keyspace.rules() < 3) {
+    if (keyspace.rules() < 3 || fitsPacked(members)) {
       members.forEach(each -> put(each.member(), each.score()));
       return;
     }
@@ -125,13 +176,21 @@ public final class SortedSetValue implements Value {
     entry.setObject(KeyType.SORTED_SET, keyspace.writer().newObjectId());
     keyspace.writer().touch(entry);
     ScoreTreeBuilder builder = new ScoreTreeBuilder(order);
-    sorted.forEach(each -> append(new ScoredMember(each.member(), each.score() + 0.0), builder));
+    sorted.forEach(each -> append(new ScoredMember(each.member(), each.score() + 0.0), 0, builder));
     builder.finish();
   }
 
-  private void append(ScoredMember last, ScoreTreeBuilder builder) {
+  private static boolean fitsPacked(List<ScoredMember> members) {
+    return members.size() <= PackedElements.MAX_ELEMENTS
+        && members.stream().mapToLong(each -> each.member().length + Double.BYTES).sum()
+            <= PackedElements.MAX_CONTENT_BYTES;
+  }
+
+  private void append(ScoredMember last, int flags, ScoreTreeBuilder builder) {
     byte[] rawKey = rawKey(last.member());
-    keyspace.writer().putElement(entry, rawKey, encode(rawKey, last.member(), last.score()));
+    byte[] row = encode(rawKey, last.member(), last.score());
+    row[0] |= (byte) flags;
+    keyspace.writer().putElement(entry, rawKey, row);
     builder.add(last);
     countNew(last.member());
   }
@@ -141,6 +200,9 @@ public final class SortedSetValue implements Value {
    * existed.
    */
   public boolean remove(byte[] member) {
+    if (entry.isPacked()) {
+      return packed.remove(member);
+    }
     Double stored = score(member);
     if (stored == null) {
       return false;
@@ -168,6 +230,13 @@ public final class SortedSetValue implements Value {
       keyspace.writer().remove(entry);
       return;
     }
+    if (entry.isPacked()) {
+      PackedElements members = entry.packed();
+      int[] positions = members.positions(size());
+      packed.cut(
+          positions[(int) from], to == size() ? members.end() : positions[(int) to], removed);
+      return;
+    }
     keyspace.writer().touch(entry);
     if (BulkRemoval.hasFewerElements(kept, removed)
         && BulkRemoval.hasFewerBytes(bytesWithout(from, to), removed)) {
@@ -192,8 +261,8 @@ public final class SortedSetValue implements Value {
     ScoreTree old = order.renew();
     entry.setSize(0);
     ScoreTreeBuilder builder = new ScoreTreeBuilder(order);
-    old.forEach(0, from, false, each -> append(each, builder));
-    old.forEach(to, size - to, false, each -> append(each, builder));
+    old.forEach(0, from, false, each -> append(each, 0, builder));
+    old.forEach(to, size - to, false, each -> append(each, 0, builder));
     builder.finish();
   }
 
@@ -211,6 +280,13 @@ public final class SortedSetValue implements Value {
    * with the lowest score are searched. The set must exist, and must not be written meanwhile.
    */
   public NameRanks nameRanks() {
+    if (entry.isPacked()) {
+      PackedElements members = entry.packed();
+      return (name, isIncluded) -> {
+        Predicate<byte[]> isBefore = before(name, isIncluded);
+        return countLeading(members, at -> isBefore.test(members.name(at)));
+      };
+    }
     double lowest = scoreAtEnd(false);
     if (keyspace.rules() < 3 || lowest == scoreAtEnd(true)) {
       return (name, isIncluded) -> order.rank(ScorePoint.ofMember(lowest, name, isIncluded));
@@ -230,7 +306,20 @@ public final class SortedSetValue implements Value {
 
   /** The number of members before a point. */
   public long rank(ScorePoint point) {
+    if (entry.isPacked()) {
+      PackedElements members = entry.packed();
+      return countLeading(members, at -> isAfter(point, members, at));
+    }
     return entry.exists() ? order.rank(point) : 0;
+  }
+
+  /** The number of members before the first one whose position fails a test. */
+  private static long countLeading(PackedElements members, IntPredicate test) {
+    long count = 0;
+    for (int at = members.first(); at < members.end() && test.test(at); at = members.next(at)) {
+      count++;
+    }
+    return count;
   }
 
   /**
@@ -241,9 +330,18 @@ public final class SortedSetValue implements Value {
    */
   public void forEach(long passed, long count, boolean isReverse, Consumer<ScoredMember> visitor) {
     long members = Math.min(count, size() - passed);
-    if (members > 0) {
-      keyspace.budget().willVisit(members);
+    if (members <= 0) {
+      return;
+    }
+    keyspace.budget().willVisit(members);
+    if (!entry.isPacked()) {
       order.forEach(passed, members, isReverse, visitor);
+      return;
+    }
+    PackedElements elements = entry.packed();
+    int[] positions = elements.positions(size());
+    for (int i = (int) passed; i < passed + members; i++) {
+      visitor.accept(memberAt(elements, positions[isReverse ? positions.length - 1 - i : i]));
     }
   }
 
@@ -251,7 +349,9 @@ public final class SortedSetValue implements Value {
 
   /** Visits all members in no particular order. */
   public void forEach(Consumer<ScoredMember> visitor) {
-    if (entry.exists()) {
+    if (entry.isPacked()) {
+      forEach(0, size(), false, visitor);
+    } else if (entry.exists()) {
       keyspace.budget().willVisit(entry.size());
       scan().all(each(visitor));
     }
@@ -259,7 +359,8 @@ public final class SortedSetValue implements Value {
 
   /** A page of ZSCAN: visits at least {@code count} members and returns the next cursor or 0. */
   public long page(long cursor, long count, Consumer<ScoredMember> visitor) {
-    if (!entry.exists()) {
+    if (!entry.hasElementRows()) {
+      forEach(visitor); // One page, so no cursor outlives the layout.
       return 0;
     }
     keyspace.budget().willVisit(Math.min(count, entry.size()));
@@ -268,12 +369,20 @@ public final class SortedSetValue implements Value {
 
   /** Visits {@code count} different members drawn at random. Invariant: count <= size. */
   public void randomDistinct(long count, Consumer<ScoredMember> visitor) {
-    scan().randomDistinct(count, size(), each(visitor));
+    if (entry.isPacked()) {
+      packed.randomDistinct(count, eachPacked(visitor));
+    } else {
+      scan().randomDistinct(count, size(), each(visitor));
+    }
   }
 
   /** Visits {@code count} random members. A member may be drawn more than once. */
   public void randomRepeated(long count, Consumer<ScoredMember> visitor) {
-    scan().randomRepeated(count, size(), each(visitor));
+    if (entry.isPacked()) {
+      packed.randomRepeated(count, eachPacked(visitor));
+    } else {
+      scan().randomRepeated(count, size(), each(visitor));
+    }
   }
 
   @Override
@@ -286,6 +395,23 @@ public final class SortedSetValue implements Value {
   @Override
   public String encoding() {
     return entry.isLarge() ? "skiplist" : "listpack";
+  }
+
+  private IntConsumer eachPacked(Consumer<ScoredMember> visitor) {
+    PackedElements members = entry.packed();
+    return position -> visitor.accept(memberAt(members, position));
+  }
+
+  private static ScoredMember memberAt(PackedElements members, int position) {
+    return new ScoredMember(members.name(position), members.score(position));
+  }
+
+  /** Copies a member's name only if its score does not decide. */
+  private static boolean isAfter(ScorePoint point, PackedElements members, int position) {
+    double score = members.score(position);
+    return point.comparesBytesAt(score)
+        ? point.isAfter(memberAt(members, position))
+        : point.isAfter(new ScoredMember(ScoreNode.NOT_COMPARED, score));
   }
 
   private static MemberScan.Visitor each(Consumer<ScoredMember> visitor) {

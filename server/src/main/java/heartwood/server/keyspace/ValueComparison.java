@@ -55,6 +55,12 @@ final class ValueComparison {
         || is.hasObject() != was.hasObject()) {
       return Result.DIFFERENT;
     }
+    if (is.isPacked() != was.isPacked()) {
+      return compareLayouts(slice);
+    }
+    if (is.isPacked()) {
+      return is.packed().hasSameContent(was.packed()) ? Result.SAME : Result.DIFFERENT;
+    }
     if (!is.hasObject()) {
       return is.payload().equals(was.payload()) ? Result.SAME : Result.DIFFERENT;
     }
@@ -72,6 +78,19 @@ final class ValueComparison {
 
   byte[] position() {
     return position;
+  }
+
+  /** The order of an old packed value counts, so that a rewind brings it back. Rows have none. */
+  private Result compareLayouts(Slice slice) {
+    if (!slice.tryTakeRows(Math.min(was.size(), LayoutComparison.MAX_ROWS))) {
+      return Result.UNFINISHED;
+    }
+    long stampMillis = keyspace.context().stampMillis();
+    boolean isSame =
+        was.isPacked()
+            ? new LayoutComparison(was, true).isSameAs(keyspace, is, stampMillis)
+            : new LayoutComparison(is, false).isSameAs(then, was, stampMillis);
+    return isSame ? Result.SAME : Result.DIFFERENT;
   }
 
   /** Compares by index, because the same elements may be in other rows. */
@@ -108,7 +127,7 @@ final class ValueComparison {
         }
         boolean isLeft = order <= 0 && isLasting(left);
         boolean isRight = order >= 0 && isLasting(right);
-        if (isLeft != isRight || (isLeft && !left.value().equals(right.value()))) {
+        if (isLeft != isRight || (isLeft && !isSameRow(left.value(), right.value()))) {
           return Result.DIFFERENT;
         }
         hasLeft = order <= 0 ? left.next() : hasLeft;
@@ -116,6 +135,11 @@ final class ValueComparison {
       }
       return Result.SAME;
     }
+  }
+
+  private boolean isSameRow(ByteBuffer left, ByteBuffer right) {
+    boolean mayBeCarried = is.type() != KeyType.STRING && is.type() != KeyType.STREAM;
+    return left.equals(right) || (mayBeCarried && PackedLayout.isSameElement(left, right));
   }
 
   private boolean isLasting(Cursor row) {

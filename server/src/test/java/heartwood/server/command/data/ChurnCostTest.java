@@ -17,6 +17,10 @@ class ChurnCostTest {
   private static final int ITEMS = 1000;
   private static final int FEW_STEPS = 60;
 
+  /** An element that keeps its collection in rows, because it is too long to be packed. */
+  private static final String LONG =
+      "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef+";
+
   private static final class Node implements AutoCloseable {
     final VersionedStore store =
         VersionedStore.open(
@@ -65,12 +69,12 @@ class ChurnCostTest {
 
   @ParameterizedTest
   @CsvSource({
-    "HSET h kept v, HSET h f# v, HDEL h f#, HGETALL h",
+    "HSET h kept " + LONG + ", HSET h f# v, HDEL h f#, HGETALL h",
     "SET kept v, SET k# v, DEL k#, SCAN 0;RANDOMKEY",
     "SET kept v EX 9999, SET k# v EX 99, DEL k#, DBSIZE",
     "XADD s 0-1 f v, XADD s # f v, XDEL s #, XREVRANGE s + - COUNT 1",
-    "ZADD z 0 kept, ZADD z # m#, ZREM z m#, ZSCAN z 0",
-    "SADD s kept also, SADD s m#, SREM s m#, SRANDMEMBER s;SPOP s;SADD s new",
+    "ZADD z 0 " + LONG + ", ZADD z # m#, ZREM z m#, ZSCAN z 0",
+    "SADD s kept " + LONG + ", SADD s m#, SREM s m#, SRANDMEMBER s;SPOP s;SADD s new",
     "XADD s 0-1 f v;XGROUP CREATE s g 0;XREADGROUP GROUP g stuck STREAMS s >,"
         + " XADD s # f v;XREADGROUP GROUP g c STREAMS s >, XACK s g #, XPENDING s g - + 10"
   })
@@ -115,8 +119,8 @@ class ChurnCostTest {
 
   @ParameterizedTest
   @CsvSource({
-    "SADD s kept also, SADD s m#, SREM s m#, SUNIONSTORE t s s",
-    "SADD s kept also, SADD s m#, SREM s m#, SPOP s",
+    "SADD s kept " + LONG + ", SADD s m#, SREM s m#, SUNIONSTORE t s s",
+    "SADD s kept " + LONG + ", SADD s m#, SREM s m#, SPOP s",
     "XADD s 0-1 f v;XGROUP CREATE s g 0;XREADGROUP GROUP g stuck STREAMS s >,"
         + " XADD s # f v;XREADGROUP GROUP g c STREAMS s >, XACK s g #, XAUTOCLAIM s g c 0 0"
   })

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,6 +61,51 @@ class DifferentialTest {
   @Test
   void streamCommandsReplyAsInRedis() {
     compare(COMMANDS * 2 / 3, amongOthers(new RandomStreamCommands(random)::next));
+  }
+
+  /** Redis 7.0 keeps the order of sets only for integers, and lists other sets by their hashes. */
+  @Test
+  void smallCollectionsHaveTheOrderOfRedis() {
+    RandomSmallCollections commands = new RandomSmallCollections(SEED);
+    int orderedCount = 0;
+    try (DataServer ours = new DataServer();
+        RealRedis theirs = RealRedis.start()) {
+      for (int i = 0; i < COMMANDS / 20; i++) {
+        byte[][] write = commands.next();
+        assertThat(ours.call(write)).as(Replies.shown(write)).isEqualTo(theirs.call(write));
+        String key = new String(write[1], StandardCharsets.ISO_8859_1);
+        Object encoding =
+            theirs.call(RandomCommands.bytes(new String[] {"OBJECT", "ENCODING", key}));
+        boolean isOrdered =
+            encoding.equals("\"intset\"")
+                || (encoding.equals("\"listpack\"") && isPacked(ours, key));
+        orderedCount += isOrdered ? 1 : 0;
+        for (String read : listingsOf(key, isOrdered)) {
+          byte[][] words = RandomCommands.bytes(read.replace("KEY", key).split(" ", -1));
+          UnaryOperator<Object> shown =
+              reply -> isOrdered ? reply : Replies.normalized(words, reply);
+          assertThat(shown.apply(ours.call(words)))
+              .as("-Dseed=%d, %s after command %d: %s", SEED, read, i, Replies.shown(write))
+              .isEqualTo(shown.apply(theirs.call(words)));
+        }
+      }
+    }
+    assertThat(orderedCount).isGreaterThan(COMMANDS / 100);
+  }
+
+  private static List<String> listingsOf(String key, boolean isOrdered) {
+    List<String> reads =
+        switch (key.charAt(0)) {
+          case 'h' -> List.of("HGETALL KEY", "HSCAN KEY 0");
+          case 'z' -> List.of("ZRANGE KEY 0 -1 WITHSCORES", "ZSCAN KEY 0");
+          default -> List.of("SMEMBERS KEY", "SSCAN KEY 0");
+        };
+    return isOrdered ? reads : reads.subList(0, 1);
+  }
+
+  private static boolean isPacked(DataServer server, String key) {
+    server.keyspace.begin(server.store.read(), server.context());
+    return server.keyspace.find(key.getBytes(StandardCharsets.ISO_8859_1)).isPacked();
   }
 
   /** One command of five is of another family. */

@@ -33,9 +33,9 @@ class FieldExpiryTest {
   // What is stored.
 
   @Test
-  void
-      storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
-                                     // change
+  void storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
+    // change
+    server.store.rules = 2; // From version 3 on, the first expiry writes the rows of all fields.
     call("HSET h f v g w");
     call("HPEXPIREAT h 1700000000999 FIELDS 1 f");
     call("HSET all f v");
@@ -66,7 +66,7 @@ class FieldExpiryTest {
 
   @Test
   void aHashWithoutExpiriesCostsNoFurtherReads() {
-    call("HSET h f v g w");
+    call("HSET h f v g " + "w".repeat(65)); // too long to be packed
 
     assertThat(readsOf("EXISTS h")).isEqualTo(1);
     assertThat(readsOf("HLEN h")).isEqualTo(1);
@@ -106,7 +106,7 @@ class FieldExpiryTest {
 
   @Test
   void anExpiryIsWrittenInTheRevisionOfItsField() {
-    call("HSET h f v g w");
+    call("HSET h f v g " + "w".repeat(65)); // too long to be packed
 
     // The field, its expiry, the directory row, the index of hashes, the counts.
     assertThat(writesOf("HPEXPIRE h 100 FIELDS 1 f")).isEqualTo(5);

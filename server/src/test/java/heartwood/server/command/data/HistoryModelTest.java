@@ -321,9 +321,13 @@ class HistoryModelTest {
   }
 
   private void rewind(String key, Moment moment) {
+    Object fields = ours.call(words("HKEYS", key));
     List<?> reply = list(call("REWIND", key, "TO", moment.text));
 
     String outcome = moment.clusterState.rewind(key);
+    if (outcome.equals("unchanged") && !fields.equals(ours.call(words("HKEYS", key)))) {
+      outcome = "restored"; // The model does not know the order of fields.
+    }
     assertThat(list(reply.get(0)).get(1)).isEqualTo("\"" + outcome + "\"");
     assertSame();
   }

@@ -56,8 +56,21 @@ class KeyspaceModelTest {
     assertThat(ours.store.rowsOf((byte) 4)).isEqualTo(model.expiringCount());
     assertThat(ours.store.rowsOf((byte) 0x41)).isZero();
     assertThat(ours.store.rowsOf((byte) 6)).isEqualTo(model.fieldsExpiringCount());
-    assertThat(elementsOf(ours, "02")).isEqualTo(model.fieldCount());
+    assertThat(elementsOf(ours, "02") + packedFieldsOf(ours)).isEqualTo(model.fieldCount());
     assertThat(elementsOf(ours, "03")).isEqualTo(model.expiringFieldCount());
+  }
+
+  /** The sum of the sizes in the metadata rows of packed hashes, with or without an expiry. */
+  private static long packedFieldsOf(DataServer server) {
+    long fields = 0;
+    for (String row : server.store.dump()) {
+      String value = row.substring(row.lastIndexOf(' ') + 1);
+      if (row.startsWith("02") && value.startsWith("124")) {
+        int size = Character.digit(value.charAt(3), 16) % 2 == 0 ? 20 : 36;
+        fields += Long.parseLong(value, size, size + 16, 16);
+      }
+    }
+    return fields;
   }
 
   /** How many rows there are of a kind of elements. */

@@ -23,9 +23,9 @@ class LayoutTest {
   private final DataServer server = new DataServer();
 
   @Test
-  void
-      storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
-                                     // change
+  void storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
+    // change
+    server.store.rules = 2; // From version 3 on, a small hash is packed.
     call("SET s 12");
     call("SET e 12 PXAT 1700000000999");
     call("APPEND r x");
@@ -49,6 +49,7 @@ class LayoutTest {
 
   @Test
   void storedRowFormatOfSetsIsUnchanged() { // a format on disk, as above
+    server.store.rules = 2;
     call("SADD s 1 a");
     call("ZADD z 1.5 b -2 a 1.5 c");
 
@@ -68,12 +69,46 @@ class LayoutTest {
   }
 
   @Test
-  void aChangeOfASetOrSortedSetWritesFewRows() {
+  void storedRowFormatOfPackedValuesIsUnchanged() { // a format on disk, as above
+    call("SADD s 1 a");
+    call("ZADD z 1.5 b -2 a");
+    call("HSET h g w");
+    call("HSET h f v");
+
+    assertThat(elements())
+        .isEqualTo(
+            """
+            02000000000ef4ac281c00a2d339f0730000 1 144200000000000000010000000000000002\
+            01010100310001006100
+            02000000001fdd94617cbc456551397a0000 2 154200000000000000020000000000000002\
+            0002010861c000000000000000000108623ff800000000000000
+            02000000002daea55d5db0a1b2a626680000 4 124200000000000000030000000000000002\
+            000301016777000101667601
+            """);
+  }
+
+  @Test
+  void aChangeOfAPackedValueWritesOneRow() {
+    call("HSET h f v");
     call("SADD s a");
+    call("ZADD z 1 a");
+
+    assertThat(writesOf("HSET h a 1 b 2 c 3")).isEqualTo(1);
+    assertThat(writesOf("HDEL h a b")).isEqualTo(1);
+    assertThat(writesOf("SADD s b c")).isEqualTo(1);
+    assertThat(writesOf("SADD s b")).isZero();
+    assertThat(writesOf("ZADD z 2 a 1 b")).isEqualTo(1);
+    assertThat(writesOf("ZADD z 2 a")).isZero();
+  }
+
+  @Test
+  void aChangeOfASetOrSortedSetWritesFewRows() {
+    call("SADD s " + "x".repeat(65)); // too long to be packed
     assertThat(writesOf("SADD s b")).isEqualTo(2);
     assertThat(writesOf("SADD s b")).isZero();
     assertThat(writesOf("SREM s b")).isEqualTo(2);
 
+    call("ZADD z -1 " + "x".repeat(65));
     for (int i = 0; i < 30; i++) {
       call("ZADD z " + i + " member:" + i);
     }

@@ -72,10 +72,11 @@ class RecordedHistoryTest {
     RandomSorts sorts = new RandomSorts(seed);
     RandomGeoCommands places = new RandomGeoCommands(seed);
     RandomHyperLogLogs logs = new RandomHyperLogLogs(seed);
+    RandomSmallCollections small = new RandomSmallCollections(seed);
     store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {
       server.call(
-          switch (commands.random.nextInt(12)) {
+          switch (commands.random.nextInt(14)) {
             case 0 -> commands.timeless();
             case 1, 2 -> lists.next();
             case 3, 4 -> sets.next();
@@ -83,6 +84,7 @@ class RecordedHistoryTest {
             case 7 -> sorts.next();
             case 8 -> places.next();
             case 9 -> logs.next();
+            case 10, 11 -> small.next();
             default -> sortedSets.next();
           });
       server.database = 0;
@@ -99,6 +101,7 @@ class RecordedHistoryTest {
         case 11 -> record(commands.oneOf(places.key(), logs.key()));
         case 12, 13 -> askThePast(any(commands));
         case 14 -> rewind(any(commands));
+        case 15 -> record(small.key());
         default -> {}
       }
       assertThat(server.executor.internalErrors()).as("seed %d, command %d", seed, i).isZero();

@@ -54,7 +54,7 @@ class SetLayoutTest {
   void onlyBelowVersion3DoesChurnRewriteASet(int clusterVersion, int objectCount) {
     server.store.rules = clusterVersion;
     server.sweepRows = 0;
-    call("SADD s kept");
+    call("SADD s " + "k".repeat(65)); // too long to be packed
 
     for (int i = 0; i < 101; i++) {
       call("SADD s m");

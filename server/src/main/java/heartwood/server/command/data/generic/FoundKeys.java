@@ -2,6 +2,7 @@ package heartwood.server.command.data.generic;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.keyspace.IntegerMembers;
 import heartwood.server.keyspace.Keyspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,11 @@ public final class FoundKeys {
 
   int count() {
     return keys.size();
+  }
+
+  /** Gives the members of a set the order that a small set has in Redis. */
+  public void sortAsSet() {
+    IntegerMembers.sortAsAdded(keys);
   }
 
   public void reply(ReplySink reply) {

@@ -56,6 +56,9 @@ public final class SetAlgebraCommands {
           }
           return true;
         });
+    if (combination != SetCombination.INTERSECTION && keyspace.rules() >= 3) {
+      found.sortAsSet(); // Redis collects these results in a new set.
+    }
     found.replyAsSet(reply);
   }
 
