@@ -43,20 +43,29 @@ public final class DumpPayload {
     return new DumpPayload(array, offset, bodyBytes, Dialect.of(version, bodyBytes));
   }
 
+  public ValueType type() throws RdbException {
+    RdbInput input = body(MemoryLimit.NONE);
+    return typeOf(input.unsignedByte(), input);
+  }
+
   /** Reads the value. May be called again, for example to check it first and store it then. */
   public void read(MemoryLimit memory, ValueVisitor visitor) throws RdbException {
     RdbInput input = body(memory);
     int code = input.unsignedByte();
+    new ValueReader(input, dialect, visitor).read(typeOf(code, input), code);
+    if (!input.isAtEnd()) {
+      throw input.damaged("bytes after the end of the value");
+    }
+  }
+
+  private ValueType typeOf(int code, RdbInput input) throws RdbException {
     if (code == Codes.KEY_META && dialect == Dialect.REDIS) {
       throw UnsupportedData.failure(UnsupportedData.skipKeyMetadata(input), 0);
     }
     if (UnsupportedData.isValue(code, dialect)) {
       throw UnsupportedData.failure(UnsupportedData.skipValue(code, input), 0);
     }
-    new ValueReader(input, dialect, visitor).read(ValueReader.typeOf(code, dialect, input), code);
-    if (!input.isAtEnd()) {
-      throw input.damaged("bytes after the end of the value");
-    }
+    return ValueReader.typeOf(code, dialect, input);
   }
 
   RdbInput body(MemoryLimit memory) {

@@ -211,7 +211,7 @@ public final class KeyEntry {
   }
 
   /** Whether some element has an expiry, or ever had one. */
-  boolean mayElementsExpire() {
+  public boolean mayElementsExpire() {
     return mayElementsExpire;
   }
 

@@ -241,6 +241,14 @@ public final class StreamGroup {
     return keep(added);
   }
 
+  /** Adds a consumer with the times that it had on another server. It must not exist. */
+  public StreamConsumer addConsumer(byte[] consumerName, long seenMillis, long activeMillis) {
+    StreamConsumer added = addConsumer(consumerName);
+    added.seen(seenMillis);
+    added.active(activeMillis);
+    return added;
+  }
+
   /** Notes that a consumer asks for entries. */
   public void seen(StreamConsumer consumer) {
     consumer.seen(now());

@@ -127,6 +127,7 @@ class RealRedisTest {
     for (String name : existingInRedis(node)) {
       Map<Object, Object> ours = docs(node.send(connection, "command", "docs", name));
       Map<Object, Object> theirs = docs(redis.send("COMMAND", "DOCS", name));
+      theirs.remove("doc_flags", List.of("+syscmd")); // No command is marked as internal here.
 
       for (String field : List.of("group", "since", "deprecated_since", "doc_flags")) {
         softly.assertThat(ours.get(field)).as(name).isEqualTo(theirs.get(field));

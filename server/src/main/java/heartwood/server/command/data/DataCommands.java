@@ -3,6 +3,7 @@ package heartwood.server.command.data;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.common.SharedNotifications;
+import heartwood.server.command.data.dump.DumpCommands;
 import heartwood.server.command.data.generic.DatabaseCommands;
 import heartwood.server.command.data.generic.ExpiryCommands;
 import heartwood.server.command.data.generic.KeyCommands;
@@ -42,6 +43,7 @@ public final class DataCommands {
     table.at("at");
     table.at("timeline|wait");
     KeyCommands.register(table);
+    DumpCommands.register(table);
     ExpiryCommands.register(table);
     ScanCommands.register(table);
     SortCommands.register(table);

@@ -83,11 +83,11 @@ class EveryWriteBudgetTest extends SteppedServer {
           redis.call(unpack(words))
         end"""
             .formatted(REPEATS - 1);
-    List<String> words = new ArrayList<>(List.of("EVAL", script, "0"));
-    words.addAll(List.of(example.command().split(" ")));
+    List<byte[]> words = new ArrayList<>(List.of(bytes("EVAL"), bytes(script), bytes("0")));
+    words.addAll(List.of(CommandLine.parse(example.command())));
 
     CommandSpec eval = requireNonNull(DataServer.TABLE.named("eval"));
-    boolean isCommitted = runAndCheck(eval, Arguments.of(words.toArray(String[]::new)));
+    boolean isCommitted = runAndCheck(eval, Arguments.of(words.toArray(byte[][]::new)));
 
     assertThat(isCommitted).isEqualTo(example.fitsBudget());
   }
@@ -127,6 +127,10 @@ class EveryWriteBudgetTest extends SteppedServer {
     server.endEntry();
     assertThat(call("SET next 1")).isEqualTo("OK");
     return isSound;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static byte[][] words(String line, int repetition) {

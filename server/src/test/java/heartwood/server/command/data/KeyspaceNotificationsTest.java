@@ -2,6 +2,7 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
@@ -45,6 +46,18 @@ class KeyspaceNotificationsTest {
             .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
             .toArray(byte[][]::new);
     return eventsOf(words).stream().map(event -> event.substring(11)).toList();
+  }
+
+  @Test
+  void restoreAnnouncesANewKeyOrTheEndOfTheOldOne() {
+    eventsOf("SET k v");
+    String dumped = server.call(CommandLine.parse("DUMP k")).toString();
+    String payload = new String(CommandLine.parse(dumped)[0], StandardCharsets.ISO_8859_1);
+
+    assertThat(eventsOf("RESTORE k 0 " + payload + " REPLACE"))
+        .containsExactly("0__:new k", "0__:restore k");
+    assertThat(eventsOf("RESTORE k 1 " + payload + " REPLACE ABSTTL")).containsExactly("0__:del k");
+    assertThat(eventsOf("RESTORE k 1 " + payload + " ABSTTL")).isEmpty();
   }
 
   /** {@code -Dseed=…} replays a run. */

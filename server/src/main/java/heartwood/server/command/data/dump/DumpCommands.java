@@ -1,0 +1,74 @@
+package heartwood.server.command.data.dump;
+
+import heartwood.rdb.DumpPayload;
+import heartwood.rdb.RdbException;
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.NotificationClass;
+
+/** Commands that move a value between servers. */
+public final class DumpCommands {
+  private static final String WRONG_FOOTER = "ERR DUMP payload version or checksum are wrong";
+
+  private DumpCommands() {}
+
+  public static void register(CommandTable table) {
+    table.read("dump", DumpCommands::dump);
+    table.write("restore", DumpCommands::restore);
+    table.write("restore-asking", DumpCommands::restore);
+  }
+
+  /** DUMP key: replies with the value as a payload, or null. The key's expiry is not part of it. */
+  private static void dump(Arguments args, Keyspace keyspace, ReplySink reply) {
+    KeyEntry entry = keyspace.find(args.bytes(1));
+    if (entry.exists()) {
+      reply.bulk(ValueDump.payloadOf(keyspace, entry));
+    } else {
+      reply.nullBulk();
+    }
+  }
+
+  /**
+   * RESTORE key ttl payload [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]. It reads the
+   * payload twice, so that it writes nothing unless all of it is valid.
+   */
+  private static void restore(Arguments args, Keyspace keyspace, ReplySink reply) {
+    RestoreOptions options = RestoreOptions.parse(args);
+    KeyEntry entry = keyspace.find(args.bytes(1));
+    boolean existed = entry.exists();
+    if (existed && !options.mayReplace()) {
+      throw new CommandException("BUSYKEY Target key name already exists.");
+    }
+    long stampMillis = keyspace.context().stampMillis();
+    long expiry = options.expiry(args, stampMillis);
+    DumpPayload payload = requirePayload(args, keyspace);
+    boolean hasLiveElements = PayloadCheck.run(payload, keyspace);
+
+    if (existed) {
+      keyspace.writer().remove(entry);
+      entry = keyspace.find(args.bytes(1));
+    }
+    if (hasLiveElements && (expiry == KeyEntry.NO_EXPIRY || expiry > stampMillis)) {
+      ValueRestore.run(payload, keyspace, entry);
+      entry.setExpiry(expiry);
+      keyspace.writer().save(entry);
+      keyspace.events().ofKey(NotificationClass.GENERIC, "restore", entry);
+    } else if (existed) {
+      keyspace.events().ofKey(NotificationClass.GENERIC, "del", entry);
+    }
+    reply.ok();
+  }
+
+  private static DumpPayload requirePayload(Arguments args, Keyspace keyspace) {
+    keyspace.budget().onSteps(args.length(3));
+    try {
+      return DumpPayload.of(args.array(), args.offset(3), args.length(3));
+    } catch (RdbException e) {
+      throw new CommandException(WRONG_FOOTER);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package heartwood.server.command.data.dump;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.KeyEntry;
+
+/** The options of RESTORE. IDLETIME and FREQ are only checked: no access times are kept. */
+record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
+  private static final int TTL = 2;
+  private static final int MAX_FREQUENCY = 255;
+
+  static RestoreOptions parse(Arguments args) {
+    boolean mayReplace = false;
+    boolean isTtlAbsolute = false;
+    boolean hasIdleTime = false;
+    boolean hasFrequency = false;
+    for (int i = 4; i < args.count(); i++) {
+      boolean hasValue = i + 1 < args.count();
+      if (args.is(i, "replace")) {
+        mayReplace = true;
+      } else if (args.is(i, "absttl")) {
+        isTtlAbsolute = true;
+      } else if (args.is(i, "idletime") && hasValue && !hasFrequency) {
+        require(args, ++i, Long.MAX_VALUE, "ERR Invalid IDLETIME value, must be >= 0");
+        hasIdleTime = true;
+      } else if (args.is(i, "freq") && hasValue && !hasIdleTime) {
+        require(args, ++i, MAX_FREQUENCY, "ERR Invalid FREQ value, must be >= 0 and <= 255");
+        hasFrequency = true;
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    return new RestoreOptions(mayReplace, isTtlAbsolute);
+  }
+
+  /** When the key expires, or {@link KeyEntry#NO_EXPIRY}. */
+  long expiry(Arguments args, long stampMillis) {
+    long ttl = require(args, TTL, Long.MAX_VALUE, "ERR Invalid TTL value, must be >= 0");
+    if (ttl == 0) {
+      return KeyEntry.NO_EXPIRY;
+    }
+    if (isTtlAbsolute) {
+      return ttl;
+    }
+    if (ttl > Long.MAX_VALUE - stampMillis) {
+      throw Errors.invalidExpireTime("restore");
+    }
+    return stampMillis + ttl;
+  }
+
+  private static long require(Arguments args, int argument, long max, String error) {
+    long value = Numbers.requireLong(args, argument);
+    if (value < 0 || value > max) {
+      throw new CommandException(error);
+    }
+    return value;
+  }
+}

@@ -1,0 +1,121 @@
+package heartwood.server.command.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandLine;
+import heartwood.storage.version.VersionedStore;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** DUMP and RESTORE with history and the budget. {@code dump.script} has their replies. */
+class DumpCommandsTest extends SteppedServer {
+  private static final List<String> EVERY_TYPE =
+      List.of(
+          "SET k v",
+          "RPUSH k a b",
+          "SADD k a b",
+          "ZADD k 1 a 2 b",
+          "HSET k f v g w",
+          "HSET k f v g w; HPEXPIREAT k 4000000000000 FIELDS 1 f",
+          "XADD k 1-0 f v; XADD k 2-0 g w; XGROUP CREATE k g 0; XREADGROUP GROUP g c STREAMS k >");
+
+  @BeforeEach
+  void useTheLatestRules() {
+    store.takeRules(VersionedStore.LAST_RULES);
+  }
+
+  @Test
+  void aDumpOfThePastRestoresTheOldValue() {
+    for (String commands : EVERY_TYPE) {
+      run("DEL k");
+      run(commands.split("; ", -1));
+      String payload = call("DUMP k");
+      long then = server.revision;
+      run("SET k newer");
+
+      assertThat(at(then, "DUMP k")).isEqualTo(payload);
+      long restored = run("RESTORE k 0 " + payload + " REPLACE");
+
+      assertThat(call("DUMP k")).as(commands).isEqualTo(payload);
+      assertThat(at(restored - 1, "GET k")).isEqualTo("\"newer\"");
+      assertThat(call("HISTORY k")).contains("restore");
+    }
+  }
+
+  @Test
+  void aValueAboveTheBudgetLeavesTheOldOne() {
+    run("SETRANGE large 150000 x");
+    run("SET k old");
+    String payload = call("DUMP large");
+    server.setBudget(256 << 10); // Enough to check the payload, but not to store it.
+
+    assertThat(call("RESTORE k 0 " + payload + " REPLACE")).endsWith("nothing was written");
+    assertThat(call("GET k")).isEqualTo("\"old\"");
+  }
+
+  @Test
+  void aSmallPayloadCannotExpandBeyondTheBudget() {
+    // A set with one member: 300 KB of LZF that stand for 26 MB.
+    int runs = 100_000;
+    String head = "0201 c3 80%08x 80%08x 0061".formatted(2 + 3 * runs, 1 + 264 * runs);
+    byte[] payload = withFooter(hex(head + "e0ff00".repeat(runs) + "0a00"));
+    server.setBudget(1 << 20);
+
+    assertThat(restore(payload)).endsWith("nothing was written");
+  }
+
+  @Test
+  void aMutatedPayloadIsRestoredWholeOrChangesNothing() {
+    SplittableRandom random = new SplittableRandom(Long.getLong("fuzz.seed", 1));
+    int rounds = Integer.getInteger("fuzz.rounds", 7_000) / EVERY_TYPE.size();
+    for (String commands : EVERY_TYPE) {
+      run("DEL k");
+      run(commands.split("; ", -1));
+      byte[] original = CommandLine.parse(call("DUMP k"))[0];
+      for (int round = 0; round < rounds; round++) {
+        byte[] body = Arrays.copyOf(original, original.length - Long.BYTES);
+        int at = random.nextInt(body.length - 2);
+        body[at] = (byte) (random.nextBoolean() ? random.nextInt() : body[at] + 1);
+        String before = call("DUMP k");
+
+        if (restore(withFooter(body)).equals("OK")) {
+          String after = call("DUMP k");
+          if (!after.equals("nil")) {
+            run("RESTORE copy 0 " + after + " REPLACE");
+            assertThat(call("DUMP copy")).isEqualTo(after);
+          }
+        } else {
+          assertThat(call("DUMP k")).isEqualTo(before);
+        }
+        server.endEntry();
+      }
+    }
+  }
+
+  private String restore(byte[] payload) {
+    byte[][] command = CommandLine.parse("RESTORE k 0 payload REPLACE");
+    command[3] = payload;
+    return server.call(command).toString();
+  }
+
+  private static byte[] hex(String text) {
+    return HexFormat.of().parseHex(text.replace(" ", ""));
+  }
+
+  /** Appends Redis' CRC-64 to a value and its version. */
+  private static byte[] withFooter(byte[] bytes) {
+    long crc = 0;
+    for (byte each : bytes) {
+      crc ^= each & 0xff;
+      for (int bit = 0; bit < 8; bit++) {
+        crc = (crc >>> 1) ^ ((crc & 1) == 0 ? 0 : 0x95ac9329ac4bc9b5L);
+      }
+    }
+    return ByteBuffer.allocate(bytes.length + 8).put(bytes).putLong(Long.reverseBytes(crc)).array();
+  }
+}
