@@ -35,6 +35,9 @@ final class ListpackBuilder {
 
   void add(ByteBuffer bytes) {
     int length = bytes.remaining();
+    if (isAmbiguous(length)) {
+      throw new IllegalArgumentException("no listpack is portable with " + length + " bytes");
+    }
     int start = reserve(length);
     if (length < 1 << 6) {
       last.put((byte) (0x80 | length));
@@ -59,23 +62,21 @@ final class ListpackBuilder {
 
   private void endElement(int start) {
     int length = last.position() - start;
-    int byteCount = backLengthBytes(length);
+    int byteCount = (38 - Integer.numberOfLeadingZeros(length)) / 7;
     for (int i = byteCount - 1; i >= 0; i--) {
       last.put((byte) (((length >> (7 * i)) & 0x7f) | (i == byteCount - 1 ? 0 : 0x80)));
     }
     count++;
   }
 
-  /** Redis computes this width when it reads, so the bounds must be exactly its own. */
-  private static int backLengthBytes(int length) {
-    if (length <= 127) {
-      return 1;
-    } else if (length < 16383) {
-      return 2;
-    } else if (length < 2097151) {
-      return 3;
-    }
-    return length < 268435455 ? 4 : 5;
+  /**
+   * Whether servers disagree on how to store a string of this length. If an element has 2^14 - 1,
+   * 2^21 - 1 or 2^28 - 1 bytes, Redis 7.0 expects one more byte for its trailing length than Redis
+   * 8.8 and Valkey 9.1 do. A server can crash on the other form (redis#15151, valkey#3601).
+   */
+  static boolean isAmbiguous(int stringLength) {
+    int length = stringLength + 5;
+    return length == (1 << 14) - 1 || length == (1 << 21) - 1 || length == (1 << 28) - 1;
   }
 
   /** Writes the listpack as a string. */

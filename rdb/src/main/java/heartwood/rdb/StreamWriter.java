@@ -35,8 +35,13 @@ public final class StreamWriter {
     output.number((length + NODE_ENTRIES - 1) / NODE_ENTRIES);
   }
 
+  /** Whether a field or a value has a form that all servers read. Three lengths have none. */
+  public static boolean canWrite(ByteBuffer part) {
+    return !ListpackBuilder.isAmbiguous(part.remaining());
+  }
+
   /**
-   * Writes an entry. Ids must ascend.
+   * Writes an entry. Ids must ascend, and each part must pass {@link #canWrite}.
    *
    * @param parts a field, its value, the next field, and so on
    */

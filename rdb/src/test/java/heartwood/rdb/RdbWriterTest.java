@@ -60,7 +60,7 @@ class RdbWriterTest {
     for (int i = 1; i <= 201; i++) {
       EntryId id = new EntryId((long) i * i * i * i * i, -i);
       String field = i % 3 == 0 ? "other" : "f";
-      String value = "v".repeat(i == 7 ? 16_378 : 25 * i);
+      String value = "v".repeat(i == 7 ? 16_379 : 25 * i);
       stream.entry(id, List.of(buffer(field), buffer(value)));
       expected.append(id).append(' ').append(field).append(' ').append(value).append("; ");
     }

@@ -101,7 +101,7 @@ class DumpInteropTest extends SteppedServer {
         "XADD k 5-5 f v; XDEL k 5-5",
         "XADD k 1-18446744073709551615 f v f w; XADD k 18446744073709551615-0 12 -34",
         // The lengths at which a listpack's element changes its encoding.
-        IntStream.of(63, 64, 125, 126, 4095, 4096, 16377, 16378, 16379)
+        IntStream.of(63, 64, 125, 126, 4095, 4096, 16377, 16379)
             .mapToObj(length -> "XADD k * f " + "x".repeat(length))
             .collect(Collectors.joining("; ")),
         "250 times XADD k #-1 a # b x; XADD k 300-0 other field; XGROUP CREATE k g 0;"
@@ -158,6 +158,16 @@ class DumpInteropTest extends SteppedServer {
     assertThat(ask(server, "XRANGE k - +")).isEqualTo(ask(redis, "XRANGE k - +"));
     assertThat(call("XAUTOCLAIM k g other 100000000000 0 JUSTID")).contains("[\"2-0\"]");
     assertThat(ask(redis, "XPENDING back g").toString()).startsWith("[4, ");
+  }
+
+  @Test
+  void anEntryOnWhoseFormatServersDisagreeIsRestoredButNotDumped() {
+    build("XADD k 1-1 f " + "x".repeat(16_378));
+
+    move(redis, "k", server, "k");
+
+    assertThat(contents(server, "k")).isEqualTo(contents(redis, "k"));
+    assertThat(call("DUMP k")).startsWith("-ERR cannot dump the entry 1-1");
   }
 
   private static void build(String commands) {
