@@ -75,12 +75,13 @@ class RecordedHistoryTest {
     RandomSorts sorts = new RandomSorts(seed);
     RandomGeoCommands places = new RandomGeoCommands(seed);
     RandomHyperLogLogs logs = new RandomHyperLogLogs(seed);
+    RandomSmallCollections small = new RandomSmallCollections(seed);
     RandomBits bits = new RandomBits(commands, feature -> true);
     RandomQueueCommands queues = new RandomQueueCommands(commands, feature -> true);
     store.takeRules(VersionedStore.LAST_RULES);
     for (int i = 0; i < COMMANDS; i++) {
       server.call(
-          switch (commands.random.nextInt(15)) {
+          switch (commands.random.nextInt(17)) {
             case 0 -> commands.timeless();
             case 1, 2 -> lists.next();
             case 3, 4 -> sets.next();
@@ -90,6 +91,7 @@ class RecordedHistoryTest {
             case 9 -> logs.next();
             case 10 -> bits.next();
             case 11, 12 -> queues.next();
+            case 13, 14 -> small.next();
             default -> sortedSets.next();
           });
       server.database = 0;
@@ -106,6 +108,7 @@ class RecordedHistoryTest {
         case 11 -> record(commands.oneOf(places.key(), logs.key()));
         case 12, 13 -> askThePast(any(commands));
         case 14 -> rewind(any(commands));
+        case 15 -> record(small.key());
         default -> {}
       }
       assertThat(server.executor.internalErrors()).as("seed %d, command %d", seed, i).isZero();
