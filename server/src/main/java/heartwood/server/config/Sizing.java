@@ -4,6 +4,8 @@ import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The resources of a node. The launcher sizes the JVM, and passes what it found in system
@@ -22,6 +24,8 @@ public record Sizing(
     int processors,
     int clientLoops,
     int pollMicros) {
+  private static final Logger logger = LoggerFactory.getLogger(Sizing.class);
+
   public static final String MEMORY_PROPERTY = "heartwood.memory.bytes";
   public static final String MEMORY_SOURCE_PROPERTY = "heartwood.memory.source";
   public static final String CPU_QUOTA_PROPERTY = "heartwood.cpu.quota";
@@ -77,16 +81,16 @@ public record Sizing(
     return number > Long.MAX_VALUE >> shift ? -1 : number << shift;
   }
 
-  /** The facts for the start log. */
-  public String describe() {
-    return "memoryMb=%d memorySource=%s heapMb=%d directMb=%d processors=%d ioThreads=%d busyPollUs=%d"
-        .formatted(
-            memoryBytes >> 20,
-            memorySource,
-            heapBytes >> 20,
-            directBytes >> 20,
-            processors,
-            clientLoops,
-            pollMicros);
+  /** Writes the line of the start log. */
+  public void log() {
+    logger.info(
+        "node sized memoryMb={} memorySource={} heapMb={} directMb={} processors={} ioThreads={} busyPollUs={}",
+        memoryBytes >> 20,
+        memorySource,
+        heapBytes >> 20,
+        directBytes >> 20,
+        processors,
+        clientLoops,
+        pollMicros);
   }
 }

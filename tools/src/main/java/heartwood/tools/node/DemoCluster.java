@@ -27,15 +27,12 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Several nodes in this JVM, with real TCP connections and LMDB. One thread starts it; the shutdown
  * hook may close it from another.
  */
 final class DemoCluster implements AutoCloseable {
-  private static final Logger logger = LoggerFactory.getLogger(DemoCluster.class);
 
   private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(20);
   private static final Pattern CLOCK_OFFSET = Pattern.compile("raft_clock_offset_ms:(-?\\d+)");
@@ -113,7 +110,7 @@ final class DemoCluster implements AutoCloseable {
   }
 
   private ServerNode start(ServerConfig config, NodeFiles files, Clock clock) {
-    logger.info("node sized {}", Sizing.of(config).describe());
+    Sizing.of(config).log();
     ServerNode started = ServerNode.start(config, files.config(), clock);
     started.onConfigChange(LogSettings::applyLevel);
     started.offerFaults(Map.of("kill", this::kill, "restart", this::restart));

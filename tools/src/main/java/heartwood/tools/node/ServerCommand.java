@@ -55,7 +55,7 @@ public final class ServerCommand implements Callable<Integer> {
     ServerConfig config = config(remarks);
     LogSettings.apply(config);
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
-    logger.info("node sized {}", Sizing.of(config).describe());
+    Sizing.of(config).log();
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);
