@@ -64,7 +64,7 @@ public final class Main implements Runnable {
 
   /**
    * Runs a node without picocli, which does not parse directives anyway, and would take a sixth of
-   * the processor time of a node's start.
+   * the CPU time of a node's start.
    */
   private static int serve(List<String> arguments) {
     try {

@@ -148,7 +148,7 @@ class ReplicationTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource
+  @MethodSource("figure7")
   void leaderRepairsTheDivergentLogsOfFigure7(String name, long[] followerTerms) { // Raft figure 7
     TestNode leader = leaderOf(2, term(8)).withLogTerms(FIGURE_7_LEADER).build();
     TestNode follower = followerOf(2, term(8)).withLogTerms(followerTerms).build();

@@ -18,7 +18,7 @@ final class ProcessMetrics {
     text.sample(runtime.getStartTime() / 1000.0);
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean system) {
-      text.shared("process_cpu_seconds_total", "counter", "Processor time of the process");
+      text.shared("process_cpu_seconds_total", "counter", "CPU time of the process");
       text.sample(system.getProcessCpuTime() / (double) TimeUnit.SECONDS.toNanos(1));
       text.shared("process_open_fds", "gauge", "Open file descriptors");
       text.sample(system.getOpenFileDescriptorCount());

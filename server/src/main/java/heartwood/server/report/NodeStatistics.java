@@ -205,7 +205,7 @@ public interface NodeStatistics {
     }
   }
 
-  /** The processor time that the process has used. */
+  /** The CPU time that the process has used. */
   record Cpu(double userSeconds, double systemSeconds) {}
 
   /** The counts of a database's keys. */

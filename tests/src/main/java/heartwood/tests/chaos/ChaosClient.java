@@ -114,7 +114,7 @@ final class ChaosClient implements Runnable {
         disconnect();
         port = homePort();
       }
-      // Leaves processor time for the nodes.
+      // Leaves CPU time for the nodes.
       LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(random.nextInt(MAX_REST_MICROS)));
     }
     disconnect();

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 public final class Await {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /** More frequent checks would take processor time from the nodes. */
+  /** More frequent checks would take CPU time from the nodes. */
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(16);
 
   private Await() {}

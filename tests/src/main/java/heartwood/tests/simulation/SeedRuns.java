@@ -126,9 +126,7 @@ final class SeedRuns {
     }
   }
 
-  /**
-   * Prints the progress. The rate per core counts only the processor time of the seeds themselves.
-   */
+  /** Prints the progress. The rate per core counts only the CPU time of the seeds themselves. */
   private void note() {
     String of = maxSeeds == Long.MAX_VALUE ? "" : String.format(" of %,d", maxSeeds);
     out.printf(
@@ -165,7 +163,7 @@ final class SeedRuns {
     return done;
   }
 
-  /** The processor time without compiler and garbage collector. */
+  /** The CPU time without compiler and garbage collector. */
   private static long cpuNanosOfThread() {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The total resource usage of a server's processes, as Linux counts it. Immutable.
  *
- * @param processorMicros processor time of all threads
+ * @param processorMicros CPU time of all threads
  * @param switches how often a thread was put on a processor
  * @param diskBytes bytes written to disks
  */

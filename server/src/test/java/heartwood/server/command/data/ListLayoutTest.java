@@ -14,10 +14,9 @@ import org.junit.jupiter.api.Test;
 class ListLayoutTest {
   private final DataServer server = new DataServer();
 
+  /** A format on disk: this test may grow, but its lines may not change. */
   @Test
-  void
-      storedRowFormatIsUnchanged() { // a format on disk: this test may grow, its lines may not
-                                     // change
+  void storedRowFormatIsUnchanged() {
     server.store.rules = 2;
     String large = "x".repeat(257);
     call("RPUSH l a b " + large + " c d");
