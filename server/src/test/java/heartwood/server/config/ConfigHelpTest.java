@@ -16,7 +16,8 @@ class ConfigHelpTest {
 
   @Test
   void theTableHasALineForEachDirective() {
-    assertThat(ConfigHelp.markdown().lines()).hasSize(2 + Directives.all().size());
+    assertThat(ConfigHelp.markdown().lines().filter(line -> line.startsWith("|")))
+        .hasSize(2 + Directives.all().size());
     assertThat(ConfigHelp.markdown())
         .contains("| `peer-insecure` | yes\\|no | no | at start |")
         .contains("| `timeout` | N | 0 | live |")

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** REWIND of keys that are larger than a slice, which has about six small rows here. */
 class SlicedRewindTest {
   private static final int IDLE_MILLIS = 5_000;
-  private static final int SIZE = 100;
+
+  /** More elements than a packed collection has. */
+  private static final int SIZE = 130;
+
   private static final byte ELEMENTS = 0x03;
   private static final byte JOBS = 0x45;
 
@@ -440,7 +443,7 @@ class SlicedRewindTest {
   @Test
   void concurrentLargeCommandsDoNotFailASlice() {
     rig.engine.limitJobs(JobLimits.DEFAULT);
-    fill(i -> "SADD k " + i + "x".repeat(30_000));
+    fill(i -> "SADD k " + i + "x".repeat(23_000)); // Fits the overlay with its copy.
     call("SETRANGE large 0 " + "x".repeat(200_000));
     String moment = now();
     call("DEL k");

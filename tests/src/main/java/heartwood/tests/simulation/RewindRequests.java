@@ -24,6 +24,10 @@ final class RewindRequests {
   static final JobLimits LIMITS = new JobLimits(400, 500);
 
   private static final int FIELD_COUNT = 12;
+
+  /** Too long for a packed hash, which would be one row and need no slices. */
+  private static final String LONG_FIELD = "f".repeat(65);
+
   private static final String BEFORE = ".before";
   private static final double NEW_HASH_CHANCE = 0.3;
 
@@ -89,7 +93,7 @@ final class RewindRequests {
     String value = values.get();
     List<String> words = new ArrayList<>(List.of("HMSET", key));
     for (int i = 0; i < FIELD_COUNT; i++) {
-      words.addAll(List.of("f" + i, value));
+      words.addAll(List.of(i == 1 ? LONG_FIELD : "f" + i, value));
     }
     return new KeyspaceRequest(words, OperationKind.SET, register, value, Form.OK);
   }

@@ -215,6 +215,10 @@ enum CollectionLoad {
       log XCLAIM k g bob 0 #
       1 XAUTOCLAIM k g bob 0 # COUNT 1
       1 XACK k g #
+      1 XCLAIM k g bob 0 # FORCE; XNACK k g FAIL IDS 1 #
+      1 XCLAIM k g bob 0 # FORCE; XACKDEL k g ACKED IDS 1 #
+      1 XDELEX k ACKED IDS 1 #
+      1 XCFGSET spare IDMP-MAXSIZE 100
       1 XADD k * f v
       1 XDEL k ^
       1 XSETID k @
