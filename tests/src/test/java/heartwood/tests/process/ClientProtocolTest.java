@@ -32,6 +32,7 @@ class ClientProtocolTest {
       Set.of(
           "quit",
           "reset",
+          "monitor",
           "client",
           "wait",
           "blpop",
