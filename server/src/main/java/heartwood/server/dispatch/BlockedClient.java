@@ -4,7 +4,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.ScheduledRetry;
 import heartwood.server.replication.WaitTicket;
 import java.nio.ByteBuffer;
@@ -78,7 +78,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   public byte[] logCommand() {
     Arguments request =
         BlockedRetry.request(ticket.number(), number, spec(), args(), database(), isFirst);
-    int bytes = EntryFormat.COMMAND_HEADER_BYTES + (int) Arguments.encodedBytes(request);
+    int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
     byte[] command = new byte[bytes];
     CommandBatch.encode(owner.retrySpec(), database(), request, command, 0);
     return command;

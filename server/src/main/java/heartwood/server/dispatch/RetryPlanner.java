@@ -5,7 +5,7 @@ import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.ScheduledRetry;
 import java.util.ArrayList;
@@ -78,8 +78,8 @@ final class RetryPlanner {
     endWrite();
     writeCount++;
     int offset = batch.sideOffset(operation);
-    args.decode(batch.writeBytes(), offset + EntryFormat.COMMAND_HEADER_BYTES);
-    onCommand(batch.spec(operation), args, EntryFormat.database(batch.writeBytes(), offset));
+    args.decode(batch.writeBytes(), CommandHeader.argumentsOffset(batch.writeBytes(), offset));
+    onCommand(batch.spec(operation), args, CommandHeader.database(batch.writeBytes(), offset));
   }
 
   private void endWrite() {

@@ -6,7 +6,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.CommandHeader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +36,8 @@ public record UnexecutedCommand(
   public static UnexecutedCommand command(
       CommandSpec spec, byte[] bytes, int offset, RespVersion version, boolean isSilent) {
     Arguments arguments = new Arguments();
-    arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
-    int database = EntryFormat.database(bytes, offset);
+    arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, offset));
+    int database = CommandHeader.database(bytes, offset);
     return new UnexecutedCommand(spec, arguments, null, database, version, isSilent, null);
   }
 

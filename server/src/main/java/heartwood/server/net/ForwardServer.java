@@ -6,7 +6,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.net.peer.FragmentWriter;
 import heartwood.server.net.peer.PeerFrames;
 import heartwood.server.net.peer.PeerNetwork;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.WaitTicket;
 import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
@@ -107,8 +107,8 @@ final class ForwardServer {
 
   private void requireWhole(byte[] command) {
     try {
-      int end = new Arguments().decode(command, EntryFormat.COMMAND_HEADER_BYTES);
-      if (end == command.length && table.byId(EntryFormat.commandId(command, 0)) != null) {
+      int end = new Arguments().decode(command, CommandHeader.argumentsOffset(command, 0));
+      if (end == command.length && table.byId(CommandHeader.commandId(command, 0)) != null) {
         return;
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException e) {

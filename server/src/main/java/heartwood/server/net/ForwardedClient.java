@@ -7,6 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.WaitTicket;
 import heartwood.server.trace.SpanIds;
@@ -76,9 +77,9 @@ final class ForwardedClient extends NettyClient {
     }
     this.ticket = ticket;
     state.version(ForwardFormat.version(flags));
-    state.database(EntryFormat.database(command, 0));
-    commandId = EntryFormat.commandId(command, 0);
-    arguments.decode(command, EntryFormat.COMMAND_HEADER_BYTES);
+    state.database(CommandHeader.database(command, 0));
+    commandId = CommandHeader.commandId(command, 0);
+    arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
     boolean isTaken = context.dispatcher().dispatch(this, arguments) == Outcome.TAKEN;
     if (isTaken) {
       forwardSpan = null;

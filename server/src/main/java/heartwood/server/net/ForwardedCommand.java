@@ -10,7 +10,7 @@ import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.WaitTicket;
 import heartwood.server.report.CommandObserver;
 import io.netty.buffer.ByteBuf;
@@ -90,11 +90,11 @@ final class ForwardedCommand {
   /** Reports the command to this node's observer. The time that it was blocked does not count. */
   void onReply(NettyClient client, EncodedReply reply) {
     Arguments args = new Arguments();
-    args.decode(bytes, EntryFormat.COMMAND_HEADER_BYTES);
+    args.decode(bytes, CommandHeader.argumentsOffset(bytes, 0));
     boolean hasWaited = client.isWaitingForElements() || spec.action() instanceof AwaitNodes;
     long nanos = hasWaited ? 0 : System.nanoTime() - beginNanos;
     CommandObserver observer = client.context().dispatcher().observer();
-    observer.forwarded(spec, args, client, EntryFormat.database(bytes, 0), nanos, reply);
+    observer.forwarded(spec, args, client, CommandHeader.database(bytes, 0), nanos, reply);
   }
 
   int frameBytes() {

@@ -269,7 +269,7 @@ final class BatchReads {
   private boolean read(CommandBatch batch, int operation, long toldFromMillis, ReplySink reply) {
     byte[] bytes = batch.sideBytes();
     int offset = batch.commandOffset(operation);
-    arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
+    arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, offset));
     if (!state.isInitialized()) {
       reply.error("LOADING Redis is loading the dataset in memory");
       return false;
@@ -283,7 +283,7 @@ final class BatchReads {
         .read(
             batch.spec(operation).keyspaceCommand(),
             arguments,
-            EntryFormat.database(bytes, offset),
+            CommandHeader.database(bytes, offset),
             state.store().read(),
             new CommandContext(
                 state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis),
@@ -316,7 +316,7 @@ final class BatchReads {
       return hasCommand;
     }
     requireFewArguments(spec);
-    int database = EntryFormat.database(batch.sideBytes(), batch.commandOffset(operation));
+    int database = CommandHeader.database(batch.sideBytes(), batch.commandOffset(operation));
     pastReader.read(
         spec,
         arguments,

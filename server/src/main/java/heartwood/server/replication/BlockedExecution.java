@@ -52,13 +52,13 @@ public final class BlockedExecution {
   private void lookAt(CommandBatch blocked, long clockMillis, KeyspaceCommand look) {
     byte[] bytes = blocked.commandBytesOf(0);
     int offset = blocked.sideOffset(0);
-    arguments.decode(bytes, offset + EntryFormat.COMMAND_HEADER_BYTES);
+    arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, offset));
     state
         .executor()
         .read(
             look,
             arguments,
-            EntryFormat.database(bytes, offset),
+            CommandHeader.database(bytes, offset),
             state.store().read(),
             new CommandContext(
                 state.stampMillis(),

@@ -117,7 +117,7 @@ public final class CommandBatch {
 
   /** Adds a write for the client's current database and protocol. */
   public void addWrite(Client client, CommandSpec spec, Request request) {
-    long bytes = EntryFormat.COMMAND_HEADER_BYTES + Arguments.encodedBytes(request);
+    long bytes = CommandHeader.MIN_BYTES + Arguments.encodedBytes(request);
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
     SpanIds trace = client.nextTrace();
     if (trace != null) {
@@ -153,7 +153,7 @@ public final class CommandBatch {
   public CommandBatch withRead(Request request) {
     CommandBatch changed = withOnly(spec(0));
     changed.sideBytes = withRoom(changed.sideBytes, 0, commandBytes(request));
-    int database = EntryFormat.database(sideBytes, offsets[0]);
+    int database = CommandHeader.database(sideBytes, offsets[0]);
     changed.sideLength = encode(spec(0), database, request, changed.sideBytes, 0);
     return changed;
   }
@@ -164,7 +164,7 @@ public final class CommandBatch {
     step.sliced = write;
     step.offsets[0] = FIRST_WRITE;
     step.writeBytes = withRoom(step.writeBytes, FIRST_WRITE, commandBytes(request));
-    int database = EntryFormat.database(writeBytes, offsets[0]);
+    int database = CommandHeader.database(writeBytes, offsets[0]);
     step.writeEnd = encode(spec, database, request, step.writeBytes, FIRST_WRITE);
     step.writeCount = 1;
     return step;
@@ -192,14 +192,15 @@ public final class CommandBatch {
 
   /** The database of a write or a read. */
   public int database(int operation) {
-    return EntryFormat.database(commandBytesOf(operation), commandOffset(operation));
+    return CommandHeader.database(commandBytesOf(operation), commandOffset(operation));
   }
 
   /** Decodes the arguments of a write or a read. */
   public Arguments arguments(int operation) {
     Arguments arguments = new Arguments();
     arguments.decode(
-        commandBytesOf(operation), commandOffset(operation) + EntryFormat.COMMAND_HEADER_BYTES);
+        commandBytesOf(operation),
+        CommandHeader.argumentsOffset(commandBytesOf(operation), commandOffset(operation)));
     return arguments;
   }
 
@@ -225,12 +226,12 @@ public final class CommandBatch {
 
   /** The most bytes that a request can take in a batch. */
   public static long commandBytes(Request request) {
-    return EntryFormat.COMMAND_HEADER_BYTES + Arguments.maxEncodedBytes(request);
+    return CommandHeader.MIN_BYTES + Arguments.maxEncodedBytes(request);
   }
 
   public static int encode(
       CommandSpec spec, int database, Request request, byte[] target, int offset) {
-    int position = EntryFormat.putCommandHeader(target, offset, spec.id(), database);
+    int position = CommandHeader.put(target, offset, spec.id(), database);
     return Arguments.encode(request, target, position);
   }
 

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  *   24  checksum   4   CRC-32C of bytes 0..23 and of the commands
  *   28  command…, or with flag 2 only: budget(8), in bytes
  *
- *   command = id(2) flags(1) database(2) arguments        see {@code Arguments}
+ *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
  *
  * An entry without commands only moves the log's time forward. An entry of a later version than the
@@ -26,7 +26,6 @@ import java.util.zip.CRC32C;
  */
 public final class EntryFormat {
   public static final int HEADER_BYTES = 28;
-  public static final int COMMAND_HEADER_BYTES = 5;
 
   /** The entry deletes expired keys. */
   public static final int SWEEP = 1;
@@ -129,22 +128,6 @@ public final class EntryFormat {
 
   public static int commandCount(byte[] payload) {
     return Bytes.getInt(payload, COUNT_OFFSET);
-  }
-
-  /** Writes the header of a command; returns the offset of its arguments. */
-  public static int putCommandHeader(byte[] target, int offset, int commandId, int database) {
-    Bytes.putShort(target, offset, commandId);
-    target[offset + 2] = 0;
-    Bytes.putShort(target, offset + 3, database);
-    return offset + COMMAND_HEADER_BYTES;
-  }
-
-  public static int commandId(byte[] source, int offset) {
-    return Bytes.getShort(source, offset);
-  }
-
-  public static int database(byte[] source, int offset) {
-    return Bytes.getShort(source, offset + 3);
   }
 
   private static int checksum(byte[] payload) {

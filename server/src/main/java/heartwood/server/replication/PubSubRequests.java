@@ -39,7 +39,8 @@ final class PubSubRequests {
     }
     long begin = System.nanoTime();
     arguments.decode(
-        batch.sideBytes(), batch.commandOffset(operation) + EntryFormat.COMMAND_HEADER_BYTES);
+        batch.sideBytes(),
+        CommandHeader.argumentsOffset(batch.sideBytes(), batch.commandOffset(operation)));
     Asked asked;
     try {
       asked = command.question().ask(arguments);

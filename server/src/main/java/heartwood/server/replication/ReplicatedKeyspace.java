@@ -395,8 +395,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   }
 
   private int write(byte[] payload, int offset, long seed, ReplySink reply) {
-    int id = EntryFormat.commandId(payload, offset);
-    int end = arguments.decode(payload, offset + EntryFormat.COMMAND_HEADER_BYTES);
+    int id = CommandHeader.commandId(payload, offset);
+    int end = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
     CommandSpec spec = table.byId(id);
     if (spec == null) {
       throw new MalformedException("command id " + id + " is unknown to this version");
@@ -409,7 +409,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         .write(
             isRetry ? retry::run : spec.keyspaceCommand(),
             arguments,
-            EntryFormat.database(payload, offset),
+            CommandHeader.database(payload, offset),
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision),
             sink);

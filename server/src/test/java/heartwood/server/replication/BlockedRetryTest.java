@@ -40,9 +40,11 @@ class BlockedRetryTest {
     @Override
     public byte[] logCommand() {
       Arguments args = new Arguments();
-      args.decode(batch.writeBytes(), batch.sideOffset(0) + EntryFormat.COMMAND_HEADER_BYTES);
+      args.decode(
+          batch.writeBytes(),
+          CommandHeader.argumentsOffset(batch.writeBytes(), batch.sideOffset(0)));
       Arguments request = BlockedRetry.request(100 + number, number, batch.spec(0), args, 0, false);
-      int bytes = EntryFormat.COMMAND_HEADER_BYTES + (int) Arguments.encodedBytes(request);
+      int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
       byte[] command = new byte[bytes];
       CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, request, command, 0);
       return command;

@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.command.Arguments;
+import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
@@ -98,7 +99,7 @@ final class KeyspaceHistory {
     byte[] payload = entry.payload();
     int offset = EntryFormat.HEADER_BYTES;
     for (int left = EntryFormat.commandCount(payload); left > 0; left--) {
-      offset = arguments.decode(payload, offset + EntryFormat.COMMAND_HEADER_BYTES);
+      offset = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
       Set<String> values = new TreeSet<>();
       for (int i = 2; i < arguments.count(); i++) {
         String text = arguments.text(i);
