@@ -1,7 +1,7 @@
 package heartwood.tools.bench;
 
 import heartwood.tools.bench.Comparison.Row;
-import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -60,11 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
       description = "Its port. Without it: a new cluster.")
   private @Nullable Integer port;
 
-  @Option(
-      names = {"-a", "--pass"},
-      paramLabel = "PASSWORD",
-      description = "Its password. If not set: the environment variable REDISCLI_AUTH.")
-  private String password = ClientOptions.environmentPassword();
+  @Mixin private ConnectOptions connect = new ConnectOptions();
 
   @Option(names = "--nodes", paramLabel = "N", description = "Nodes of each new cluster: 3.")
   private int nodes = 3;
@@ -155,6 +152,9 @@ public final class BenchCommand implements Callable<Integer> {
     if (port == null && !host.equals("127.0.0.1")) {
       throw Failure.usage("--host needs --port");
     }
+    if (port == null && connect.tls() != null) {
+      throw Failure.usage("--tls needs --port");
+    }
     require(rounds >= 1, "--rounds " + rounds);
     require(rate >= 0, "--rate " + rate);
     require(duration.toMillis() > 0, "--for " + duration.toMillis() + "ms");
@@ -200,7 +200,7 @@ public final class BenchCommand implements Callable<Integer> {
   private List<Target> targets(StartedServers started) {
     List<Target> targets = new ArrayList<>();
     if (port != null) {
-      targets.add(Target.redis("heartwood", host, port, password));
+      targets.add(Target.redis("heartwood", connect.to(host, port)));
     } else {
       to(true).println("starting " + nodes + " nodes…");
       targets.add(started.startCluster(nodes));

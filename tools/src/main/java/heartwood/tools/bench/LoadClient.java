@@ -4,9 +4,12 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import javax.net.ssl.SSLException;
 
 /** One connection that sends requests in Redis' protocol. Confined to its event loop. */
 final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
@@ -14,7 +17,7 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
   private final RandomRequestParts draw;
   private final LoopMeasurements tally;
   private final RequestPacer pace;
-  private final String password;
+  private final ClientOptions server;
   private final int pipeline;
   private final ReplyDecoder decoder = new ReplyDecoder();
 
@@ -30,26 +33,30 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
       RandomRequestParts draw,
       LoopMeasurements tally,
       RequestPacer pace,
-      String password,
+      ClientOptions server,
       int pipeline) {
     this.load = load;
     this.draw = draw;
     this.tally = tally;
     this.pace = pace;
-    this.password = password;
+    this.server = server;
     this.pipeline = pipeline;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     arrived = context.alloc().buffer();
-    if (password.isEmpty()) {
+    if (server.password().isEmpty()) {
       pace.next(context, () -> send(context));
       return;
     }
     isLoggingIn = true;
     ByteBuf login = context.alloc().buffer();
-    RequestEncoder.encode(login, "AUTH", password);
+    if (server.user().isEmpty()) {
+      RequestEncoder.encode(login, "AUTH", server.password());
+    } else {
+      RequestEncoder.encode(login, "AUTH", server.user(), server.password());
+    }
     context.writeAndFlush(login, context.voidPromise());
   }
 
@@ -90,7 +97,10 @@ final class LoadClient extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    tally.refused(String.valueOf(cause.getMessage()));
+    tally.refused(
+        cause.getCause() instanceof SSLException handshake
+            ? ClientTls.explain(handshake)
+            : String.valueOf(cause.getMessage()));
     context.close();
   }
 }

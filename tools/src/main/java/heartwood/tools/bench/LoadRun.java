@@ -1,17 +1,23 @@
 package heartwood.tools.bench;
 
 import heartwood.server.net.socket.Sockets;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.Failure;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLException;
 
 /**
  * Measures one load on one server. All clients share one event loop, which keeps up with a server
@@ -110,6 +116,8 @@ final class LoadRun {
       throws InterruptedException {
     double sendings = requestsPerSecond / shape.pipeline() / shape.clients();
     long interval = sendings == 0 ? 0 : (long) (TimeUnit.SECONDS.toNanos(1) / sendings);
+    ClientOptions server = target.client();
+    UnaryOperator<ChannelHandler> transport = transport(server);
     long begin = System.nanoTime();
     List<Channel> channels = new ArrayList<>();
     for (int i = 0; i < shape.clients(); i++) {
@@ -121,20 +129,41 @@ final class LoadRun {
               .group(group)
               .channelFactory(Sockets.ofThisMachine().channels())
               .option(ChannelOption.TCP_NODELAY, true)
-              .handler(client(draw, new RequestPacer(tally, interval, first)))
-              .connect(target.host(), target.port());
+              .handler(transport.apply(client(draw, new RequestPacer(tally, interval, first))))
+              .connect(server.host(), server.port());
       if (!connecting.await(CONNECT_MILLIS) || !connecting.isSuccess()) {
-        throw Failure.failed(
-            target.name() + " at " + target.host() + ":" + target.port() + " does not answer");
+        throw Failure.failed(target.name() + " at " + server.address() + " does not answer");
       }
       channels.add(connecting.channel());
     }
     return channels;
   }
 
+  /** Puts TLS below a client's handler, if the options ask for it. */
+  private static UnaryOperator<ChannelHandler> transport(ClientOptions server) {
+    ClientTls tls = server.tls();
+    if (tls == null) {
+      return client -> client;
+    }
+    SslContext context;
+    try {
+      context = tls.nettyContext();
+    } catch (SSLException e) {
+      throw Failure.failed("TLS cannot be set up: " + e.getMessage());
+    }
+    String name = tls.serverName(server.host());
+    return client ->
+        new ChannelInitializer<Channel>() {
+          @Override
+          protected void initChannel(Channel made) {
+            made.pipeline().addLast(context.newHandler(made.alloc(), name, server.port()), client);
+          }
+        };
+  }
+
   private ChannelHandler client(RandomRequestParts draw, RequestPacer pace) {
     if (!target.isEtcd()) {
-      return new LoadClient(load, draw, tally, pace, target.password(), shape.pipeline());
+      return new LoadClient(load, draw, tally, pace, target.client(), shape.pipeline());
     }
     boolean isPut = load.name().equals("set");
     return new EtcdClient(isPut, draw, tally, pace, shape.pipeline()).withProtocol();

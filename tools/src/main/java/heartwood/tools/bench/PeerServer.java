@@ -90,7 +90,9 @@ final class PeerServer implements AutoCloseable {
       }
       run(flags);
     }
-    Target target = Target.redis(nodes == 1 ? "redis" : "redis+" + (nodes - 1), HOST, primary, "");
+    Target target =
+        Target.redis(
+            nodes == 1 ? "redis" : "redis+" + (nodes - 1), ClientOptions.of(HOST, primary));
     return await(() -> hasReplicas(primary, nodes - 1) ? target : null);
   }
 
@@ -125,7 +127,7 @@ final class PeerServer implements AutoCloseable {
         () -> {
           for (int port : ports.subList(0, nodes)) {
             if (leads(port)) {
-              return new Target("etcd", HOST, port, "", true, List.of());
+              return new Target("etcd", ClientOptions.of(HOST, port), true, List.of());
             }
           }
           return null;

@@ -1,6 +1,7 @@
 package heartwood.tools.bench;
 
 import heartwood.storage.Directories;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.cluster.ScratchCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +35,8 @@ final class StartedServers implements AutoCloseable {
     ScratchCluster cluster = new ScratchCluster(directory.resolve("heartwood"), nodes);
     stops.add(cluster::close);
     int port = cluster.start();
-    return Target.redis("heartwood", "127.0.0.1", port, "").withProcesses(cluster.processes());
+    return Target.redis("heartwood", ClientOptions.of("127.0.0.1", port))
+        .withProcesses(cluster.processes());
   }
 
   synchronized Target startPeer(Function<Path, PeerServer> kind, int nodes) {

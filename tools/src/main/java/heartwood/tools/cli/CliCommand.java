@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,20 +49,12 @@ public final class CliCommand implements Callable<Integer> {
   @Option(names = "-p", paramLabel = "PORT", description = "Port. Default: ${DEFAULT-VALUE}.")
   private int port = 6379;
 
-  @Option(
-      names = {"-a", "--pass"},
-      paramLabel = "PASSWORD",
-      defaultValue = "${REDISCLI_AUTH:-}",
-      description = "Password. Default: the environment variable REDISCLI_AUTH.")
-  private String password = "";
-
-  @Option(names = "--user", paramLabel = "NAME", description = "User name; requires a password.")
-  private String user = "";
+  @Mixin private ConnectOptions connect = new ConnectOptions();
 
   @Option(
       names = "-u",
       paramLabel = "URI",
-      description = "redis://[[user]:password@]host[:port][/database]")
+      description = "redis://[[user]:password@]host[:port][/database], or rediss://… for TLS.")
   private @Nullable String uri;
 
   @Option(names = "-n", paramLabel = "N", description = "Database number.")
@@ -173,17 +168,19 @@ public final class CliCommand implements Callable<Integer> {
 
   private ClientOptions options() {
     Duration timeout = Duration.ofMillis((long) (timeoutSeconds * 1000));
+    ClientOptions given = connect.to(host, port);
     ClientOptions options =
         new ClientOptions(
             host,
             port,
-            user,
-            password,
+            given.user(),
+            given.password(),
             database,
             isResp3 || (isJson && !isResp2),
             isFollowing,
             Duration.ofSeconds(5),
-            timeout);
+            timeout,
+            given.tls());
     ClientOptions asked = uri == null ? options : ofUri(uri, options);
     if (asked.port() < 1 || asked.port() > ClientOptions.MAX_PORT) {
       throw Failure.usage(
@@ -204,8 +201,9 @@ public final class CliCommand implements Callable<Integer> {
     } catch (URISyntaxException | NumberFormatException e) {
       throw Failure.usage("-u '" + text + "': " + e.getMessage());
     }
-    if (!"redis".equals(uri.getScheme())) {
-      throw Failure.usage("-u '" + text + "': must begin with redis:// (TLS is not supported)");
+    boolean isTls = "rediss".equals(uri.getScheme());
+    if (!isTls && !"redis".equals(uri.getScheme())) {
+      throw Failure.usage("-u '" + text + "': must begin with redis:// or rediss://");
     }
     String login = uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo();
     int colon = login.indexOf(':');
@@ -220,7 +218,8 @@ public final class CliCommand implements Callable<Integer> {
         defaults.isResp3(),
         defaults.isFollowing(),
         defaults.connectTimeout(),
-        defaults.readTimeout());
+        defaults.readTimeout(),
+        isTls && defaults.tls() == null ? ClientTls.ofSystem() : defaults.tls());
   }
 
   /**

@@ -2,6 +2,7 @@ package heartwood.tools.client;
 
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a server, and how to connect. Immutable.
@@ -10,6 +11,7 @@ import java.util.Objects;
  * @param password empty for none
  * @param isFollowing whether to follow MOVED and ASK
  * @param readTimeout how long a reply may take; zero for no limit
+ * @param tls null for plaintext
  */
 public record ClientOptions(
     String host,
@@ -20,10 +22,35 @@ public record ClientOptions(
     boolean isResp3,
     boolean isFollowing,
     Duration connectTimeout,
-    Duration readTimeout) {
+    Duration readTimeout,
+    @Nullable ClientTls tls) {
   public static final int MAX_PORT = 65_535;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Options without TLS. */
+  public ClientOptions(
+      String host,
+      int port,
+      String user,
+      String password,
+      int database,
+      boolean isResp3,
+      boolean isFollowing,
+      Duration connectTimeout,
+      Duration readTimeout) {
+    this(
+        host,
+        port,
+        user,
+        password,
+        database,
+        isResp3,
+        isFollowing,
+        connectTimeout,
+        readTimeout,
+        null);
+  }
 
   /** No password, database 0, RESP2, and no time limit for replies. */
   public static ClientOptions of(String host, int port) {
@@ -32,27 +59,68 @@ public record ClientOptions(
 
   public ClientOptions at(String host, int port) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, connectTimeout, readTimeout);
+        host,
+        port,
+        user,
+        password,
+        database,
+        isResp3,
+        isFollowing,
+        connectTimeout,
+        readTimeout,
+        tls);
   }
 
   public ClientOptions following() {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, true, connectTimeout, readTimeout);
+        host, port, user, password, database, isResp3, true, connectTimeout, readTimeout, tls);
   }
 
   public ClientOptions withTimeout(Duration timeout) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, timeout, timeout);
+        host, port, user, password, database, isResp3, isFollowing, timeout, timeout, tls);
   }
 
   public ClientOptions withLogin(String user, String password) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, connectTimeout, readTimeout);
+        host,
+        port,
+        user,
+        password,
+        database,
+        isResp3,
+        isFollowing,
+        connectTimeout,
+        readTimeout,
+        tls);
   }
 
   public ClientOptions withDatabase(int database) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, connectTimeout, readTimeout);
+        host,
+        port,
+        user,
+        password,
+        database,
+        isResp3,
+        isFollowing,
+        connectTimeout,
+        readTimeout,
+        tls);
+  }
+
+  public ClientOptions withTls(@Nullable ClientTls tls) {
+    return new ClientOptions(
+        host,
+        port,
+        user,
+        password,
+        database,
+        isResp3,
+        isFollowing,
+        connectTimeout,
+        readTimeout,
+        tls);
   }
 
   /** Host and port, with brackets around an IPv6 address. */

@@ -111,9 +111,7 @@ public final class RedisClient implements AutoCloseable {
       close();
     }
     if (connection == null) {
-      RespConnection fresh =
-          RespConnection.open(
-              options.host(), options.port(), options.connectTimeout(), options.readTimeout());
+      RespConnection fresh = RespConnection.open(options);
       try {
         logIn(fresh);
       } catch (IOException e) {

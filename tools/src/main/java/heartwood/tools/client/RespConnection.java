@@ -19,6 +19,9 @@ public final class RespConnection implements AutoCloseable {
   private static final int READ_BYTES = 16 * 1024;
   private static final int STALE_CHECK_MILLIS = 1;
 
+  /** The first handshake of a JVM is slow, and the server's may be its first too. */
+  private static final int MIN_HANDSHAKE_MILLIS = 5000;
+
   private final Socket socket;
   private final int readTimeoutMillis;
   private final ReplyDecoder decoder = new ReplyDecoder();
@@ -41,12 +44,23 @@ public final class RespConnection implements AutoCloseable {
    */
   public static RespConnection open(
       String host, int port, Duration connectTimeout, Duration readTimeout) throws IOException {
+    return open(
+        new ClientOptions(host, port, "", "", 0, false, false, connectTimeout, readTimeout));
+  }
+
+  /** Connects, with TLS if the options have it. Does not log in. */
+  public static RespConnection open(ClientOptions options) throws IOException {
+    int connectMillis = (int) options.connectTimeout().toMillis();
+    int readMillis = (int) options.readTimeout().toMillis();
+    ClientTls tls = options.tls();
     Socket socket = new Socket();
     try {
-      socket.connect(new InetSocketAddress(host, port), (int) connectTimeout.toMillis());
+      socket.connect(new InetSocketAddress(options.host(), options.port()), connectMillis);
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout((int) readTimeout.toMillis());
-      return new RespConnection(socket, (int) readTimeout.toMillis());
+      socket.setSoTimeout(Math.max(connectMillis, MIN_HANDSHAKE_MILLIS));
+      Socket ready = tls == null ? socket : tls.secure(socket, options.host());
+      ready.setSoTimeout(readMillis);
+      return new RespConnection(ready, readMillis);
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;

@@ -2,8 +2,9 @@
  * A small client for tools: one blocking socket and the codec of {@code resp-codec}.
  *
  * <p>{@link heartwood.tools.client.RespConnection} sends and reads; {@link
- * heartwood.tools.client.RedisClient} above it logs in, reconnects and follows {@code MOVED}.
- * Everything here is confined to one thread.
+ * heartwood.tools.client.RedisClient} above it logs in, reconnects and follows {@code MOVED}. A
+ * subcommand takes its user, password and TLS from the mixin {@link
+ * heartwood.tools.client.ConnectOptions}. Everything here is confined to one thread.
  */
 @NullMarked
 package heartwood.tools.client;

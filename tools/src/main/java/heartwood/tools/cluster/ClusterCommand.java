@@ -1,6 +1,7 @@
 package heartwood.tools.cluster;
 
 import heartwood.server.config.MemberAddress;
+import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
+      "The password and the TLS files come from node.conf, unless options name others.",
+      "",
       "Ports of node N with base port B: B+N for clients that follow redirects,",
       "B+100+N for other clients, B+200+N for peers, B+300+N for the dashboard,",
       "B+400+N for clients that ask a Redis Sentinel."
@@ -43,20 +46,14 @@ public final class ClusterCommand implements Runnable {
         description = "The cluster's directory.")
     private Path directory = Path.of("");
 
-    @Option(
-        names = {"-a", "--pass"},
-        paramLabel = "PASSWORD",
-        description =
-            "Password, if it differs from the one in node.conf. If neither is set: the environment"
-                + " variable REDISCLI_AUTH.")
-    private String password = "";
+    @Mixin private ConnectOptions connect = new ConnectOptions();
 
     LocalCluster cluster() {
       return new LocalCluster(files());
     }
 
     ClusterFiles files() {
-      return ClusterFiles.open(directory).withPassword(password);
+      return ClusterFiles.open(directory).with(connect);
     }
   }
 

@@ -10,6 +10,8 @@ import heartwood.server.config.ServerConfig;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of a local cluster, with the configuration of its nodes. The number of nodes and
@@ -53,23 +56,23 @@ public final class ClusterFiles {
   private final Path directory;
   private final List<NodeFiles> nodes;
 
-  /** The password for clients; if empty, each node's file has it. */
-  private final String password;
+  /** How to connect. Each node's file supplies what these options do not say. */
+  private final ConnectOptions connect;
 
-  private ClusterFiles(Path directory, List<NodeFiles> nodes, String password) {
+  private ClusterFiles(Path directory, List<NodeFiles> nodes, ConnectOptions connect) {
     this.directory = directory;
     this.nodes = nodes;
-    this.password = password;
+    this.connect = connect;
   }
 
-  /** A copy with another password, which was set after the files were written. */
-  ClusterFiles withPassword(String password) {
-    return new ClusterFiles(directory, nodes, password);
+  /** A copy with the options of a command line, such as a password that the files lack. */
+  ClusterFiles with(ConnectOptions connect) {
+    return new ClusterFiles(directory, nodes, connect);
   }
 
   /** Reads the directory again. */
   ClusterFiles reopened() {
-    return open(directory).withPassword(password);
+    return open(directory).with(connect);
   }
 
   /** Makes the nodes' files private. Earlier releases let other users of the machine read them. */
@@ -103,7 +106,7 @@ public final class ClusterFiles {
         nodes.add(node);
       }
     }
-    return new ClusterFiles(absolute, List.copyOf(nodes), "");
+    return new ClusterFiles(absolute, List.copyOf(nodes), new ConnectOptions());
   }
 
   /** Writes the files of a new cluster. Does not start anything. */
@@ -285,7 +288,13 @@ public final class ClusterFiles {
   ClientOptions client(NodeFiles node) {
     ServerConfig config = config(node);
     return ClientOptions.of("127.0.0.1", config.get(Directives.PORT))
-        .withLogin("", password(config.get(Directives.REQUIREPASS)));
+        .withLogin(connect.user(), password(config.get(Directives.REQUIREPASS)))
+        .withTls(connect.tls());
+  }
+
+  /** How to reach the admin ports with TLS; null for plaintext. */
+  public @Nullable ClientTls adminTls() {
+    return connect.tls();
   }
 
   /**
@@ -293,10 +302,13 @@ public final class ClusterFiles {
    * last, because it may be for another server.
    */
   private String password(String configured) {
-    if (!password.isEmpty()) {
-      return password;
+    if (!connect.givenPassword().isEmpty()) {
+      return connect.givenPassword();
     }
-    return configured.isEmpty() ? ClientOptions.environmentPassword() : configured;
+    // The configured password is the default user's.
+    return configured.isEmpty() || !connect.user().isEmpty()
+        ? ClientOptions.environmentPassword()
+        : configured;
   }
 
   /** The number of each node, by its address for clients. */

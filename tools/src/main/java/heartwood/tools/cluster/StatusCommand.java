@@ -1,6 +1,8 @@
 package heartwood.tools.cluster;
 
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.status.ClusterReports;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code heartwood status}: one line per member. */
@@ -34,11 +37,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
   private @Nullable Path directory;
 
-  @Option(
-      names = {"-a", "--pass"},
-      paramLabel = "PASSWORD",
-      description = "Password. Default: the environment variable REDISCLI_AUTH.")
-  private String password = "";
+  @Mixin private ConnectOptions connect = new ConnectOptions();
 
   @Option(names = "--json", description = "Print one line of JSON.")
   private boolean isJson;
@@ -63,7 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (directory != null) {
-      return show(ClusterFiles.open(directory).withPassword(password), isJson);
+      return show(ClusterFiles.open(directory).with(connect), isJson);
     }
     return show(addresses.isEmpty() ? found() : ask(targets()), isJson);
   }
@@ -72,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
   private ClusterStatus found() {
     List<ClusterStatus> silent = new ArrayList<>();
     for (int port : usualPorts) {
-      ClientOptions target = ClientOptions.of("127.0.0.1", port).withLogin("", login());
+      ClientOptions target = connect.to("127.0.0.1", port);
       ClusterStatus status = ask(List.of(target));
       if (status.members().stream().anyMatch(MemberStatus::isReachable)) {
         return status;
@@ -99,19 +98,19 @@ public final class StatusCommand implements Callable<Integer> {
             .map(target -> MemberStatus.adminAddress(target.withTimeout(ClusterStatus.TIMEOUT)))
             .filter(Objects::nonNull)
             .toList();
-    return ClusterStatus.ask(targets, Map.of(), look(adminAddresses));
+    return ClusterStatus.ask(targets, Map.of(), look(adminAddresses, targets.get(0).tls()));
   }
 
   /** Shows the nodes of a local cluster. */
   static int show(ClusterFiles files, boolean isJson) {
-    ClusterReports sight = look(files.adminAddresses());
+    ClusterReports sight = look(files.adminAddresses(), files.adminTls());
     return show(ClusterStatus.ask(files.clients(), files.numbers(), sight), isJson);
   }
 
-  private static ClusterReports look(List<String> adminAddresses) {
+  private static ClusterReports look(List<String> adminAddresses, @Nullable ClientTls tls) {
     return adminAddresses.isEmpty()
         ? ClusterReports.NOTHING
-        : new StatusSource(adminAddresses, StatusSource.environmentToken()).look();
+        : new StatusSource(adminAddresses, StatusSource.environmentToken(), tls).look();
   }
 
   private static int show(ClusterStatus status, boolean isJson) {
@@ -130,10 +129,6 @@ public final class StatusCommand implements Callable<Integer> {
     return status.isHealthy() ? ExitCode.OK : ExitCode.UNHEALTHY;
   }
 
-  private String login() {
-    return password.isEmpty() ? ClientOptions.environmentPassword() : password;
-  }
-
   private List<ClientOptions> targets() {
     List<ClientOptions> targets = new ArrayList<>();
     for (String address : addresses) {
@@ -143,7 +138,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > ClientOptions.MAX_PORT) {
         throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
       }
-      targets.add(ClientOptions.of(host, Integer.parseInt(port)).withLogin("", login()));
+      targets.add(connect.to(host, Integer.parseInt(port)));
     }
     return targets;
   }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.storage.FileFault;
+import heartwood.tools.client.ClientTls;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -25,6 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the admin ports of all members for their status, all at once. It begins with the addresses
@@ -33,6 +36,9 @@ import java.util.concurrent.CompletionException;
 public final class StatusSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+  /** The first handshake of a JVM is slow. */
+  private static final Duration TLS_TIMEOUT = Duration.ofSeconds(3);
+
   /** Ignores unknown fields, which members running a later release may send. */
   private static final ObjectMapper JSON =
       JsonMapper.builder()
@@ -40,7 +46,9 @@ public final class StatusSource {
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .build();
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  private final HttpClient http;
+  private final String scheme;
+  private final Duration timeout;
   private final String token;
 
   /**
@@ -54,6 +62,15 @@ public final class StatusSource {
    * @param token the admin-token; empty if none is needed
    */
   public StatusSource(List<String> addresses, String token) {
+    this(addresses, token, null);
+  }
+
+  /** Like the other constructor, but asks by HTTPS unless {@code tls} is null. */
+  public StatusSource(List<String> addresses, String token, @Nullable ClientTls tls) {
+    scheme = tls == null ? "http://" : "https://";
+    timeout = tls == null ? TIMEOUT : TLS_TIMEOUT;
+    HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(timeout);
+    http = (tls == null ? client : client.sslContext(tls.context())).build();
     addresses.forEach(address -> members.put(address, address));
     this.token = token;
   }
@@ -82,7 +99,7 @@ public final class StatusSource {
 
   private CompletableFuture<NodeSight> ask(String address, String node) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + address + "/v1/status")).timeout(TIMEOUT);
+        HttpRequest.newBuilder(URI.create(scheme + address + "/v1/status")).timeout(timeout);
     if (!token.isEmpty()) {
       request.header("Authorization", "Bearer " + token);
     }
@@ -113,6 +130,9 @@ public final class StatusSource {
     }
     if (cause instanceof ConnectException) {
       return "nothing listens there"; // This client's exception has no message.
+    }
+    if (cause instanceof SSLException handshake) {
+      return ClientTls.explain(handshake);
     }
     return cause instanceof IOException fault ? FileFault.told(fault) : String.valueOf(cause);
   }

@@ -1,5 +1,7 @@
 package heartwood.tools.watch;
 
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.TlsOptions;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code heartwood watch}: the nodes, their logs and events, live. */
@@ -52,9 +55,11 @@ public final class WatchCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a line of JSON a second; with --once only one.")
   private boolean isJson;
 
+  @Mixin private TlsOptions tlsOptions = new TlsOptions();
+
   @Override
   public Integer call() throws IOException {
-    StatusSource source = new StatusSource(targets(), token());
+    StatusSource source = new StatusSource(targets(), token(), tls());
     if (isJson && !isOnce) {
       return streamJson(source);
     }
@@ -103,6 +108,11 @@ public final class WatchCommand implements Callable<Integer> {
       targets.add(full);
     }
     return targets;
+  }
+
+  private @Nullable ClientTls tls() {
+    ClientTls given = tlsOptions.read();
+    return given == null && directory != null ? ClusterFiles.open(directory).adminTls() : given;
   }
 
   private String token() {

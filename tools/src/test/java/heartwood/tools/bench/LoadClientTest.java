@@ -3,6 +3,7 @@ package heartwood.tools.bench;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tools.client.ClientOptions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -74,7 +75,12 @@ class LoadClientTest {
 
   private LoadClient client(String password, int pipeline, long interval, long first) {
     return new LoadClient(
-        load, draw, tally, new RequestPacer(tally, interval, first), password, pipeline);
+        load,
+        draw,
+        tally,
+        new RequestPacer(tally, interval, first),
+        ClientOptions.of("127.0.0.1", 1).withLogin("", password),
+        pipeline);
   }
 
   private static ByteBuf reply(String text) {

@@ -1,0 +1,17 @@
+/**
+ * TLS for all connections of a node. It knows nothing about what they carry.
+ *
+ * <pre>
+ *   files ──► Credentials ──► TlsContexts ──► NodeTls ──► TlsGate, at the first byte
+ *             (read again every 10 s)            │        TlsSession, after it
+ *                                                └──────► OpenConnections: counts and rechecks them
+ * </pre>
+ *
+ * <p>Files are read on the thread {@code tls}, and certificates are verified on handshake threads,
+ * never on an event loop. The tools use {@link heartwood.server.net.tls.Identity} and {@link
+ * heartwood.server.net.tls.Authorities} too. Begin with {@code NodeTls}.
+ */
+@NullMarked
+package heartwood.server.net.tls;
+
+import org.jspecify.annotations.NullMarked;
