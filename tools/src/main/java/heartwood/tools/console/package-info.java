@@ -1,7 +1,8 @@
 /**
- * Shared by all commands: exit codes, failures with a message, durations, tables.
+ * Shared by all commands: exit codes, failures with a message, durations, tables, progress, output
+ * files.
  *
- * <p>Knows only picocli and the JDK. No threads. Begin with {@link
+ * <p>Knows only picocli, the JDK and the store's helpers for files. No threads. Begin with {@link
  * heartwood.tools.console.ExitCode}.
  */
 @NullMarked

@@ -1,0 +1,136 @@
+package heartwood.tools.console;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import heartwood.storage.Directories;
+import heartwood.storage.PrivateFiles;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A file that is written as {@code NAME.RANDOM.partial} and renamed when it is complete. Only its
+ * owner can read it. Confined to one thread.
+ */
+public final class OutputFile implements Output {
+  /** Syncing gigabytes at once would delay a node that writes its log to the same disk. */
+  private static final long SYNC_BYTES = 4 << 20;
+
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  private final Path file;
+  private final Path partial;
+  private final boolean mayReplace;
+  private final FileChannel channel;
+  private final OutputStream stream = new BufferedOutputStream(new SyncingStream(), BUFFER_BYTES);
+
+  /** Removes the partial file if the process is interrupted. */
+  private final Thread cleaner;
+
+  private OutputFile(Path file, boolean mayReplace) throws IOException {
+    this.file = file;
+    this.mayReplace = mayReplace;
+    String random = Integer.toHexString(ThreadLocalRandom.current().nextInt());
+    partial = file.resolveSibling(file.getFileName() + "." + random + ".partial");
+    channel = PrivateFiles.open(partial, CREATE_NEW, WRITE);
+    cleaner = new Thread(() -> Directories.delete(partial), "remove-partial-file");
+    Runtime.getRuntime().addShutdownHook(cleaner);
+  }
+
+  /**
+   * @param mayReplace whether the user gave {@code --force}
+   * @throws Failure if the file exists and may not be replaced, or its directory is missing
+   */
+  public static OutputFile create(Path file, boolean mayReplace) throws IOException {
+    Path directory = file.toAbsolutePath().getParent();
+    if (directory == null || (Files.exists(file) && !Files.isRegularFile(file))) {
+      throw Failure.failed(file + " is not a regular file.");
+    }
+    if (!Files.isDirectory(directory)) {
+      throw Failure.failed("the directory " + directory + " does not exist.");
+    }
+    requireFree(file, mayReplace);
+    return new OutputFile(file, mayReplace);
+  }
+
+  /** Standard output. Unlike {@code System.out}, it reports a closed pipe or a full disk. */
+  public static Output standard() {
+    OutputStream out =
+        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES);
+    return new Output() {
+      @Override
+      public OutputStream stream() {
+        return out;
+      }
+
+      @Override
+      public void commit() throws IOException {
+        out.flush();
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  private static void requireFree(Path file, boolean mayReplace) {
+    if (!mayReplace && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw Failure.failed(file + " exists. Choose another name, or replace it with --force.");
+    }
+  }
+
+  @Override
+  public OutputStream stream() {
+    return stream;
+  }
+
+  @Override
+  public void commit() throws IOException {
+    stream.flush();
+    channel.force(true);
+    requireFree(file, mayReplace); // The work may have taken hours.
+    Directories.rename(partial, file);
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+    Files.deleteIfExists(partial);
+    try {
+      Runtime.getRuntime().removeShutdownHook(cleaner);
+    } catch (IllegalStateException e) {
+      return; // The process is ending, and the hook runs anyway.
+    }
+  }
+
+  private final class SyncingStream extends OutputStream {
+    private long unsyncedBytes;
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, length);
+      while (buffer.hasRemaining()) {
+        channel.write(buffer);
+      }
+      unsyncedBytes += length;
+      if (unsyncedBytes >= SYNC_BYTES) {
+        channel.force(false);
+        unsyncedBytes = 0;
+      }
+    }
+  }
+}
