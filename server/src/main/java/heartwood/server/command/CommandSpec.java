@@ -112,13 +112,6 @@ public final class CommandSpec {
     return action instanceof Read;
   }
 
-  /**
-   * Whether the command may reply with data from its keys. This includes scripts that also write.
-   */
-  public boolean mayRead() {
-    return isRead() || has(CommandTrait.RUNS_SCRIPT);
-  }
-
   public boolean has(CommandFlag flag) {
     return facts.flags().contains(flag);
   }
@@ -129,7 +122,10 @@ public final class CommandSpec {
 
   /** Whether the reply to a request may be as large as a value. */
   public boolean returnsData(Request request) {
-    if (!isWrite() || mayRead() || carried != null || has(CommandTrait.RETURNS_DATA)) {
+    if (!isWrite()
+        || has(CommandTrait.RUNS_SCRIPT)
+        || carried != null
+        || has(CommandTrait.RETURNS_DATA)) {
       return true; // Transactions and scripts may read, too.
     }
     String option = facts.dataOption();

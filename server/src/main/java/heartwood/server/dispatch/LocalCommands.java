@@ -77,7 +77,8 @@ final class LocalCommands {
     if (!tryRun(client, spec, args)) {
       return Outcome.HELD;
     }
-    if (!client.isSilent()) {
+    // Confirmations of subscriptions are pushes, which CLIENT REPLY does not switch off.
+    if (!client.isSilent() || (spec.has(CommandFlag.PUBSUB) && !answers.isBegunAnError())) {
       answers.sendBegun(client);
     }
     return Outcome.TAKEN;

@@ -52,6 +52,10 @@ final class LocalReplies {
     observer.ran(spec, args, client, client.database(), nanos, error);
   }
 
+  boolean isBegunAnError() {
+    return CommandMeter.errorWord(scratch.bytes(), 0, scratch.length()) != null;
+  }
+
   void sendBegun(DispatchedClient client) {
     send(client, scratch.bytes(), scratch.length());
   }

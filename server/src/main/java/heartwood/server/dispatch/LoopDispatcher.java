@@ -203,7 +203,7 @@ public final class LoopDispatcher {
     if (isWaiting) {
       return blocking.take(client, spec, request, false);
     }
-    if (mayReadHere(client, spec)) {
+    if (mayReadHere(client, spec) || tracking.mustReadHere(client, spec)) {
       return read(client, spec, request);
     }
     if (!enterPaced(client, Lane.FORWARD, spec, request)) {
@@ -277,9 +277,11 @@ public final class LoopDispatcher {
       if (!enterPaced(client, Lane.LOG, spec, request)) {
         return Outcome.HELD;
       }
-      accumulator.batch(Lane.LOG, client.inFlight().term()).addRead(client, spec, request);
+      tracking.addRead(
+          accumulator.batch(Lane.LOG, client.inFlight().term()), client, spec, request);
     } else if (enter(client, Lane.READ, request)) {
-      accumulator.batch(Lane.READ, client.inFlight().term()).addRead(client, spec, request);
+      tracking.addRead(
+          accumulator.batch(Lane.READ, client.inFlight().term()), client, spec, request);
     } else {
       return Outcome.HELD;
     }
@@ -292,7 +294,7 @@ public final class LoopDispatcher {
     if (!enter(client, lane, request)) {
       return Outcome.HELD;
     }
-    accumulator.batch(lane, client.inFlight().term()).addRead(client, spec, request);
+    tracking.addRead(accumulator.batch(lane, client.inFlight().term()), client, spec, request);
     return Outcome.TAKEN;
   }
 

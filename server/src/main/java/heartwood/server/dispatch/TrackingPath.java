@@ -3,26 +3,28 @@ package heartwood.server.dispatch;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.command.tracking.AttributedWrites;
-import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.command.tracking.AttributedCommands;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.tracking.Tracking;
 import heartwood.server.tracking.TrackingTable;
 
 /**
  * Records the keys that clients with CLIENT TRACKING are about to read, and marks the writes of
- * NOLOOP clients with their author. Confined to an event loop.
+ * NOLOOP clients with their author. A script is marked too, since only its run shows what it reads.
+ * Confined to an event loop.
  */
 final class TrackingPath {
   private final TrackingTable copies;
   private final LeadershipView leadership;
-  private final AttributedWrites signed;
+  private final AttributedCommands signed;
   private final KeyPositions keys = new KeyPositions();
 
   TrackingPath(CommandTable table, TrackingTable copies, LeadershipView leadership) {
     this.copies = copies;
     this.leadership = leadership;
-    this.signed = AttributedWrites.of(table);
+    this.signed = AttributedCommands.of(table);
   }
 
   /** To be called before a command is sent on its way. A second call changes nothing. */
@@ -32,7 +34,8 @@ final class TrackingPath {
     }
     Tracking tracking = client.state().tracking();
     if (!tracking.wantsReads()
-        || !spec.mayRead()
+        || !spec.isRead()
+        || spec.has(CommandTrait.RUNS_SCRIPT)
         || client.state().frozenAt() != null
         || !spec.findKeys(request, keys)) {
       return;
@@ -45,18 +48,45 @@ final class TrackingPath {
   }
 
   boolean mustSign(DispatchedClient client, CommandSpec spec) {
-    return !client.isForwarded()
-        && client.state().tracking().author() != KeyspaceChanges.NO_AUTHOR
+    Tracking tracking = client.state().tracking();
+    return tracking.isOn()
+        && !client.isForwarded()
+        && ((tracking.isNoLoop() && spec.isWrite()) || tracksScript(client, spec))
         && signed.canSign(spec);
   }
 
-  /** The command that carries a signed write. */
+  /** Whether a read must run on this node, because its script's keys are tracked as it runs. */
+  boolean mustReadHere(DispatchedClient client, CommandSpec spec) {
+    return spec == signed.reading() || (spec.isRead() && mustSign(client, spec));
+  }
+
+  private static boolean tracksScript(DispatchedClient client, CommandSpec spec) {
+    if (!client.state().tracking().wantsReads()) {
+      return false;
+    }
+    return spec.carried() == null
+        ? spec.has(CommandTrait.RUNS_SCRIPT)
+        : client.transaction().commands().stream()
+            .anyMatch(queued -> queued.spec().has(CommandTrait.RUNS_SCRIPT));
+  }
+
+  /** Adds a read to a batch, signed if it must be. */
+  void addRead(CommandBatch batch, DispatchedClient client, CommandSpec spec, Request request) {
+    if (mustSign(client, spec)) {
+      batch.addRead(client, carrierOf(spec), sign(client, spec, request));
+    } else {
+      batch.addRead(client, spec, request);
+    }
+  }
+
+  /** The command that carries a signed one. */
   CommandSpec carrierOf(CommandSpec spec) {
     return signed.carrierOf(spec);
   }
 
   Request sign(DispatchedClient client, CommandSpec spec, Request request) {
     long author = client.state().tracking().author();
-    return AttributedWrites.sign(author, spec, client.database(), request);
+    long flag = tracksScript(client, spec) ? AttributedCommands.TRACKS_READS : 0;
+    return AttributedCommands.sign(author | flag, spec, client.database(), request);
   }
 }

@@ -131,6 +131,7 @@ public final class Keyspace {
   public void loadSnapshot(Keyspace other, ReadTxn snapshot, Past pastOfSnapshot) {
     replace(other.state().copy(), this);
     takeRules(other);
+    changes.followSnapshotOf(other.changes);
     loaded = snapshot;
     past = pastOfSnapshot;
   }

@@ -34,6 +34,14 @@ public final class KeyspaceChanges {
      */
     void onChanged(Set<ByteBuffer> keys, long author);
 
+    /**
+     * A script is about to read a key for a client that caches its reply.
+     *
+     * @param isOfSnapshot whether the script reads a snapshot, on another thread. The key may then
+     *     have changed already
+     */
+    void onScriptRead(long author, byte[] key, boolean isOfSnapshot);
+
     /** All keys may have changed. */
     void onAllChanged();
   }
@@ -44,6 +52,8 @@ public final class KeyspaceChanges {
   private long bytes;
   private boolean areAll;
   private long author = NO_AUTHOR;
+  private long reader = NO_AUTHOR;
+  private boolean isOfSnapshot;
 
   KeyspaceChanges() {}
 
@@ -59,6 +69,31 @@ public final class KeyspaceChanges {
   /** Attributes the current revision to the given client. */
   public void sign(long newAuthor) {
     author = newAuthor;
+  }
+
+  /** Reports the reads of a snapshot to the listener of the keyspace that it was taken from. */
+  void followSnapshotOf(KeyspaceChanges source) {
+    listener = source.listener;
+    isOfSnapshot = true;
+  }
+
+  /** From now on, scripts read for this client; {@code NO_AUTHOR} ends that. */
+  public void readFor(long newReader) {
+    reader = newReader;
+  }
+
+  /** Whether the running script must report the keys that it reads. */
+  public boolean wantsScriptReads() {
+    Listener present = listener;
+    return reader != NO_AUTHOR && present != null && present.isWanted();
+  }
+
+  /** Records that the running script reads a key. Its bytes must not change afterwards. */
+  public void addScriptRead(byte[] key) {
+    Listener present = listener;
+    if (present != null) {
+      present.onScriptRead(reader, key, isOfSnapshot);
+    }
   }
 
   /** Records that a key was written or deleted. Its bytes must not change afterwards. */

@@ -11,7 +11,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.OutputLimits;
-import heartwood.server.dispatch.HeldInvalidations;
+import heartwood.server.dispatch.HeldPushes;
 import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.Monitors.Monitor;
@@ -56,7 +56,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   private final ClientState state;
   private final SubscriberRegistry hub;
   private final TrackingTable copies;
-  private final HeldInvalidations invalidations = new HeldInvalidations(this, this::tell);
+  private final HeldPushes heldPushes = new HeldPushes(this, this::tell);
   private final String address;
   private final String localAddress;
   private final boolean isUnixSocket;
@@ -114,12 +114,14 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     this.lastRequestMillis = nowMillis;
     this.handler = handler;
     this.statistics = statistics;
-    state.subscriptions().receiver(push -> push(push.bytes(), () -> send(push)));
+    state
+        .subscriptions()
+        .receiver(
+            push -> push(push.bytes(), () -> heldPushes.take(push.bytes(), () -> send(push))));
     state.subscriptions().lossListener(() -> cut("one command caused too many notifications"));
     state
         .tracking()
-        .receiver(
-            invalidation -> push(invalidation.bytes(), () -> invalidations.take(invalidation)));
+        .receiver(invalidation -> push(invalidation.bytes(), () -> heldPushes.take(invalidation)));
   }
 
   /** Sends the client something that it did not ask for. Any thread. */
@@ -251,12 +253,12 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   @Override
   protected void onCommandEnded() {
-    invalidations.release();
+    heldPushes.release();
   }
 
   @Override
   void onDelivered() {
-    invalidations.release();
+    heldPushes.release();
     handler.onDelivered();
     maybeClose();
   }

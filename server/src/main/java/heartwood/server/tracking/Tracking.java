@@ -35,7 +35,7 @@ public final class Tracking {
     options = newOptions;
     isRedirectBroken = false;
     choiceCommands = 0;
-    if (newOptions != null && newOptions.isNoLoop() && author == KeyspaceChanges.NO_AUTHOR) {
+    if (newOptions != null && author == KeyspaceChanges.NO_AUTHOR) {
       author = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
   }
@@ -57,12 +57,17 @@ public final class Tracking {
   }
 
   /**
-   * The signature for the client's writes, unique in the cluster. {@link KeyspaceChanges#NO_AUTHOR}
-   * if they need none.
+   * The signature for the client's commands: positive, and unique in the cluster. {@link
+   * KeyspaceChanges#NO_AUTHOR} if the client has never turned tracking on.
    */
   public long author() {
+    return author;
+  }
+
+  /** Whether the client wants no invalidations for its own writes. */
+  public boolean isNoLoop() {
     TrackingOptions present = options;
-    return present != null && present.isNoLoop() ? author : KeyspaceChanges.NO_AUTHOR;
+    return present != null && present.isNoLoop();
   }
 
   /** The client that got the invalidations is gone. */

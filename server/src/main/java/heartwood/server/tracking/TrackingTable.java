@@ -50,7 +50,9 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
 
   private final LongSupplier maxKeys;
   private final long maxPrefixBytes;
-  private final Set<Tracking> clients = ConcurrentHashMap.newKeySet();
+
+  /** The clients that have tracking on, by their {@link Tracking#author}. */
+  private final ConcurrentHashMap<Long, Tracking> clients = new ConcurrentHashMap<>();
 
   /**
    * The clients that have read a key.
@@ -109,7 +111,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   public void start(Tracking client, TrackingOptions options) {
     prefixBytes.addAndGet(bytesOf(options) - bytesOf(client.options()));
     client.options(options);
-    clients.add(client);
+    clients.put(client.author(), client);
     for (ByteBuffer prefix : options.prefixes()) {
       prefixes.compute(
           prefix,
@@ -129,7 +131,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     }
     prefixBytes.addAndGet(-bytesOf(options));
     client.options(null);
-    clients.remove(client);
+    clients.remove(client.author());
     for (ByteBuffer prefix : options.prefixes()) {
       prefixes.computeIfPresent(
           prefix,
@@ -212,6 +214,20 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     return !clients.isEmpty();
   }
 
+  /** Any thread. */
+  @Override
+  public void onScriptRead(long author, byte[] key, boolean isOfSnapshot) {
+    Tracking client = clients.get(author);
+    if (client == null) {
+      return; // The client is connected to another node, or has left.
+    }
+    if (isOfSnapshot) {
+      client.send(new Invalidation(List.of(ByteBuffer.wrap(key))));
+    } else {
+      remember(client, key, false);
+    }
+  }
+
   @Override
   public void onChanged(Set<ByteBuffer> keys, long author) {
     keys.forEach(key -> tellReaders(key, author, false));
@@ -279,7 +295,7 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
   @Override
   public void onAllChanged() {
     readers.keySet().forEach(this::forget);
-    clients.forEach(client -> client.send(Invalidation.ALL));
+    clients.values().forEach(client -> client.send(Invalidation.ALL));
   }
 
   // ---- Counts, on any thread ----

@@ -40,8 +40,7 @@ final class ScriptedClient extends DispatchedClient {
     this.connection =
         new FakeConnection(id, isProxied ? PortKind.PROXY : PortKind.REDIRECT, isAuthenticated);
     Tracking tracking = connection.state().tracking();
-    HeldInvalidations invalidations =
-        new HeldInvalidations(this, each -> heard.add("! " + textOf(each)));
+    HeldPushes invalidations = new HeldPushes(this, each -> heard.add("! " + textOf(each)));
     tracking.receiver(each -> rig.loop.addLast(() -> invalidations.take(each)));
     release = invalidations::release;
   }

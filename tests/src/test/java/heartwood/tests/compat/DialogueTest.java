@@ -2,15 +2,20 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.Reply;
 import heartwood.tests.process.FreePorts;
+import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Dialogues that were recorded from a redis-server come out the same at the ports of all nodes:
@@ -23,6 +28,9 @@ class DialogueTest {
   private static final String SCRIPTS = "scripts.txt";
   private static final String PUBSUB = "pubsub.txt";
   private static final String TRACKING = "tracking.txt";
+
+  /** As Redis 8.8 answers. Redis 7.0 tracks the declared keys. */
+  private static final String SCRIPT_TRACKING = "script-tracking.txt";
 
   @SuppressWarnings("NullAway.Init")
   private static LocalCluster cluster;
@@ -52,8 +60,20 @@ class DialogueTest {
     int leader = cluster.awaitLeader();
 
     assertSame(
-        cluster.address(leader).proxyPort(), TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB, TRACKING);
-    assertSame(cluster.address(leader).redirectPort(), TRANSACTIONS, SCRIPTS, PUBSUB, TRACKING);
+        cluster.address(leader).proxyPort(),
+        TRANSACTIONS,
+        DATABASES,
+        SCRIPTS,
+        PUBSUB,
+        TRACKING,
+        SCRIPT_TRACKING);
+    assertSame(
+        cluster.address(leader).redirectPort(),
+        TRANSACTIONS,
+        SCRIPTS,
+        PUBSUB,
+        TRACKING,
+        SCRIPT_TRACKING);
   }
 
   /** Its clients may hear of a changed key twice, so client-side caching has no fixed replies. */
@@ -61,7 +81,13 @@ class DialogueTest {
   void followerGivesTheScriptedReplies() throws IOException {
     int follower = cluster.awaitLeader() % 3 + 1;
 
-    assertSame(cluster.address(follower).proxyPort(), TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB);
+    assertSame(
+        cluster.address(follower).proxyPort(),
+        TRANSACTIONS,
+        DATABASES,
+        SCRIPTS,
+        PUBSUB,
+        SCRIPT_TRACKING);
     assertSame(cluster.address(follower).redirectPort(), PUBSUB);
   }
 
@@ -70,8 +96,74 @@ class DialogueTest {
     try (LocalCluster alone = LocalCluster.of(1)) {
       alone.awaitVersion();
 
-      assertSame(alone.address(1).proxyPort(), TRANSACTIONS, DATABASES, SCRIPTS, PUBSUB, TRACKING);
+      assertSame(
+          alone.address(1).proxyPort(),
+          TRANSACTIONS,
+          DATABASES,
+          SCRIPTS,
+          PUBSUB,
+          TRACKING,
+          SCRIPT_TRACKING);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void subscriberThatPublishesToItselfGetsTheReplyFirst(int node) throws IOException {
+    try (RawConnection client = resp3(node)) {
+      client.call("SUBSCRIBE", "own");
+      for (int i = 0; i < 50; i++) {
+        assertReplyComesFirst(client, "PUBLISH", "own", "m");
+        assertReplyComesFirst(client, "EVAL", "return redis.call('PUBLISH', 'own', 'm')", "0");
+        client.call("MULTI");
+        client.call("PUBLISH", "own", "m");
+        assertReplyComesFirst(client, "EXEC");
+      }
+    }
+  }
+
+  private static void assertReplyComesFirst(RawConnection client, String... command)
+      throws IOException {
+    assertThat(client.call(command)).as(command[0]).isNotInstanceOf(Reply.Push.class);
+    assertThat(client.receive()).isInstanceOf(Reply.Push.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void blockedSubscriberGetsItsMessages(int node) throws IOException {
+    try (RawConnection blocked = resp3(node);
+        RawConnection publisher = resp3(node)) {
+      blocked.call("SUBSCRIBE", "news");
+      blocked.send("SET", "before", "1");
+      blocked.send("BLPOP", "never", "0");
+      blocked.flush();
+      blocked.receive();
+
+      publisher.call("PUBLISH", "news", "m");
+
+      assertThat(blocked.receive()).isInstanceOf(Reply.Push.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"OFF", "SKIP"})
+  void subscriptionIsConfirmedAlthoughRepliesAreOff(String mode) throws IOException {
+    try (RawConnection client = resp3(1)) {
+      client.send("CLIENT", "REPLY", mode);
+      client.send("SUBSCRIBE", "news");
+      client.send("CLIENT", "REPLY", "ON");
+      client.flush();
+
+      assertThat(client.receive()).isInstanceOf(Reply.Push.class);
+    }
+  }
+
+  private static RawConnection resp3(int node) throws IOException {
+    cluster.awaitLeader();
+    RawConnection connection =
+        RawConnection.open(cluster.address(node).proxyPort(), Duration.ofMinutes(2));
+    connection.call("HELLO", "3");
+    return connection;
   }
 
   private static void assertSame(int port, String... names) throws IOException {

@@ -31,7 +31,7 @@ import heartwood.server.command.data.string.StringRangeCommands;
 import heartwood.server.command.data.zset.BlockingSortedSetCommands;
 import heartwood.server.command.data.zset.SortedSetCommands;
 import heartwood.server.command.script.ScriptCommands;
-import heartwood.server.command.tracking.AttributedWrites;
+import heartwood.server.command.tracking.AttributedCommands;
 import heartwood.server.command.transaction.TransactionCommands;
 
 /** Registers all commands that work on keys, and the scripts and transactions that call them. */
@@ -72,6 +72,6 @@ public final class DataCommands {
     RewindCommand.register(table);
     ScriptCommands.register(table);
     TransactionCommands.register(table);
-    AttributedWrites.register(table);
+    AttributedCommands.register(table);
   }
 }

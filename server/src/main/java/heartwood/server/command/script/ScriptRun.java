@@ -22,6 +22,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.FunctionLibraries.Definition;
 import heartwood.server.keyspace.Keyspace;
 import java.util.List;
@@ -242,6 +243,9 @@ final class ScriptRun {
       reply.error("ERR Write commands are not allowed from read-only scripts.");
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
       long rowsBefore = keyspace.budget().visitedRows(); // In a read, this includes script time.
+      if (spec.isRead() && keyspace.changes().wantsScriptReads()) {
+        reportReads(spec, args);
+      }
       CommandCall.inner(spec, args, database, keyspace, reply);
       meter.steps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
     } else if (spec != null) {
@@ -253,6 +257,15 @@ final class ScriptRun {
     }
     budget.afterCall();
     return reply;
+  }
+
+  private void reportReads(CommandSpec spec, Arguments args) {
+    KeyPositions keys = new KeyPositions();
+    if (spec.findKeys(args, keys)) {
+      for (int i = 0; i < keys.count(); i++) {
+        keyspace.changes().addScriptRead(args.bytes(keys.position(i)));
+      }
+    }
   }
 
   /**

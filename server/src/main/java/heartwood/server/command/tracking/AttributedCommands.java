@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CarriedCommands;
+import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandCall;
 import heartwood.server.command.CommandSpec;
@@ -11,24 +12,35 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.KeyspaceChanges;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 
 /**
- * Internal commands that carry a write and identify its sender. A NOLOOP client is therefore not
- * notified of its own changes, even if another node is the leader.
+ * Internal commands that carry a write or a script, and identify its sender. A NOLOOP client is
+ * therefore not notified of its own changes, even if another node is the leader. And the client's
+ * node tracks the keys that a script reads while it applies the script, so that it misses no later
+ * change.
  *
  * <pre>
  *   argument 0   "sign"
  *   argument 1   author(8) command id(2) database(2) arguments      big endian
  * </pre>
  *
+ * The highest bit of the author says that the reads of scripts are tracked.
+ *
  * @param adding carries a write that may add data
  * @param freeing carries a write that adds none, so a full disk does not refuse it
+ * @param reading carries a script that only reads. It runs on the client's node, and is never sent
+ *     to another
  */
-public record AttributedWrites(CommandSpec adding, CommandSpec freeing) {
+public record AttributedCommands(CommandSpec adding, CommandSpec freeing, CommandSpec reading) {
+  /** Added to the author if the keys that scripts read must be tracked. */
+  public static final long TRACKS_READS = Long.MIN_VALUE;
+
   private static final int ADDING = 1341;
   private static final int FREEING = 1342;
+  private static final int READING = 1343;
   private static final int AUTHOR_BYTES = 8;
   private static final int HEAD_BYTES = AUTHOR_BYTES + 4;
 
@@ -38,25 +50,27 @@ public record AttributedWrites(CommandSpec adding, CommandSpec freeing) {
     CarriedCommands signed = (request, visitor) -> visit(table, request, visitor);
     table.internal(ADDING, 1, "", adds, new Write(run), signed);
     table.internal(FREEING, 1, "", EnumSet.of(CommandFlag.WRITE), new Write(run), signed);
+    table.internal(READING, 1, "", EnumSet.of(CommandFlag.READONLY), new Read(run), signed);
   }
 
   /** The internal commands of a table. */
-  public static AttributedWrites of(CommandTable table) {
-    return new AttributedWrites(table.requireId(ADDING), table.requireId(FREEING));
+  public static AttributedCommands of(CommandTable table) {
+    return new AttributedCommands(
+        table.requireId(ADDING), table.requireId(FREEING), table.requireId(READING));
   }
 
   /** Whether a command can be signed. Audited commands and blocking commands cannot. */
   public boolean canSign(CommandSpec spec) {
-    return spec.isWrite()
-        && spec.blocking() == null
+    return spec.blocking() == null
         && spec != adding
         && spec != freeing
+        && spec != reading
         && !spec.isAudited();
   }
 
   /** The command that carries another. */
   public CommandSpec carrierOf(CommandSpec spec) {
-    return spec.mayAddData() ? adding : freeing;
+    return spec.isRead() ? reading : spec.mayAddData() ? adding : freeing;
   }
 
   /** The request for the {@link #carrierOf carrier}. */
@@ -83,9 +97,20 @@ public record AttributedWrites(CommandSpec adding, CommandSpec freeing) {
   private static void run(
       CommandTable table, Arguments signed, Keyspace keyspace, ReplySink reply) {
     ByteBuffer head = signed.slice(1);
-    keyspace.changes().sign(head.getLong());
+    long signature = head.getLong();
+    long author = signature & ~TRACKS_READS;
     int id = Short.toUnsignedInt(head.getShort());
     int database = Short.toUnsignedInt(head.getShort());
-    CommandCall.inner(table.requireId(id), argumentsOf(signed), database, keyspace, reply);
+    CommandSpec spec = table.requireId(id);
+    KeyspaceChanges changes = keyspace.changes();
+    if (spec.isWrite()) {
+      changes.sign(author);
+    }
+    changes.readFor(signature == author ? KeyspaceChanges.NO_AUTHOR : author);
+    try {
+      CommandCall.inner(spec, argumentsOf(signed), database, keyspace, reply);
+    } finally {
+      changes.readFor(KeyspaceChanges.NO_AUTHOR);
+    }
   }
 }
