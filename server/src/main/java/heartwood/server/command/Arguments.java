@@ -148,6 +148,16 @@ public final class Arguments implements Request {
     System.arraycopy(bytes, offsets[argument], target, offset, length(argument));
   }
 
+  /** A view of some arguments, as a command of their own. */
+  public Arguments part(int first, int partCount) {
+    Arguments part = new Arguments();
+    part.bytes = bytes;
+    part.count = partCount;
+    part.offsets = Arrays.copyOfRange(offsets, first, first + partCount + 1);
+    part.end = offsets[first + partCount];
+    return part;
+  }
+
   /** The array that contains all arguments. Callers must not change it. */
   public byte[] array() {
     return bytes;

@@ -3,6 +3,7 @@ package heartwood.server.command;
 import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.HeapTooSmallException;
+import heartwood.server.keyspace.ImportRunningException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LargeChangeException;
 import heartwood.server.keyspace.LongReadException;
@@ -75,6 +76,9 @@ public final class CommandCall {
       reply.rollback(mark);
       throw e;
     } catch (LargeChangeException e) {
+      reply.rollback(mark);
+      throw new DiscardException(e.reply());
+    } catch (ImportRunningException e) {
       reply.rollback(mark);
       throw new DiscardException(e.reply());
     } catch (StorageException | UnknownCommandException | HeapTooSmallException e) {

@@ -65,6 +65,7 @@ public final class CommandSpec {
     this.isAudited =
         action instanceof ChangeMembers
             || (action instanceof Write
+                && !has(CommandTrait.NOT_AUDITED)
                 && (facts.categories().contains(AclCategory.HISTORY)
                     || facts.categories().contains(AclCategory.DANGEROUS)));
   }

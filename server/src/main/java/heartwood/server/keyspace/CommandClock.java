@@ -6,21 +6,31 @@ package heartwood.server.keyspace;
  * the thread of its keyspace.
  */
 public final class CommandClock {
-  private long stampMillis;
+  private long expiredUntilMillis;
   private long clockMillis;
   private long soonestExpiryMet = Long.MAX_VALUE;
   private boolean hasToldTime;
 
   void begin(CommandContext context) {
-    stampMillis = context.stampMillis();
+    expiredUntilMillis = context.stampMillis();
     clockMillis = context.clockMillis();
     soonestExpiryMet = Long.MAX_VALUE;
     hasToldTime = false;
   }
 
-  /** Whether an expiry is at or before the stamp. {@link KeyEntry#NO_EXPIRY} never is. */
+  /** Keys and fields with an expiry up to this time are gone: the stamp, or 0 for an importer. */
+  public long expiredUntilMillis() {
+    return expiredUntilMillis;
+  }
+
+  /** No expiry is due until the next begin: see {@link ImportMode}. */
+  void suspendExpiry() {
+    expiredUntilMillis = 0;
+  }
+
+  /** Whether an expiry has passed. {@link KeyEntry#NO_EXPIRY} never has. */
   boolean isDue(long expiry) {
-    return expiry != KeyEntry.NO_EXPIRY && expiry <= stampMillis;
+    return expiry != KeyEntry.NO_EXPIRY && expiry <= expiredUntilMillis;
   }
 
   /** Notes that the answer may change when the stamp reaches a time. */

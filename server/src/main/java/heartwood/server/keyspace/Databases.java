@@ -31,6 +31,7 @@ public final class Databases {
 
   /** Deletes all keys of a database, in time that does not depend on their number. */
   public void flush(int database) {
+    keyspace.importMode().requireWritable();
     keyspace.writer().flush();
     keyspace.changes().addAll();
     NamespaceCounts dead = counts(database);
@@ -45,6 +46,7 @@ public final class Databases {
 
   /** Exchanges the keys of two databases. */
   public void swap(int first, int second) {
+    keyspace.importMode().requireWritable();
     keyspace.writer().flush();
     keyspace.writer().onWrite();
     keyspace.changes().addAll();

@@ -56,7 +56,7 @@ final class ExpiryIndex {
 
   /** How many keys are due. */
   long countDue(Keyspace keyspace, int namespace) {
-    long stampMillis = keyspace.context().stampMillis();
+    long stampMillis = keyspace.clock().expiredUntilMillis();
     byte[] from = KeyLayout.expiryPosition(table, namespace, 0);
     byte[] to = KeyLayout.after(KeyLayout.namespacePosition(table, namespace));
     long count = 0;

@@ -29,7 +29,7 @@ final class ExpiryOrderedRows implements AutoCloseable {
       return false;
     }
     long here = ExpiryIndex.expiryOf(cursor);
-    if (here > keyspace.context().stampMillis()) {
+    if (here > keyspace.clock().expiredUntilMillis()) {
       keyspace.clock().dependOn(here);
       return false;
     }

@@ -18,6 +18,9 @@ public final class ExpirySweep {
 
   /** Deletes up to a number of keys and fields, and returns how many it deleted. */
   public int run(int budgetItems) {
+    if (keyspace.importMode().isOn()) {
+      return 0;
+    }
     int swept = 0;
     for (int i = 0; i < keyspace.databases().count() && swept < budgetItems; i++) {
       NamespaceCounts each = keyspace.databases().counts(i);

@@ -70,7 +70,7 @@ final class FieldExpiries {
     if (first == KeyEntry.NO_EXPIRY) {
       return 0;
     }
-    long stampMillis = keyspace.context().stampMillis();
+    long stampMillis = keyspace.clock().expiredUntilMillis();
     if (first > stampMillis) {
       keyspace.clock().dependOn(first);
       return 0;
@@ -132,7 +132,7 @@ final class FieldExpiries {
     List<byte[]> due = new ArrayList<>();
     byte[] from = begin();
     byte[] to =
-        KeyLayout.fieldExpiryPosition(entry.objectId(), keyspace.context().stampMillis() + 1);
+        KeyLayout.fieldExpiryPosition(entry.objectId(), keyspace.clock().expiredUntilMillis() + 1);
     try (Cursor cursor = keyspace.reads().scan(from, to)) {
       while (due.size() < limit && cursor.next()) {
         due.add(KeyLayout.bytes(cursor.key()));

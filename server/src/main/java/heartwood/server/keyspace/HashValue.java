@@ -312,7 +312,7 @@ public final class HashValue implements Value {
     if (expiry == KeyEntry.NO_EXPIRY) {
       return true;
     }
-    if (expiry <= keyspace.context().stampMillis()) {
+    if (expiry <= keyspace.clock().expiredUntilMillis()) {
       return false;
     }
     keyspace.clock().dependOn(expiry);

@@ -23,7 +23,7 @@ final class KeyCopy {
    * @param elements where to read the elements of the copied key
    */
   KeyCopy(Keyspace keyspace, ReadTxn elements) {
-    this(keyspace, elements, keyspace.context().stampMillis());
+    this(keyspace, elements, keyspace.clock().expiredUntilMillis());
   }
 
   /**

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 08                                         → see Exclusions
  *              01 │ 09                                         → see KeyEventFlags
  *              01 │ 10                                         → see StreamBlockSize
+ *              01 │ 1B                                         → see ImportMode
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
@@ -103,6 +104,7 @@ final class KeyLayout {
   static final byte META_EXCLUSIONS = 8;
   static final byte META_KEY_EVENTS = 9;
   static final byte META_STREAM_BLOCK_SIZE = 16;
+  static final byte META_IMPORT = 0x1B;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
   static final byte COUNTER_FLOORS = 2;

@@ -38,7 +38,7 @@ public final class KeyScan {
   KeyScan(Keyspace keyspace, int namespace) {
     this.keyspace = keyspace;
     this.namespace = namespace;
-    this.stampMillis = keyspace.context().stampMillis();
+    this.stampMillis = keyspace.clock().expiredUntilMillis();
   }
 
   /** Visits at least {@code count} rows, or all that are left, and returns the next cursor or 0. */

@@ -207,6 +207,7 @@ public final class KeyWriter {
    * queue.
    */
   public void save(KeyEntry entry) {
+    keyspace.importMode().requireWritable();
     if (pending == entry) {
       pending = null;
     }

@@ -51,6 +51,7 @@ public final class Keyspace {
   private final CommandRandom random = new CommandRandom();
   private final KeyspaceEvents events = new KeyspaceEvents(this);
   private final KeyspaceChanges changes = new KeyspaceChanges();
+  private final ImportMode importMode = new ImportMode(this);
   final ScriptCount scripts = new ScriptCount();
 
   /** Null until an initialized store is loaded. */
@@ -107,6 +108,7 @@ public final class Keyspace {
     loaded = txn;
     events.load(txn);
     meter.load(txn);
+    importMode.load(txn);
     return state != null;
   }
 
@@ -219,6 +221,7 @@ public final class Keyspace {
     events.keep();
     changes.keep();
     scripts.keep();
+    importMode.keep();
   }
 
   /** Undoes all writes since {@link #begin}, in the store and in memory. */
@@ -229,6 +232,7 @@ public final class Keyspace {
     events.discard();
     changes.discard();
     scripts.discard();
+    importMode.discard();
     calls.onDiscard();
     state().discard();
     reads = null;
@@ -314,6 +318,10 @@ public final class Keyspace {
     return changes;
   }
 
+  public ImportMode importMode() {
+    return importMode;
+  }
+
   public Databases databases() {
     return databases;
   }
@@ -347,7 +355,7 @@ public final class Keyspace {
       guard.requireAskable(rawKey, key, row);
     }
     if (row != null) {
-      entry.load(row, context.stampMillis());
+      entry.load(row, clock.expiredUntilMillis());
       if (entry.goneAt() != KeyEntry.NO_EXPIRY) {
         clock.dependOn(entry.goneAt());
       }

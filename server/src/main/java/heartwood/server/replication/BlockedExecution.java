@@ -7,6 +7,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.SilentSink;
 import heartwood.server.keyspace.CommandContext;
 import org.jspecify.annotations.Nullable;
 

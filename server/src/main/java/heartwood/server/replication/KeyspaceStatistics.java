@@ -19,6 +19,7 @@ public final class KeyspaceStatistics {
   private volatile List<KeyspaceSizes> sizes = List.of();
   private volatile Map<Integer, Long> averageTtls = Map.of();
   private volatile long scriptCount;
+  private volatile boolean isImporting;
   private volatile HorizonPoint horizon = HorizonPoint.BEGINNING;
 
   KeyspaceStatistics(CurrentState state, LongSupplier clockMillis) {
@@ -46,7 +47,13 @@ public final class KeyspaceStatistics {
     return scriptCount;
   }
 
+  /** Whether an import was running after the last entry. */
+  public boolean isImporting() {
+    return isImporting;
+  }
+
   void countKeys() {
+    isImporting = state.keyspace().importMode().isOn();
     scriptCount = new ScriptBodies(state.keyspace()).count();
     sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
   }

@@ -12,6 +12,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.SilentSink;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;

@@ -88,7 +88,8 @@ public final class Sweeper {
     long now = clockMillis.getAsLong();
     return state.isInitialized()
         && (hasDead()
-            || state.reading().databases().nextExpiry() <= now
+            || (!state.keyspace().importMode().isOn()
+                && state.reading().databases().nextExpiry() <= now)
             || Jobs.hasAbandoned(state.store().read(), now)
             || retention.wantsEntry(now));
   }

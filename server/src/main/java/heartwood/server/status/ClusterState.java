@@ -45,6 +45,10 @@ public final class ClusterState implements ClusterView {
    */
   private static final int FAILED_TIMEOUTS = 10;
 
+  private static final String IMPORT_NOTE =
+      " An import is running, so clients cannot write: let it finish, or run heartwood import"
+          + " --abort.";
+
   private final long clusterId;
   private final Member self;
   private final OwnAddress ownAddress;
@@ -251,13 +255,14 @@ public final class ClusterState implements ClusterView {
   public String explain() {
     NodeStatus status = node.status();
     return new Explanation(
-            status,
-            self.id(),
-            contacts,
-            leadership.present(),
-            stalledMillis(status),
-            logClock.offsets())
-        .sentence(electionTimeoutNanos);
+                status,
+                self.id(),
+                contacts,
+                leadership.present(),
+                stalledMillis(status),
+                logClock.offsets())
+            .sentence(electionTimeoutNanos)
+        + (keyspace.statistics().isImporting() ? IMPORT_NOTE : "");
   }
 
   private long stalledMillis(NodeStatus status) {

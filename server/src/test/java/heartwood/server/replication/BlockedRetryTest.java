@@ -7,6 +7,7 @@ import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.SilentSink;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.WaitOutcomes.Outcome;
 import io.netty.buffer.ByteBuf;

@@ -10,6 +10,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
+import heartwood.server.command.SilentSink;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;

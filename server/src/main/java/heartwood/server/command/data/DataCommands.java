@@ -18,6 +18,7 @@ import heartwood.server.command.data.history.PurgeCommand;
 import heartwood.server.command.data.history.RewindCommand;
 import heartwood.server.command.data.history.TimelineCommands;
 import heartwood.server.command.data.hyperloglog.HyperLogLogCommands;
+import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.server.command.data.list.BlockingListCommands;
 import heartwood.server.command.data.list.ListCommands;
 import heartwood.server.command.data.set.SetCommands;
@@ -44,6 +45,7 @@ public final class DataCommands {
     table.at("timeline|wait");
     KeyCommands.register(table);
     DumpCommands.register(table);
+    ImportCommands.register(table);
     ExpiryCommands.register(table);
     ScanCommands.register(table);
     SortCommands.register(table);

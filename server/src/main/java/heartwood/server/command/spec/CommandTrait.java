@@ -18,6 +18,8 @@ public enum CommandTrait {
   ADDS_DATA,
   /** A write that the leader logs as a job, in slices. */
   SLICED,
+  /** A dangerous write that is too frequent for the audit log. */
+  NOT_AUDITED,
   /** Runs a script, which may read and write each of its keys. */
   RUNS_SCRIPT,
 

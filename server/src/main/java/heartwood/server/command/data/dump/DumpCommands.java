@@ -43,8 +43,7 @@ public final class DumpCommands {
     if (existed && !options.mayReplace()) {
       throw new CommandException("BUSYKEY Target key name already exists.");
     }
-    long stampMillis = keyspace.context().stampMillis();
-    long expiry = options.expiry(args, stampMillis);
+    long expiry = options.expiry(args, keyspace.context().stampMillis());
     DumpPayload payload = requirePayload(args, keyspace);
     boolean hasLiveElements = PayloadCheck.run(payload, keyspace);
 
@@ -52,7 +51,8 @@ public final class DumpCommands {
       keyspace.writer().remove(entry);
       entry = keyspace.find(args.bytes(1));
     }
-    if (hasLiveElements && (expiry == KeyEntry.NO_EXPIRY || expiry > stampMillis)) {
+    if (hasLiveElements
+        && (expiry == KeyEntry.NO_EXPIRY || expiry > keyspace.clock().expiredUntilMillis())) {
       ValueRestore.run(payload, keyspace, entry);
       entry.setExpiry(expiry);
       keyspace.writer().save(entry);

@@ -42,7 +42,8 @@ final class ValueRestore {
   }
 
   static boolean isLive(long fieldExpiry, Keyspace keyspace) {
-    return fieldExpiry == ValueVisitor.NO_EXPIRY || fieldExpiry > keyspace.context().stampMillis();
+    return fieldExpiry == ValueVisitor.NO_EXPIRY
+        || fieldExpiry > keyspace.clock().expiredUntilMillis();
   }
 
   private static ValueVisitor into(StringValue string) {

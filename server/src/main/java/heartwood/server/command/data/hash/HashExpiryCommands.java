@@ -68,7 +68,8 @@ public final class HashExpiryCommands {
     reply.array(args.count() - first);
     long changed = 0;
     for (int i = first; i < args.count(); i++) {
-      long outcome = expire(hash, args.bytes(i), expiry, condition, stampMillis);
+      long outcome =
+          expire(hash, args.bytes(i), expiry, condition, keyspace.clock().expiredUntilMillis());
       changed = Math.max(changed, outcome); // All fields that change do so in the same way.
       reply.integer(outcome);
     }
@@ -80,7 +81,7 @@ public final class HashExpiryCommands {
   }
 
   private static long expire(
-      HashValue hash, byte[] field, long expiry, Condition condition, long stampMillis) {
+      HashValue hash, byte[] field, long expiry, Condition condition, long expiredUntilMillis) {
     long present = hash.expiry(field);
     if (present == HashValue.NO_FIELD) {
       return NO_FIELD;
@@ -88,7 +89,7 @@ public final class HashExpiryCommands {
     if (!condition.allows(present, expiry)) {
       return NOT_ALLOWED;
     }
-    if (expiry <= stampMillis) {
+    if (expiry <= expiredUntilMillis) {
       hash.remove(field);
       return DELETED;
     }
@@ -213,7 +214,7 @@ public final class HashExpiryCommands {
     for (int i = first; i < args.count(); i++) {
       byte[] field = args.bytes(i);
       HashCommands.bulkOrNull(reply, hash.get(field));
-      if (hasTime && expiry <= stampMillis) {
+      if (hasTime && expiry <= keyspace.clock().expiredUntilMillis()) {
         isDeleted |= hash.remove(field);
       } else if (hasTime || persists) {
         long present = hash.expiry(field);
@@ -264,7 +265,7 @@ public final class HashExpiryCommands {
       }
     }
     for (int i = options.firstField(); i < args.count(); i += 2) {
-      if (options.hasExpiry() && options.expiry() <= stampMillis) {
+      if (options.hasExpiry() && options.expiry() <= keyspace.clock().expiredUntilMillis()) {
         hash.remove(args.bytes(i));
       } else if (options.keepTtl()) {
         hash.putKeepingExpiry(args.bytes(i), args.bytes(i + 1));
@@ -272,7 +273,7 @@ public final class HashExpiryCommands {
         hash.put(args.bytes(i), args.bytes(i + 1), options.expiry());
       }
     }
-    if (options.hasExpiry() && options.expiry() <= stampMillis) {
+    if (options.hasExpiry() && options.expiry() <= keyspace.clock().expiredUntilMillis()) {
       SharedNotifications.deletedFields(keyspace, hash);
     } else {
       keyspace.events().ofKey(NotificationClass.HASH, "hset", hash.entry());

@@ -102,7 +102,7 @@ final class IncrexCommand {
     boolean existed = entry.exists();
     boolean hadExpiry = entry.expiry() != KeyEntry.NO_EXPIRY;
     boolean setsExpiry = expiry != KeyEntry.NO_EXPIRY && !(hadExpiry && options.onlyIfNoExpiry());
-    if (setsExpiry && expiry <= keyspace.context().stampMillis()) {
+    if (setsExpiry && expiry <= keyspace.clock().expiredUntilMillis()) {
       if (existed) {
         keyspace.writer().remove(entry);
         keyspace.events().ofKey(NotificationClass.GENERIC, "del", entry);

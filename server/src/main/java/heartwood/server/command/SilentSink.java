@@ -1,11 +1,11 @@
-package heartwood.server.replication;
+package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import java.nio.ByteBuffer;
 
 /** Discards replies: on followers, and for clients that have switched replies off. */
-final class SilentSink implements ReplySink {
+public class SilentSink implements ReplySink {
   @Override
   public RespVersion version() {
     return RespVersion.RESP2;

@@ -1,0 +1,103 @@
+package heartwood.server.command.data.importing;
+
+import heartwood.rdb.KeyText;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction;
+import heartwood.server.command.CommandCall;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.DiscardException;
+import heartwood.server.command.Numbers;
+import heartwood.server.command.SilentSink;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.keyspace.Keyspace;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the commands of one IMPORT APPLY. They succeeded at the source, so an error means that the
+ * copy would differ: it discards the whole batch. Confined to one command.
+ */
+final class ImportBatch {
+  private final CommandTable table;
+  private final Keyspace keyspace;
+  private final ErrorSink replies = new ErrorSink();
+  private int database;
+
+  ImportBatch(CommandTable table, Keyspace keyspace) {
+    this.table = table;
+    this.keyspace = keyspace;
+  }
+
+  /** Runs the commands from an argument on. Each is a count, and that many words. */
+  void run(Arguments batch, int first) {
+    for (int next = first; next < batch.count(); ) {
+      long count = integerOr(batch, next++, 0);
+      if (count < 1 || count > batch.count() - next) {
+        throw new DiscardException("ERR argument " + (next - 1) + " is not a count of words");
+      }
+      Arguments command = batch.part(next, (int) count);
+      next += (int) count;
+      String error = command.is(0, "select") ? select(command) : call(command);
+      if (error != null) {
+        throw new DiscardException("ERR cannot import " + describe(command) + ": " + error);
+      }
+    }
+  }
+
+  private @Nullable String select(Arguments command) {
+    long number = command.count() == 2 ? integerOr(command, 1, -1) : -1;
+    if (number < 0 || number >= keyspace.databases().count()) {
+      return "the databases are 0 to " + (keyspace.databases().count() - 1);
+    }
+    database = (int) number;
+    return null;
+  }
+
+  /** Returns the error, or null. */
+  private @Nullable String call(Arguments command) {
+    CommandSpec spec =
+        command.is(0, StreamParts.NAME) ? table.requireId(StreamParts.ID) : table.lookup(command);
+    if (spec == null || spec.facts().clusterVersion() > keyspace.rules()) {
+      return "unknown command";
+    }
+    if (!spec.accepts(command.count())) {
+      return spec.wrongArgumentCount();
+    }
+    if (!(spec.action() instanceof CommandAction.OnKeyspace)
+        || spec.has(CommandFlag.ADMIN)
+        || spec.has(CommandFlag.NO_MULTI)
+        || spec.has(CommandTrait.SLICED)) {
+      return "it is not a command on data";
+    }
+    if (spec.isWrite()) { // Redis also replicates PFCOUNT and PUBLISH, which change no data here.
+      CommandCall.inner(spec, command, database, keyspace, replies);
+    }
+    return replies.error;
+  }
+
+  private static long integerOr(Arguments args, int argument, long otherwise) {
+    try {
+      return Numbers.requireLong(args, argument);
+    } catch (CommandException e) {
+      return otherwise;
+    }
+  }
+
+  /** The name and the first argument, which is the key of most commands. */
+  private static String describe(Arguments command) {
+    String name = KeyText.quote(command.bytes(0));
+    return command.count() == 1 ? name : name + " " + KeyText.quote(command.bytes(1));
+  }
+
+  /** Keeps only an error. All nodes need it, also those that do not reply. */
+  private static final class ErrorSink extends SilentSink {
+    @Nullable String error;
+
+    @Override
+    public void error(String message) {
+      error = message;
+    }
+  }
+}
