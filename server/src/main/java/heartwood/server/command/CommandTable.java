@@ -14,6 +14,7 @@ import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.StreamBlockSize;
 import java.util.ArrayList;
@@ -197,6 +198,18 @@ public final class CommandTable {
     internal(id, clusterVersion, name, flags, action, (request, visitor) -> {});
   }
 
+  /** Registers an internal command with traits. */
+  public void internal(
+      int id,
+      int clusterVersion,
+      String name,
+      Set<CommandFlag> flags,
+      Set<CommandTrait> traits,
+      CommandAction action) {
+    CommandDescription facts = CommandDescription.internal(id, clusterVersion, name, flags, traits);
+    byId[id] = new CommandSpec(facts, action, (request, visitor) -> {});
+  }
+
   /**
    * Registers an internal command that carries other commands.
    *
@@ -210,7 +223,8 @@ public final class CommandTable {
       Set<CommandFlag> flags,
       CommandAction action,
       CarriedCommands carried) {
-    CommandDescription facts = CommandDescription.internal(id, clusterVersion, name, flags);
+    CommandDescription facts =
+        CommandDescription.internal(id, clusterVersion, name, flags, Set.of());
     byId[id] = new CommandSpec(facts, action, carried);
   }
 

@@ -212,6 +212,20 @@ public final class CommandEngine {
         backlog);
   }
 
+  /**
+   * Runs an action on the apply thread once this node has applied everything that is committed now.
+   * If no leader answers in time, the node invalidates all client-side caches instead of waiting
+   * longer. Any thread.
+   */
+  public void afterCatchUp(Runnable action) {
+    Runnable giveUp =
+        () -> {
+          copies.onAllChanged();
+          action.run();
+        };
+    threads.raftLoop().execute(() -> routes.reads().catchUp(action, giveUp));
+  }
+
   // ---- Periodic work ----
 
   /** Must be called once a tick, after the Raft node's tick. */

@@ -28,7 +28,19 @@ final class ReadPath {
   /** A batch with more reads than this is left to the apply thread. */
   private static final int MAX_QUICK_READS = 64;
 
-  private record Asked(CommandBatch batch, long sinceNanos) {}
+  /** Work for the apply thread, once this node has applied everything that was committed. */
+  private interface Reads {
+    void run(boolean isLeader);
+
+    /** No leader said in time what is committed. */
+    void fail();
+
+    boolean isQuick();
+
+    int count();
+  }
+
+  private record Asked(Reads reads, long sinceNanos) {}
 
   /**
    * @param isWanted whether followers may answer reads themselves
@@ -53,7 +65,65 @@ final class ReadPath {
 
   /** Takes a batch of reads. */
   void read(CommandBatch batch) {
-    Asked asked = new Asked(batch, leaderWait.nowNanos());
+    take(
+        new Reads() {
+          @Override
+          public void run(boolean isLeader) {
+            if (isLeader) {
+              ends.execute(batch);
+            } else {
+              ends.executeAtFollower(batch);
+            }
+          }
+
+          @Override
+          public void fail() {
+            ends.readsNotExecuted(batch);
+          }
+
+          @Override
+          public boolean isQuick() {
+            return batch.isQuick(MAX_QUICK_READS);
+          }
+
+          @Override
+          public int count() {
+            return batch.count();
+          }
+        });
+  }
+
+  /**
+   * Waits until this node has applied everything that is committed now. Then the apply thread runs
+   * one of the two actions.
+   */
+  void catchUp(Runnable onDone, Runnable onFailed) {
+    take(
+        new Reads() {
+          @Override
+          public void run(boolean isLeader) {
+            onDone.run();
+          }
+
+          @Override
+          public void fail() {
+            onFailed.run();
+          }
+
+          @Override
+          public boolean isQuick() {
+            return true;
+          }
+
+          @Override
+          public int count() {
+            return 1;
+          }
+        });
+  }
+
+  private void take(Reads reads) {
+    Asked asked = new Asked(reads, leaderWait.nowNanos());
     if (!parked.isEmpty()) {
       parked.addLast(asked);
     } else {
@@ -80,11 +150,7 @@ final class ReadPath {
         new ReadRequest() {
           @Override
           public void ready() {
-            if (isLeader) {
-              ends.execute(asked.batch());
-            } else {
-              ends.executeAtFollower(asked.batch());
-            }
+            asked.reads().run(isLeader);
           }
 
           @Override
@@ -94,19 +160,19 @@ final class ReadPath {
 
           @Override
           public boolean isQuick() {
-            return asked.batch().isQuick(MAX_QUICK_READS);
+            return asked.reads().isQuick();
           }
 
           @Override
           public int count() {
-            return asked.batch().count();
+            return asked.reads().count();
           }
         });
   }
 
   private void park(Asked asked) {
     if (leaderWait.isOver(asked.sinceNanos())) {
-      apply.execute(() -> ends.readsNotExecuted(asked.batch()));
+      apply.execute(asked.reads()::fail);
     } else {
       parked.addLast(asked);
     }

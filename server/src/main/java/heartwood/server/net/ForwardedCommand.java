@@ -4,10 +4,13 @@ import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
@@ -61,6 +64,26 @@ final class ForwardedCommand {
     return spec.isWrite()
         || spec.action() instanceof ChangeMembers
         || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
+  }
+
+  /** Whether this node derives something from the command that its client may notice. */
+  boolean mustBeAppliedHere(DispatchedClient client) {
+    if (!spec.isWrite()) {
+      return false;
+    }
+    if (client.state().tracking().isOn() || spec.has(CommandTrait.TAKES_EFFECT_LOCALLY)) {
+      return true;
+    }
+    CarriedCommands carried = spec.carried();
+    boolean[] isFound = {false};
+    if (carried != null) {
+      Arguments args = new Arguments();
+      args.decode(bytes, CommandHeader.argumentsOffset(bytes, 0));
+      carried.forEach(
+          args,
+          (inner, its, database) -> isFound[0] |= inner.has(CommandTrait.TAKES_EFFECT_LOCALLY));
+    }
+    return isFound[0];
   }
 
   void writeTo(ByteBuf frame, long clientId) {

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -62,6 +63,7 @@ final class Forwarder implements Forwarding {
   private final LeadershipView leadership;
   private final LongSupplier leaderWaitMillis;
   private final WaitOutcomes outcomes;
+  private final Executor afterCatchUp;
   private final CommandSpec fenceSpec;
 
   /** The clients in order of arrival. Blocked clients move to the next leader in this order. */
@@ -94,7 +96,9 @@ final class Forwarder implements Forwarding {
       LeadershipView leadership,
       LongSupplier leaderWaitMillis,
       WaitOutcomes outcomes,
+      Executor afterCatchUp,
       CommandSpec fenceSpec) {
+    this.afterCatchUp = afterCatchUp;
     this.network = network;
     this.loop = loop;
     this.stream = stream;
@@ -122,7 +126,11 @@ final class Forwarder implements Forwarding {
       command.span = new ForwardSpan(trace, System.nanoTime());
     }
     ForwardingClient forwarding =
-        clients.computeIfAbsent(from.id(), id -> new ForwardingClient(from));
+        clients.computeIfAbsent(
+            from.id(),
+            id ->
+                new ForwardingClient(
+                    from, new HeldReplies(from, afterCatchUp, () -> onReleased(id))));
     if (!forwarding.add(command, link)) {
       forgetIfDone(forwarding);
       return;
@@ -156,6 +164,14 @@ final class Forwarder implements Forwarding {
         writeFrame(open, channel);
       }
     }
+  }
+
+  private void onReleased(long clientId) {
+    ForwardingClient client = clients.get(clientId);
+    if (client != null) {
+      forgetIfDone(client);
+    }
+    context.flushAll();
   }
 
   private void forgetIfDone(ForwardingClient client) {

@@ -44,7 +44,10 @@ final class ForwardingClient {
   /** The blocking write that was sent; null if there is none. */
   private @Nullable ForwardedWait wait;
 
-  ForwardingClient(NettyClient client) {
+  private final HeldReplies replies;
+
+  ForwardingClient(NettyClient client, HeldReplies replies) {
+    this.replies = replies;
     this.client = client;
   }
 
@@ -57,7 +60,7 @@ final class ForwardingClient {
   }
 
   boolean isDone() {
-    return commands.isEmpty();
+    return commands.isEmpty() && replies.isEmpty();
   }
 
   /** Whether the client waits for answers on this link. */
@@ -193,12 +196,15 @@ final class ForwardingClient {
     }
     if (!endsWith(replies, NOT_EXECUTED) && silentCount == 0) {
       int start = 0;
+      boolean mustCatchUp = false;
       for (int i = 0; i < count; i++) {
         int end = i == count - 1 ? replies.length : endOf(replies, start);
-        takeSent().onReply(client, new EncodedReply(replies, start, end));
+        ForwardedCommand command = takeSent();
+        command.onReply(client, new EncodedReply(replies, start, end));
+        mustCatchUp |= command.mustBeAppliedHere(client);
         start = end;
       }
-      client.deliverArrived(replies, 0, replies.length, count);
+      this.replies.add(replies, count, mustCatchUp);
       return;
     }
     int start = 0;
@@ -256,7 +262,9 @@ final class ForwardingClient {
 
   private void answer(ForwardedCommand command, byte[] reply) {
     command.onReply(client, new EncodedReply(reply, 0, reply.length));
-    client.deliverArrived(reply, 0, command.isSilent ? 0 : reply.length, 1);
+    boolean hasRun = !Arrays.equals(reply, NOT_EXECUTED) && !Arrays.equals(reply, UNCERTAIN);
+    replies.add(
+        command.isSilent ? new byte[0] : reply, 1, hasRun && command.mustBeAppliedHere(client));
   }
 
   /**

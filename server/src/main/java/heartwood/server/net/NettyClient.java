@@ -84,12 +84,6 @@ abstract class NettyClient extends DispatchedClient {
     context().flushAll();
   }
 
-  /** Delivers replies that the leader has made. */
-  final void deliverArrived(byte[] bytes, int offset, int length, int count) {
-    onArrived(length);
-    deliver(bytes, offset, length, count);
-  }
-
   @Override
   public final void write(byte[] bytes, int offset, int length) {
     onArrived(length);
@@ -137,7 +131,8 @@ abstract class NettyClient extends DispatchedClient {
     return madeBytes - takenBytes;
   }
 
-  private void onArrived(int bytes) {
+  /** Counts reply bytes that the apply thread has not made, such as those of the leader. */
+  final void onArrived(int bytes) {
     long before = takenBytes;
     takenBytes = before - bytes;
     context().room().onArrived(bytes);

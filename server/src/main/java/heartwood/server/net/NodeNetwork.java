@@ -193,6 +193,7 @@ public final class NodeNetwork {
               engine.leadership(),
               engine::leaderWaitMillis,
               engine.state().waitOutcomes(),
+              engine::afterCatchUp,
               BlockedRetry.of(table));
       PendingBytes backlog = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
       LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new ReplyBuffer(), backlog);

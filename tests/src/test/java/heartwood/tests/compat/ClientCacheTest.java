@@ -3,12 +3,15 @@ package heartwood.tests.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.TrackingArgs;
 import io.lettuce.core.support.caching.CacheAccessor;
 import io.lettuce.core.support.caching.ClientSideCaching;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisPooled;
@@ -75,6 +80,53 @@ class ClientCacheTest {
 
       assertThat(jedis.getCache().getSize()).isEqualTo(1);
       assertThat(jedis.getCache().getStats().getHitCount()).isPositive();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void jedisReadsItsOwnWritesAtEveryNode(int node) {
+    try (JedisPooled jedis =
+        new JedisPooled(
+            new HostAndPort("127.0.0.1", cluster.address(node).proxyPort()),
+            DefaultJedisClientConfig.builder()
+                .protocol(RedisProtocol.RESP3)
+                .timeoutMillis((int) BOUND.toMillis())
+                .build(),
+            CacheConfig.builder().maxSize(100).build())) {
+      for (int round = 0; round < ROUNDS; round++) {
+        jedis.set("own", String.valueOf(round));
+
+        assertThat(jedis.get("own")).isEqualTo(String.valueOf(round));
+      }
+    }
+  }
+
+  @Test
+  void followerShowsASettingRightAfterItsClientHasSetIt() throws IOException {
+    try (RawConnection client = cluster.connect(cluster.follower())) {
+      for (int round = 1; round <= ROUNDS; round++) {
+        String value = String.valueOf(round);
+        client.call("CONFIG", "SET", "stream-node-max-entries", value);
+
+        assertThat(Replied.texts(client.call("CONFIG", "GET", "stream-node-max-entries")))
+            .endsWith(value);
+      }
+    }
+  }
+
+  @Test
+  void followerShowsASettingRightAfterATransactionHasSetIt() throws IOException {
+    try (RawConnection client = cluster.connect(cluster.follower())) {
+      for (int round = 1; round <= ROUNDS; round++) {
+        String flags = round % 2 == 0 ? "" : "lK";
+        client.call("MULTI");
+        client.call("CONFIG", "SET", "notify-keyspace-events", flags);
+        client.call("EXEC");
+
+        assertThat(Replied.texts(client.call("CONFIG", "GET", "notify-keyspace-events")))
+            .endsWith(flags);
+      }
     }
   }
 

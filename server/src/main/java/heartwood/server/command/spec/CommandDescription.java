@@ -48,7 +48,7 @@ public record CommandDescription(
 
   /** Describes a command that only nodes call. */
   public static CommandDescription internal(
-      int id, int clusterVersion, String name, Set<CommandFlag> flags) {
+      int id, int clusterVersion, String name, Set<CommandFlag> flags, Set<CommandTrait> traits) {
     return new CommandDescription(
         id,
         clusterVersion,
@@ -57,7 +57,7 @@ public record CommandDescription(
         -1,
         "1.0.0",
         flags,
-        Set.of(),
+        traits,
         null,
         Map.of(),
         Set.of(),

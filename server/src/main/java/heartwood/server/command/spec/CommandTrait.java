@@ -22,6 +22,11 @@ public enum CommandTrait {
   NOT_AUDITED,
   /** Runs a script, which may read and write each of its keys. */
   RUNS_SCRIPT,
+  /**
+   * A write whose effect each node reads from its own state, such as a setting or a user. A
+   * follower holds the leader's reply until it has applied the write itself.
+   */
+  TAKES_EFFECT_LOCALLY,
 
   // For blocked clients. By default, a write adds one element to each "insert" or "OW" key.
   /** Adds one element for each argument after the key. */

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.HashValue;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyEventFlags;
@@ -23,6 +24,7 @@ public final class SharedNotifications {
         1,
         "config|set",
         EnumSet.of(CommandFlag.WRITE, CommandFlag.ADMIN),
+        EnumSet.of(CommandTrait.TAKES_EFFECT_LOCALLY),
         new Write(SharedNotifications::set));
   }
 

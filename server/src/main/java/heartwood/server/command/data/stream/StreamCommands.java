@@ -8,6 +8,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.IdempotentIds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
@@ -47,6 +48,7 @@ public final class StreamCommands {
         3,
         "config|set",
         EnumSet.of(CommandFlag.WRITE, CommandFlag.ADMIN),
+        EnumSet.of(CommandTrait.TAKES_EFFECT_LOCALLY),
         new CommandAction.Write(StreamCommands::setBlockSize));
     StreamReadCommands.register(table);
     StreamGroupCommands.register(table);

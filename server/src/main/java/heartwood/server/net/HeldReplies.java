@@ -1,0 +1,76 @@
+package heartwood.server.net;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+
+/**
+ * Passes the leader's replies to one client, in order. Confined to the client's event loop.
+ *
+ * <p>The leader may answer before this node has applied a write. That matters if this node derives
+ * something from the write, such as an invalidation or a setting. Such a reply is held until this
+ * node has caught up, and later replies wait behind it.
+ *
+ * <p>The node catches up with a read index. It could not simply wait for the write's revision,
+ * because an idle leader sends its commit index only with the next heartbeat.
+ */
+final class HeldReplies {
+  private final NettyClient client;
+  private final Executor afterCatchUp;
+  private final Runnable onReleased;
+  private final ArrayDeque<Run> held = new ArrayDeque<>(0);
+
+  /** The replies to one or more commands. */
+  private static final class Run {
+    final byte[] bytes;
+    final int count;
+    boolean isDue;
+
+    Run(byte[] bytes, int count) {
+      this.bytes = bytes;
+      this.count = count;
+    }
+  }
+
+  /**
+   * @param afterCatchUp runs a task, on any thread, when this node has applied what is committed
+   * @param onReleased called after held replies were passed on
+   */
+  HeldReplies(NettyClient client, Executor afterCatchUp, Runnable onReleased) {
+    this.client = client;
+    this.afterCatchUp = afterCatchUp;
+    this.onReleased = onReleased;
+  }
+
+  boolean isEmpty() {
+    return held.isEmpty();
+  }
+
+  /**
+   * Takes the replies to the next {@code count} commands.
+   *
+   * @param mustCatchUp whether this node must apply the commands first
+   */
+  void add(byte[] bytes, int count, boolean mustCatchUp) {
+    client.onArrived(bytes.length);
+    if (!mustCatchUp && held.isEmpty()) {
+      client.deliver(bytes, 0, bytes.length, count);
+      return;
+    }
+    Run run = new Run(bytes, count);
+    run.isDue = !mustCatchUp;
+    held.addLast(run);
+    if (mustCatchUp) {
+      // The apply thread has queued the write's invalidations for this loop before this task.
+      afterCatchUp.execute(() -> client.loop().execute(() -> release(run)));
+    }
+  }
+
+  private void release(Run run) {
+    run.isDue = true;
+    while (!held.isEmpty() && held.getFirst().isDue) {
+      Run next = held.removeFirst();
+      client.deliver(next.bytes, 0, next.bytes.length, next.count);
+    }
+    onReleased.run();
+  }
+}
