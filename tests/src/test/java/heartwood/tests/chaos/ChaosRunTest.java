@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A short run of the whole: real processes, each kind of fault that needs no rights, once. */
 @Tag("slow")
+@Tag("long")
 @Order(1)
 class ChaosRunTest {
   @TempDir private Path directory = Path.of("");

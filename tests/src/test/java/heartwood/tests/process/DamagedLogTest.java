@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Entries of a log that rot on a disk, in files and processes. */
 @Tag("slow")
+@Tag("long")
 class DamagedLogTest {
   private static final int NODES = 3;
   private static final int KEYS = 50;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Rows of a state that rot on a disk, in files and processes. */
 @Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedRowTest {
   private static final Duration BOUND = Duration.ofMinutes(2);

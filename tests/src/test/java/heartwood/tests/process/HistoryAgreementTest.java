@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * faults again.
  */
 @Tag("slow")
+@Tag("long")
 class HistoryAgreementTest {
   private static final int WRITERS = 3;
   private static final int WRITES = Integer.getInteger("past.writes", 3000);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * commands again.
  */
 @Tag("slow")
+@Tag("long")
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class HistorySnapshotTest {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dhuge.versions=100000} for more of these, {@code -Dseed=…} for the same questions.
  */
 @Tag("slow")
+@Tag("long")
 class HugeValuesTest {
   private static final int VERSIONS = Integer.getInteger("huge.versions", 20_000);
   private static final long SEED = Long.getLong("seed", System.nanoTime());

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * process for longer than the usual one.
  */
 @Tag("slow")
+@Tag("long")
 class LargeValuesTest {
   private static final int MEGABYTE = 1 << 20;
   private static final int CLIENTS = 8;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that find no state they can use, and come back with that of the others. */
 @Tag("slow")
+@Tag("long")
 class LostStateTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 200;

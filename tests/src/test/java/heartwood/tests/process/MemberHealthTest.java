@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What each node says of the members that it cannot reach. */
 @Tag("slow")
+@Tag("long")
 class MemberHealthTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int NODES = 3;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * for the same writers again.
  */
 @Tag("slow")
+@Tag("long")
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One connection's commands are executed and answered in the order sent, whoever leads. */
 @Tag("slow")
+@Tag("long")
 class PipelineTest {
   private static final int TRANSFERS = Integer.getInteger("transfers", 5);
   private static final int BURST = 500;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * every start anew.
  */
 @Tag("slow")
+@Tag("long")
 class TruncatedFileTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int KEYS = 500;
