@@ -30,6 +30,11 @@ public final class EncodedReply {
   }
 
   /** Whether the reply is an array, and not the null array. */
+  /** The length in bytes. */
+  public int length() {
+    return end - begin;
+  }
+
   public boolean isArray() {
     return bytes[begin] == '*' && bytes[begin + 1] != '-';
   }

@@ -31,6 +31,7 @@ import heartwood.server.net.Outboxes;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.LatencyEvents;
 import heartwood.server.report.SlowLog;
 import heartwood.server.status.NodeParts;
 import heartwood.server.status.NodeProbe;
@@ -89,6 +90,8 @@ final class NodeCore {
   /** The monotonic time of the last tick. Confined to the raft loop. */
   private long lastTickNanos = System.nanoTime();
 
+  private boolean hasTicked;
+
   /**
    * @param gossip makes the facts that this node sends to its peers; called on the raft loop
    * @param onFailure called on the raft loop when the node cannot go on
@@ -113,9 +116,10 @@ final class NodeCore {
     raftLoop = task -> loop.execute(() -> runOrFail(task));
     contacts = new PeerContacts(self.id(), data.configuration());
     tracer = new Tracer(config);
-    probe = new NodeProbe(self.id(), clock, tracer);
     slowLog = new SlowLog(config, clock);
     observer = new CommandObserver(slowLog);
+    observer.latency().follow(config);
+    probe = new NodeProbe(self.id(), clock, tracer, observer.latency());
     replies = new Outboxes(threads.applying());
     diskSpace = newDiskSpace(name);
     scrub = newScrub(name);
@@ -274,8 +278,13 @@ final class NodeCore {
     long missed = TimeUnit.NANOSECONDS.toMillis(now - lastTickNanos) / TICK_MILLIS - 1;
     lastTickNanos = now;
     if (missed > 0) {
+      long lateNanos = TimeUnit.MILLISECONDS.toNanos(missed * TICK_MILLIS);
+      if (hasTicked) { // The first tick follows the replay of the log.
+        observer.latency().record(LatencyEvents.Event.RAFT_LOOP_STALL, lateNanos);
+      }
       node.ticksMissed((int) Math.min(missed, Short.MAX_VALUE));
     }
+    hasTicked = true;
     node.tick();
     engine.tick();
     notifications.tick();

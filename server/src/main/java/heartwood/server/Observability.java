@@ -1,6 +1,7 @@
 package heartwood.server;
 
 import heartwood.server.admin.AdminServer;
+import heartwood.server.command.node.NodeControls;
 import heartwood.server.command.node.NodeIdentity;
 import heartwood.server.command.node.NodeServices;
 import heartwood.server.command.node.SharedPassword;
@@ -15,6 +16,7 @@ import heartwood.server.status.NodeParts;
 import heartwood.server.status.OwnAddress;
 import heartwood.server.status.StatusCollector;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * What a node reports about itself: INFO and its relatives, metrics, the dashboard. Thread-safe.
@@ -67,7 +69,7 @@ final class Observability {
   }
 
   /** What the commands about this node need. */
-  NodeServices services(SharedPassword password) {
+  NodeServices services(SharedPassword password, Consumer<String> shutdown) {
     long clusterId = core.data.identity().clusterId();
     NodeIdentity identity =
         new NodeIdentity(
@@ -83,6 +85,7 @@ final class Observability {
         core.network.clients(),
         core.config,
         core.slowLog,
+        new NodeControls(core.observer, core.engine.pause(), shutdown),
         password,
         core.clock);
   }

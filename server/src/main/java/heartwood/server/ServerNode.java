@@ -22,10 +22,12 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,8 @@ public final class ServerNode implements AutoCloseable {
   private final GossipExchange gossip;
   private final List<ScheduledFuture<?>> timers = new CopyOnWriteArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final AtomicBoolean isShutdownRequested = new AtomicBoolean();
+  private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
   private volatile boolean hasFailed;
   private volatile String whyFailed = "";
   private boolean isClosed;
@@ -139,7 +143,7 @@ public final class ServerNode implements AutoCloseable {
     core.prepareNetwork(sentinel.clients(), this::onGossip);
     observability = new Observability(core);
     gossip = new GossipExchange(core, password, sentinel, observability.clusterState);
-    NodeServices services = observability.services(password);
+    NodeServices services = observability.services(password, this::onShutdownCommand);
     NodeCommands.register(core.table, services);
     sentinel.register(services.withClients(core.network.sentinelClients()));
   }
@@ -279,6 +283,14 @@ public final class ServerNode implements AutoCloseable {
    */
   @Override
   public void close() {
+    if (isShutdownRequested.get()) {
+      shutdown.join(); // The caller may go on to delete the directory.
+    } else {
+      stopInOrder();
+    }
+  }
+
+  private void stopInOrder() {
     synchronized (this) {
       if (isClosed) {
         return;
@@ -292,6 +304,22 @@ public final class ServerNode implements AutoCloseable {
       core.network.finish(FINISH_MILLIS);
     }
     closeNow();
+  }
+
+  /** Called on an event loop, which cannot wait for its own end. */
+  private void onShutdownCommand(String client) {
+    if (!isShutdownRequested.getAndSet(true)) {
+      logger.info("shutdown requested node={} client={}", core.self.id(), client);
+      Runnable stop =
+          () -> {
+            try {
+              stopInOrder();
+            } finally {
+              shutdown.complete(null);
+            }
+          };
+      new Thread(stop, "stopper").start();
+    }
   }
 
   /** Stops the node after a failure. Damage is recorded first, for the next start. */

@@ -22,6 +22,13 @@ public sealed interface MembershipRequest {
    */
   record Transfer(@Nullable Integer node) implements MembershipRequest {}
 
+  /**
+   * A {@link Transfer} that FAILOVER requests, with Redis' errors.
+   *
+   * @param isAbort whether the request is to end the current transfer
+   */
+  record Failover(@Nullable Integer node, boolean isAbort) implements MembershipRequest {}
+
   /** Reads the arguments of a command that changes the members. */
   @FunctionalInterface
   interface Reader {

@@ -666,6 +666,14 @@ public final class Directives {
           LIVE,
           NODE,
           "Maximum number of commands in SLOWLOG.");
+  public static final Directive<String> LATENCY_MONITOR_THRESHOLD =
+      add(
+          "latency-monitor-threshold",
+          ValueType.digits(),
+          "0",
+          LIVE,
+          NODE,
+          "LATENCY records events that take at least this many milliseconds; 0: none.");
 
   // Redis directives that clients and tools read. Each has only one value here.
 
@@ -709,8 +717,6 @@ public final class Directives {
       add("daemonize", text("no"), "no", FIXED, NODE, "The node runs in the foreground.");
   public static final Directive<String> LATENCY_TRACKING =
       add("latency-tracking", text("yes"), "yes", FIXED, NODE, "Latencies are always measured.");
-  public static final Directive<String> LATENCY_MONITOR_THRESHOLD =
-      add("latency-monitor-threshold", text("0"), "0", FIXED, NODE, "No latency events are kept.");
 
   /** All directives in the order of the documentation. */
   public static Collection<Directive<?>> all() {

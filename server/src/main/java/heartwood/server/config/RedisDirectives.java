@@ -24,7 +24,7 @@ final class RedisDirectives {
           cluster-announce-hostname cluster-announce-human-nodename
           cluster-preferred-endpoint-type daemonize dbfilename enable-debug-command
           enable-module-command enable-protected-configs io-threads-do-reads
-          latency-monitor-threshold latency-tracking locale-collate masterauth masteruser
+          latency-tracking locale-collate masterauth masteruser
           max-new-tls-connections-per-cycle maxmemory-clients oom-score-adj oom-score-adj-values
           repl-diskless-sync-period replica-announce-ip replica-announce-port replica-announced
           replica-read-only save shutdown-on-sigint shutdown-on-sigterm shutdown-timeout

@@ -84,6 +84,16 @@ abstract class ValueType<T> {
     };
   }
 
+  /** A number that is not negative, for a directive whose released type is text. */
+  static ValueType<String> digits() {
+    return new OneWord<>("N") {
+      @Override
+      String parse(String word) throws ConfigException {
+        return Long.toString(requireLong(word, 0, Long.MAX_VALUE));
+      }
+    };
+  }
+
   /** A positive number, or {@code auto}. */
   static ValueType<Integer> nodeNumber() {
     return new OneWord<>("N|auto") {

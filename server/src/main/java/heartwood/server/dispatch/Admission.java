@@ -1,8 +1,11 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
+import heartwood.server.command.ClientPause;
 import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
+import heartwood.server.command.CommandAction.InTransaction.Step;
 import heartwood.server.command.CommandAction.OnConnection;
 import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandAction.ReadPast;
@@ -32,6 +35,8 @@ public final class Admission {
   private final PendingBytes backlog;
   private final LocalReplies answers;
   private final TransactionPath transactions;
+  private final ClientPause pause;
+  private final LeadershipView leadership;
   private volatile boolean isStopping;
 
   Admission(
@@ -44,6 +49,8 @@ public final class Admission {
     this.backlog = backlog;
     this.answers = answers;
     this.transactions = transactions;
+    this.pause = engine.pause();
+    this.leadership = engine.leadership();
   }
 
   /** Admits no more commands of this node's clients. Any thread. */
@@ -97,6 +104,29 @@ public final class Admission {
       return transactions.refuse(client, spec, ErrorReplies.TOO_LARGE);
     }
     return null;
+  }
+
+  /**
+   * Whether CLIENT PAUSE makes an admitted command wait. A node that has lost its leadership lets
+   * forwarded commands pass, so that they return to their node and go to the new leader.
+   */
+  boolean isPaused(DispatchedClient client, CommandSpec spec) {
+    ClientPause.Mode mode = pause.mode();
+    if (mode == ClientPause.Mode.NONE
+        || client.commands(table) != table
+        || client.hasBegunCommand()
+        || (client.isForwarded() && !leadership.present().isSelf())) {
+      return false;
+    }
+    boolean isExec = spec.action() instanceof InTransaction action && action.step() == Step.EXEC;
+    return mode == ClientPause.Mode.ALL
+        || mayWrite(spec)
+        || (isExec
+            && client.transaction().commands().stream().anyMatch(each -> mayWrite(each.spec())));
+  }
+
+  private static boolean mayWrite(CommandSpec spec) {
+    return spec.isWrite() || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
   }
 
   /** The node that has forwarded a command has checked which port it came from. */

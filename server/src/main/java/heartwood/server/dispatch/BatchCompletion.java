@@ -172,7 +172,14 @@ final class BatchCompletion {
     for (RaftLoopRequest ask : asks) {
       reply.accept(replies.begin(ask.client(), ask.version()));
       // The time that a command waits is not counted as work.
-      observer.ran(ask.spec(), ask.args(), ask.client(), ask.database(), 0, replies.error());
+      observer.ran(
+          ask.spec(),
+          ask.args(),
+          ask.client(),
+          ask.database(),
+          0,
+          replies.error(),
+          replies.length());
       end(ask.client(), ask.isSilent());
     }
     replies.flush(); // Each flush wakes the event loops.
@@ -205,7 +212,14 @@ final class BatchCompletion {
     if (spec.isOnlyCarrier()) {
       observer.rejected(null, error);
     } else if (mayHaveRun) {
-      observer.ran(spec, batch.arguments(i), client, batch.database(i), 0, replies.error());
+      observer.ran(
+          spec,
+          batch.arguments(i),
+          client,
+          batch.database(i),
+          0,
+          replies.error(),
+          replies.length());
     } else {
       observer.rejected(spec, error);
     }

@@ -7,6 +7,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.command.ClientPause;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.node.ClientRegistry;
@@ -53,6 +54,7 @@ public final class CommandEngine {
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LogClock logClock;
+  private final ClientPause pause;
   private final KeyspaceCounters counters = new KeyspaceCounters();
   private final LongReads longReads;
   private final ReplicatedKeyspace state;
@@ -102,6 +104,7 @@ public final class CommandEngine {
     this.room = room;
     leadership = new LeadershipView(clock.monotonicNanos());
     leaderWait = new LeaderWait(clock, settings.leaderWaitMillis());
+    pause = new ClientPause(clock::monotonicNanos);
     logClock = new LogClock(self, clock);
     longReads =
         new LongReads(
@@ -364,6 +367,10 @@ public final class CommandEngine {
   /** The table of keys that this node's clients have cached. */
   public TrackingTable copies() {
     return copies;
+  }
+
+  public ClientPause pause() {
+    return pause;
   }
 
   public LeadershipView leadership() {

@@ -3,7 +3,10 @@ package heartwood.server.dispatch;
 import heartwood.server.replication.AppliedView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -18,7 +21,7 @@ final class HeldClients {
 
   private final ArrayDeque<DispatchedClient> withoutLeader = new ArrayDeque<>();
   private final ArrayDeque<DispatchedClient> aheadOfTime = new ArrayDeque<>();
-  private final ArrayDeque<DispatchedClient> retrying = new ArrayDeque<>();
+  private final Set<DispatchedClient> retrying = new LinkedHashSet<>();
 
   /** Whether any client waits for a future moment. The apply thread reads this. */
   private volatile boolean hasAheadOfTime;
@@ -64,9 +67,9 @@ final class HeldClients {
     return true;
   }
 
-  /** Holds a client until another node leads, but only for a short time. */
+  /** Holds a client until another node leads, or until the next {@link #onTick}. */
   void holdForRetry(DispatchedClient client) {
-    retrying.addLast(client);
+    retrying.add(client);
   }
 
   /**
@@ -105,7 +108,7 @@ final class HeldClients {
     resume(withoutLeader);
   }
 
-  private static void resume(ArrayDeque<DispatchedClient> held) {
+  private static void resume(Collection<DispatchedClient> held) {
     List<DispatchedClient> resumed = new ArrayList<>(held);
     held.clear();
     resumed.forEach(client -> client.inFlight().goOn());

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class LocalReplies {
+  private static final int OK_BYTES = "+OK\r\n".length();
+
   private final ReplyScratch scratch;
   private final BatchAccumulator accumulator;
   private final PendingBytes backlog;
@@ -49,7 +51,7 @@ final class LocalReplies {
   /** Reports the command whose reply is begun to the observer. */
   void ran(DispatchedClient client, CommandSpec spec, Arguments args, long nanos) {
     String error = CommandMeter.errorWord(scratch.bytes(), 0, scratch.length());
-    observer.ran(spec, args, client, client.database(), nanos, error);
+    observer.ran(spec, args, client, client.database(), nanos, error, scratch.length());
   }
 
   boolean isBegunAnError() {
@@ -83,7 +85,7 @@ final class LocalReplies {
    * Replies OK to a command that the dispatcher has run itself. The reply must not have to wait.
    */
   Outcome ok(DispatchedClient client, CommandSpec spec, Request request) {
-    observer.ran(spec, Arguments.from(request), client, client.database(), 0, null);
+    observer.ran(spec, Arguments.from(request), client, client.database(), 0, null, OK_BYTES);
     return ok(client);
   }
 

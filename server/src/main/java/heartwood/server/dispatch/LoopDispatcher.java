@@ -129,6 +129,12 @@ public final class LoopDispatcher {
 
   private Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     client.onCommand(spec);
+    if (admission.isPaused(client, spec)) {
+      if (!client.isGone()) {
+        held.holdForRetry(client);
+      }
+      return Outcome.HELD;
+    }
     if (spec.has(CommandTrait.ENDS_TRANSACTION)) {
       transactions.end(client);
     } else if (spec.action() instanceof InTransaction || client.transaction().isOpen()) {

@@ -36,6 +36,8 @@ public final class MembershipRequests {
       answer(ask, ErrorReplies.NOT_EXECUTED);
     } else if (request instanceof MembershipRequest.Transfer transfer) {
       transfer(ask, transfer.node());
+    } else if (request instanceof MembershipRequest.Failover failover) {
+      failover(ask, failover);
     } else if (request instanceof MembershipRequest.Remove remove
         && remove.node() == self.number()
         && node.core().configuration().voters().size() > 1) {
@@ -55,6 +57,20 @@ public final class MembershipRequests {
     }
     node.transferLeadership(null);
     answer(ask, "TRYAGAIN " + self + " is the leader and hands leadership over first");
+  }
+
+  private void failover(RaftLoopRequest ask, MembershipRequest.Failover failover) {
+    if (node.core().isTransferring()) {
+      answer(
+          ask,
+          failover.isAbort()
+              ? "ERR FAILOVER cannot be aborted: it ends within one election timeout."
+              : "ERR FAILOVER already in progress.");
+    } else if (failover.isAbort()) {
+      answer(ask, "ERR No failover in progress.");
+    } else {
+      transfer(ask, failover.node());
+    }
   }
 
   private void transfer(RaftLoopRequest ask, @Nullable Integer number) {

@@ -103,6 +103,11 @@ public final class Outboxes implements Replies {
   }
 
   @Override
+  public int length() {
+    return requireBegun().length() - start;
+  }
+
+  @Override
   public void end() {
     Outbox outbox = requireBegun();
     outbox.replaceOverflow(start);
@@ -300,6 +305,11 @@ public final class Outboxes implements Replies {
     public @Nullable String error() {
       replaceOverflow(0);
       return CommandMeter.errorWord(bytes.array(), 0, bytes.writerIndex());
+    }
+
+    @Override
+    public int length() {
+      return bytes.writerIndex();
     }
 
     @Override

@@ -62,7 +62,7 @@ final class BatchReplies {
    * @param arguments of the operation
    */
   void end(CommandBatch batch, int operation, Arguments arguments, long beginNanos) {
-    ran(batch, operation, arguments, beginNanos, replies.error());
+    ran(batch, operation, arguments, beginNanos, replies.error(), replies.length());
     if (batch.isSilent(operation)) {
       replies.cancel();
       replies.none(batch.client(operation));
@@ -78,7 +78,7 @@ final class BatchReplies {
       Arguments arguments,
       long beginNanos,
       DeferredReply reply) {
-    ran(batch, operation, arguments, beginNanos, reply.error());
+    ran(batch, operation, arguments, beginNanos, reply.error(), reply.length());
     replies.end(reply);
   }
 
@@ -90,7 +90,12 @@ final class BatchReplies {
 
   /** Reports an operation without ending its reply. */
   void ran(
-      CommandBatch batch, int operation, Arguments args, long beginNanos, @Nullable String error) {
+      CommandBatch batch,
+      int operation,
+      Arguments args,
+      long beginNanos,
+      @Nullable String error,
+      int replyBytes) {
     long nanos = System.nanoTime() - beginNanos;
     calls.end(
         batch.spec(operation),
@@ -98,7 +103,8 @@ final class BatchReplies {
         batch.client(operation),
         batch.database(operation),
         nanos,
-        error);
+        error,
+        replyBytes);
   }
 
   /** Ends a deferred reply without counting its operation. */

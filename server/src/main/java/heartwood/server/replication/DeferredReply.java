@@ -13,6 +13,11 @@ public interface DeferredReply {
   /** The first word of the error that was written, or null. */
   @Nullable String error();
 
+  /** The bytes that were written, for statistics; 0 if they are unknown. */
+  default int length() {
+    return 0;
+  }
+
   /** Removes everything written so far, to send another reply or none. */
   void clear();
 }

@@ -99,7 +99,14 @@ final class LongRead {
       Keyspace read = read(arguments, database, isFull);
       counters.onRead(read.foundCount(), read.missedCount());
       long nanos = System.nanoTime() - begin;
-      calls.end(batch.spec(operation), arguments, client(), database, nanos, reply.error());
+      calls.end(
+          batch.spec(operation),
+          arguments,
+          client(),
+          database,
+          nanos,
+          reply.error(),
+          reply.length());
     } finally {
       letGo();
     }

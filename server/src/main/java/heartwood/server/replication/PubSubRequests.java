@@ -49,7 +49,7 @@ final class PubSubRequests {
       return true;
     }
     DeferredReply reply = replies.defer(batch, operation);
-    replies.ran(batch, operation, arguments, begin, null); // Waiting time is not counted as work.
+    replies.ran(batch, operation, arguments, begin, null, 0); // Waiting time is not counted.
     exchange.ask(
         asked.question(),
         state.revision(),

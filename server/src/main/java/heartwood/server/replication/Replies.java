@@ -15,6 +15,11 @@ public interface Replies {
   /** The first word of the error that was written since {@link #begin}, or null. */
   @Nullable String error();
 
+  /** The bytes that were written since {@link #begin}, for statistics; 0 if they are unknown. */
+  default int length() {
+    return 0;
+  }
+
   /** Completes the reply to one operation. */
   void end();
 

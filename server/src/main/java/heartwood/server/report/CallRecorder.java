@@ -100,20 +100,21 @@ public final class CallRecorder implements CallListener {
       Caller client,
       int database,
       long nanos,
-      @Nullable String error) {
+      @Nullable String error,
+      int replyBytes) {
     boolean isAborted = isDiscarded || running != null;
     while (running != null) {
       onReturn(null);
     }
     boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
     if (isScript) {
-      observer.observe(spec, args, client, database, nanos, error, Origin.CLIENT);
+      observer.observe(spec, args, client, database, nanos, error, replyBytes, Origin.CLIENT);
     }
     if (!held.isEmpty()) {
       passOn(client, isAborted ? error : null);
     }
     if (!isScript && !spec.isOnlyCarrier()) {
-      observer.observe(spec, args, client, database, nanos, error, Origin.CLIENT);
+      observer.observe(spec, args, client, database, nanos, error, replyBytes, Origin.CLIENT);
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);
@@ -176,6 +177,7 @@ public final class CallRecorder implements CallListener {
             call.database,
             call.nanos,
             abort == null ? call.error : abort,
+            0,
             originOf(call));
       }
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one place that sees every command of a node, and feeds the statistics, the slow log, the
- * audit log and MONITOR. Thread-safe. A command takes some tens of nanoseconds, and allocates
- * nothing.
+ * audit log, MONITOR, LATENCY and HOTKEYS. Thread-safe. A command takes some tens of nanoseconds,
+ * and allocates nothing.
  *
  * <p>A node observes the commands that it runs for a client, including those inside scripts and
  * transactions (see {@link CallRecorder}). A follower also observes the commands that it forwards.
@@ -41,10 +41,13 @@ public final class CommandObserver {
   private final CommandMeter forwarded = new CommandMeter();
   private final SlowLog slowLog;
   private final Monitors monitors;
+  private final LatencyEvents latency;
+  private volatile @Nullable HotKeys hotKeys;
 
   public CommandObserver(SlowLog slowLog) {
     this.slowLog = slowLog;
     this.monitors = new Monitors(slowLog.clock());
+    this.latency = new LatencyEvents(slowLog.clock());
   }
 
   /**
@@ -58,8 +61,9 @@ public final class CommandObserver {
       Caller caller,
       int database,
       long nanos,
-      @Nullable String error) {
-    observe(spec, args, caller, database, nanos, error, Origin.CLIENT);
+      @Nullable String error,
+      int replyBytes) {
+    observe(spec, args, caller, database, nanos, error, replyBytes, Origin.CLIENT);
     if (error != null) {
       executed.error(error);
     }
@@ -102,9 +106,11 @@ public final class CommandObserver {
                   db,
                   0,
                   countError(replies.next()),
+                  0,
                   Origin.FORWARDED_TRANSACTION));
     }
-    observe(spec, args, caller, database, nanos, countError(reply), Origin.FORWARDED);
+    observe(
+        spec, args, caller, database, nanos, countError(reply), reply.length(), Origin.FORWARDED);
   }
 
   private @Nullable String countError(EncodedReply ofLeader) {
@@ -124,9 +130,15 @@ public final class CommandObserver {
       int database,
       long nanos,
       @Nullable String error,
+      int replyBytes,
       Origin origin) {
     (origin.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
     slowLog.ran(spec, args, caller, nanos);
+    latency.ran(spec, nanos);
+    HotKeys measurement = hotKeys;
+    if (measurement != null && origin != Origin.SCRIPT && measurement.isActive()) {
+      measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
+    }
     AuditLog.ran(spec, args, caller, error);
     if (monitors.isAny()) {
       boolean isTopLevel = origin == Origin.CLIENT || origin == Origin.FORWARDED;
@@ -146,6 +158,19 @@ public final class CommandObserver {
     if (spec != null) {
       executed.rejected(spec);
     }
+  }
+
+  public LatencyEvents latency() {
+    return latency;
+  }
+
+  /** The last measurement of HOTKEYS, or null. */
+  public @Nullable HotKeys hotKeys() {
+    return hotKeys;
+  }
+
+  public void hotKeys(@Nullable HotKeys measurement) {
+    hotKeys = measurement;
   }
 
   public Monitors monitors() {

@@ -14,6 +14,8 @@ import heartwood.raft.node.StateMachine;
 import heartwood.raft.node.Transport;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.report.DurationMeter;
+import heartwood.server.report.LatencyEvents;
+import heartwood.server.report.LatencyEvents.Event;
 import heartwood.server.report.NodeReport;
 import heartwood.server.trace.Tracer;
 import java.time.Clock;
@@ -40,10 +42,12 @@ public final class NodeProbe {
   private final MessageSampler messages;
   private final EntryTracer entries;
   private final Tracer tracer;
+  private final LatencyEvents latency;
   private final WriteSpans spans;
   private volatile boolean isWatched;
 
-  public NodeProbe(NodeId self, Clock clock, Tracer tracer) {
+  public NodeProbe(NodeId self, Clock clock, Tracer tracer, LatencyEvents latency) {
+    this.latency = latency;
     this.tracer = tracer;
     this.spans = new WriteSpans(tracer);
     this.self = self;
@@ -161,8 +165,10 @@ public final class NodeProbe {
         state.apply(entry, proposal);
         long endNanos = System.nanoTime();
         applies.record(endNanos - beginNanos);
+        latency.record(Event.APPLY, endNanos - beginNanos);
         if (proposal instanceof EntryProposal own && !own.batches().isEmpty()) {
           writes.record(endNanos - own.madeNanos());
+          latency.record(Event.COMMIT, beginNanos - own.madeNanos());
           stages.onApplied(own, beginNanos, endNanos);
           if (tracer.isOn()) {
             spans.onApplied(entry, own, beginNanos, endNanos);
@@ -211,6 +217,7 @@ public final class NodeProbe {
         log.write(batch);
         long endNanos = System.nanoTime();
         syncs.record(endNanos - beginNanos);
+        latency.record(Event.LOG_FSYNC, endNanos - beginNanos);
         if (tracer.isOn()) {
           spans.onSynced(batch.entries(), beginNanos, endNanos);
         }

@@ -73,6 +73,12 @@ class RealRedisTest {
           "delifeq",
           "digest",
           "hexpire",
+          "hotkeys",
+          "hotkeys|get",
+          "hotkeys|help",
+          "hotkeys|reset",
+          "hotkeys|start",
+          "hotkeys|stop",
           "hexpireat",
           "hexpiretime",
           "hgetdel",
@@ -230,8 +236,7 @@ class RealRedisTest {
         continue; // Redis forgets.
       }
       boolean exists = !redis.send("COMMAND", "INFO", name).equals("*1\r\n$-1\r\n");
-      String group = requireNonNull(node.table.named(name)).facts().group();
-      boolean isOurs = group.equals("history") || group.equals("raft");
+      boolean isOurs = requireNonNull(command).facts().since().startsWith("0.");
       assertThat(exists || isOurs || NEWER_THAN_REDIS_7_0.contains(name)).as(name).isTrue();
       if (exists) {
         names.add(name);

@@ -62,7 +62,8 @@ class AuditLogTest {
                 CALLER,
                 0,
                 1000,
-                error);
+                error,
+                0);
 
     runner.ran(null, "timeline|purge", "TIMELINE", "PURGE", "user:1\r\nINFO forged");
     runner.ran("PURGED", "rewind", "REWIND", "k", "TO", "~1");

@@ -33,6 +33,8 @@ class ClientProtocolTest {
           "quit",
           "reset",
           "monitor",
+          "shutdown",
+          "failover",
           "client",
           "wait",
           "blpop",

@@ -35,7 +35,10 @@ public final class NodeCommands {
     new ServerCommands(node).register(table);
     WaitCommand.register(table);
     new SlowLogCommands(node.slowLog()).register(table);
-    new LatencyCommands(node.statistics()).register(table);
+    new LatencyCommands(node).register(table);
+    new MemoryCommands(node).register(table);
+    new HotKeysCommands(node).register(table);
+    new ControlCommands(node).register(table);
     new AclCommands(table, node.config()).register(table);
     new ClusterCommands(node).register(table);
     new RaftCommands(node).register(table);

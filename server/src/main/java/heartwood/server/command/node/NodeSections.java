@@ -1,5 +1,6 @@
 package heartwood.server.command.node;
 
+import heartwood.server.command.ClientPause;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.Directives;
@@ -9,6 +10,7 @@ import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.report.NodeStatistics.Listeners;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.ToLongFunction;
 
@@ -86,6 +88,9 @@ final class NodeSections {
     lines.put("watching_clients", listeners.watching());
     lines.put("client_recent_max_input_buffer", highest(Connection::queryBytes));
     lines.put("client_recent_max_output_buffer", highest(Connection::replyBytes));
+    ClientPause pause = node.controls().pause(); // The two fields are Valkey's.
+    lines.put("paused_actions", pause.mode().name().toLowerCase(Locale.ROOT));
+    lines.put("paused_timeout_milliseconds", pause.remainingMillis());
   }
 
   private long highest(ToLongFunction<Connection> bytes) {

@@ -19,11 +19,12 @@ public record NodeServices(
     ClientRegistry clients,
     LiveConfig config,
     SlowLog slowLog,
+    NodeControls controls,
     SharedPassword password,
     Clock clock) {
   /** Returns a copy with another port's client registry. */
   public NodeServices withClients(ClientRegistry others) {
     return new NodeServices(
-        identity, cluster, statistics, others, config, slowLog, password, clock);
+        identity, cluster, statistics, others, config, slowLog, controls, password, clock);
   }
 }

@@ -2,6 +2,7 @@ package heartwood.server.command.node;
 
 import heartwood.server.command.Acknowledgements;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientPause;
 import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
@@ -24,6 +25,7 @@ import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.SentinelView;
@@ -56,6 +58,8 @@ public final class FakeNode
   final SlowLog slowLog;
   public final CommandTable table = new CommandTable();
   final NodeServices ports;
+  final NodeControls controls;
+  final List<String> shutdowns = new ArrayList<>();
   private final CommandTable sentinelTable = CommandTable.ofSentinel();
   final List<Connection> connections = new ArrayList<>();
   final Map<String, Long> errors = new TreeMap<>(Map.of("ERR", 4L));
@@ -74,7 +78,10 @@ public final class FakeNode
     NodeIdentity identity =
         new NodeIdentity(FIRST, SHARD, "c".repeat(40), "0.1.0", NOW_MILLIS - 90_000_000);
     DataCommands.register(table);
-    ports = new NodeServices(identity, this, this, this, config, slowLog, this, clock);
+    controls =
+        new NodeControls(new CommandObserver(slowLog), new ClientPause(() -> 0), shutdowns::add);
+    controls.observer().latency().follow(config);
+    ports = new NodeServices(identity, this, this, this, config, slowLog, controls, this, clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     NodeCommands.register(table, ports);

@@ -1,0 +1,93 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.ClientPause;
+import heartwood.server.command.ClientPause.Mode;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** Which commands CLIENT PAUSE holds, and when they go on. */
+class ClientPauseTest {
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final ClientPause pause = rig.engine.pause();
+
+  private void look() {
+    rig.settle();
+    rig.dispatcher.onTick();
+    rig.settle();
+  }
+
+  @Test
+  void writePauseHoldsAWriteAndWhatFollowsItButNoOtherRead() {
+    pause.begin(Mode.WRITE, HOUR_MILLIS);
+
+    ScriptedClient writer = rig.client().send("SET k v", "EXISTS k");
+    ScriptedClient reader = rig.client().send("EXISTS k");
+    look();
+    assertThat(writer.heard).isEmpty();
+    assertThat(reader.heard).containsExactly(":0");
+
+    pause.end();
+    look();
+    assertThat(writer.heard).containsExactly("+OK", ":1");
+  }
+
+  @Test
+  void writePauseHoldsExecOnlyIfTheTransactionWrites() {
+    ScriptedClient writer = rig.client().send("MULTI", "SET k v");
+    ScriptedClient reader = rig.client().send("MULTI", "EXISTS k");
+    pause.begin(Mode.WRITE, HOUR_MILLIS);
+
+    writer.send("EXEC");
+    reader.send("EXEC");
+    look();
+
+    assertThat(writer.heard).containsExactly("+OK", "+QUEUED");
+    assertThat(reader.heard).containsExactly("+OK", "+QUEUED", "*1 :0");
+  }
+
+  @Test
+  void pauseOfAllHoldsReadsButAnswersAWrongRequest() {
+    pause.begin(Mode.ALL, HOUR_MILLIS);
+
+    ScriptedClient client = rig.client().send("GET", "EXISTS k");
+    look();
+
+    assertThat(client.heard).singleElement().asString().startsWith("-ERR wrong number");
+    assertThat(client.isHeld()).isTrue();
+  }
+
+  @Test
+  void forwardedWriteWaitsAtTheLeaderAndReturnsWhenLeadershipIsLost() {
+    pause.begin(Mode.WRITE, HOUR_MILLIS);
+    ScriptedClient forwarded = rig.client();
+    forwarded.isForwarded = true;
+    forwarded.send("SET k v");
+    look();
+    assertThat(forwarded.heard).isEmpty();
+
+    rig.follow();
+
+    assertThat(forwarded.heard).containsExactly("-" + ErrorReplies.NOT_EXECUTED);
+  }
+
+  @Test
+  void secondPauseNeitherShortensNorWeakensTheFirst() {
+    AtomicLong millis = new AtomicLong(-50);
+    ClientPause timed = new ClientPause(() -> millis.get() * 1_000_000);
+    timed.begin(Mode.ALL, 100);
+
+    timed.begin(Mode.WRITE, 10);
+
+    millis.addAndGet(99);
+    assertThat(timed.mode()).isEqualTo(Mode.ALL);
+    millis.addAndGet(1);
+    timed.begin(Mode.WRITE, 10);
+    assertThat(timed.mode()).isEqualTo(Mode.WRITE);
+    millis.addAndGet(10);
+    assertThat(timed.mode()).isEqualTo(Mode.NONE);
+  }
+}
