@@ -50,6 +50,9 @@ public final class Coverage {
   /** Additional events that must happen in runs that simulate complete nodes. */
   public static final List<String> RARE_OF_NODES =
       List.of(
+          "once: first reply repeated",
+          "once: sent again",
+          "once: token expired",
           "rewind: abandoned job swept",
           "rewind: job in an opened state",
           "rewind: restored",

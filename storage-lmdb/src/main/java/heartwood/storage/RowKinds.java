@@ -14,6 +14,14 @@ public interface RowKinds {
   boolean isListed(byte[] key);
 
   /**
+   * Whether writes of the row count in the digest. A row that does not count may differ between
+   * nodes. It must have no history.
+   */
+  default boolean isInDigest(byte[] key) {
+    return true;
+  }
+
+  /**
    * The first byte of the keys of floor rows. The rest of such a key is a prefix: the floor applies
    * to all rows whose keys begin with it. Callers must not ask for versions of those rows that died
    * at or before the floor, so the store removes them from disk. No key continues that prefix with

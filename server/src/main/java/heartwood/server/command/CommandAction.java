@@ -65,6 +65,13 @@ public sealed interface CommandAction {
   record ReadPast(CommandTable commands) implements CommandAction {}
 
   /**
+   * ONCE, which gives another command a token. The dispatcher replaces it by that command.
+   *
+   * @param commands the table with the other command
+   */
+  record Once(CommandTable commands) implements CommandAction {}
+
+  /**
    * A command that the leader answers with the help of all nodes, such as PUBLISH. It is routed to
    * the leader like a read.
    *

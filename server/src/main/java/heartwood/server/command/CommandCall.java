@@ -26,8 +26,8 @@ public final class CommandCall {
   private static final class InnerFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    InnerFailure(CommandSpec spec) {
-      super(spec.name() + " has failed inside another command");
+    InnerFailure(String name) {
+      super(name + " has failed inside another command");
     }
   }
 
@@ -44,9 +44,17 @@ public final class CommandCall {
     keyspace.calls().onCall(spec.id(), args, database);
     long mark = reply.mark();
     if (!run(spec.keyspaceCommand(), args, database, keyspace, reply)) {
-      throw new InnerFailure(spec);
+      throw new InnerFailure(spec.name());
     }
     keyspace.calls().onReturn(reply.errorAt(mark));
+  }
+
+  /** Runs the client's own command for code that wraps it, and goes on after an error reply. */
+  public static void wrapped(
+      KeyspaceCommand command, Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (!run(command, args, keyspace.databases().selected(), keyspace, reply)) {
+      throw new InnerFailure(nameOf(args));
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.Family;
 import heartwood.server.command.CommandAction.OnConnection;
 import heartwood.server.command.CommandAction.OnKeyspace;
+import heartwood.server.command.CommandAction.Once;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
@@ -48,7 +49,8 @@ public final class CommandSpec {
   CommandSpec(CommandDescription facts, CommandAction action, @Nullable CarriedCommands carried) {
     boolean isWrite =
         facts.flags().contains(CommandFlag.WRITE) || facts.traits().contains(CommandTrait.LOGGED);
-    if ((action instanceof Write) != isWrite && !(action instanceof Family)) {
+    if ((action instanceof Write || action instanceof Once) != isWrite
+        && !(action instanceof Family)) {
       throw new IllegalStateException(
           facts.name()
               + " is registered as "
@@ -199,6 +201,9 @@ public final class CommandSpec {
     keys.clear();
     if (action instanceof ReadPast past) {
       return HistoryRead.findKeys(past.commands(), request, keys);
+    }
+    if (action instanceof Once once) {
+      return OnceRequest.findKeys(once.commands(), request, keys);
     }
     boolean valid = true;
     for (int i = 0; i < facts.keySpecs().size(); i++) {

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.Family;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandAction.Once;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
@@ -164,6 +165,11 @@ public final class CommandTable {
     add(new CommandSpec(described(name), new ReadPast(this)));
   }
 
+  /** Registers ONCE, which gives other commands a token. */
+  public void once(String name) {
+    add(new CommandSpec(described(name), new Once(this)));
+  }
+
   /** Registers a command that waits until enough nodes have the connection's writes. */
   public void waiting(String name, WaitCommand command) {
     add(new CommandSpec(described(name), new AwaitNodes(command)));
@@ -272,6 +278,9 @@ public final class CommandTable {
     }
     if (AsciiWords.equal(request, 2, StreamBlockSize.NAME)) {
       return requireId(SET_STREAM_BLOCK_SIZE);
+    }
+    if (SharedLimitText.namedBy(request) != null) {
+      return requireId(SharedLimitText.SET);
     }
     return HistorySettingsText.isConfigSet(request) ? named("timeline|set") : subcommand;
   }

@@ -64,7 +64,7 @@ public record HistoryRead(
     if (from == request.count()) {
       return new HistoryRead(moment, USUAL_WAIT, true, at, request);
     }
-    Request inner = new Inner(request, from);
+    Request inner = new RequestTail(request, from);
     CommandSpec spec = table.lookup(inner);
     if (spec == null) {
       throw new CommandException(table.unknown(inner));
@@ -144,7 +144,7 @@ public record HistoryRead(
     if (from == request.count()) {
       return true;
     }
-    Request inner = new Inner(request, from);
+    Request inner = new RequestTail(request, from);
     CommandSpec spec = table.lookup(inner);
     if (spec == null || !spec.hasPast() || !spec.accepts(inner.count())) {
       return false;
@@ -169,28 +169,5 @@ public record HistoryRead(
     byte[] bytes = new byte[request.length(argument)];
     request.copyTo(argument, bytes, 0);
     return bytes;
-  }
-
-  /** The tail of a request, starting at a given argument. */
-  private record Inner(Request outer, int from) implements Request {
-    @Override
-    public int count() {
-      return outer.count() - from;
-    }
-
-    @Override
-    public int length(int argument) {
-      return outer.length(from + argument);
-    }
-
-    @Override
-    public byte byteAt(int argument, int position) {
-      return outer.byteAt(from + argument, position);
-    }
-
-    @Override
-    public void copyTo(int argument, byte[] target, int offset) {
-      outer.copyTo(from + argument, target, offset);
-    }
   }
 }

@@ -69,7 +69,7 @@ public final class HistorySettingsText {
     return new CommandException("ERR unknown setting '" + name + "'");
   }
 
-  private static String duration(long millis) {
+  static String duration(long millis) {
     if (millis == 0) {
       return "0";
     }
@@ -83,7 +83,7 @@ public final class HistorySettingsText {
     return seconds % 3600 == 0 ? seconds / 3600 + "h" : seconds / 60 + "m";
   }
 
-  private static long duration(String text) {
+  static long duration(String text) {
     if (text.equals("0")) {
       return 0;
     }

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.transaction.QueuedCommand;
@@ -15,9 +16,11 @@ import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceToken;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * EXEC: sends all queued commands on the keyspace as one command. Confined to an event loop.
@@ -48,26 +51,35 @@ final class ExecPath {
     this.route = route;
   }
 
-  /** Takes EXEC of a transaction without errors. Called again while it is held. */
-  Outcome take(DispatchedClient client, CommandSpec exec) {
+  /**
+   * Takes EXEC of a transaction without errors. Called again while it is held.
+   *
+   * @param token that of {@code ONCE token EXEC}, or null
+   */
+  Outcome take(DispatchedClient client, CommandSpec exec, @Nullable OnceToken token) {
     Transaction transaction = client.transaction();
     boolean isAllOnKeyspace = transaction.commands().stream().allMatch(QueuedCommand::isOnKeyspace);
     Outcome outcome =
-        isAllOnKeyspace ? send(client, transaction) : runBoth(client, exec, transaction);
+        isAllOnKeyspace
+            ? send(client, transaction, token)
+            : runBoth(client, exec, transaction, token);
     if (outcome == Outcome.TAKEN) {
       transaction.end();
     }
     return outcome;
   }
 
-  private Outcome send(DispatchedClient client, Transaction transaction) {
-    return route.take(client, prepare(client, transaction), transaction.request());
+  private Outcome send(
+      DispatchedClient client, Transaction transaction, @Nullable OnceToken token) {
+    return route.take(
+        client, prepare(client, transaction, token), OnceRequest.of(token, transaction.request()));
   }
 
   /** Chooses the databases, and the internal command that runs the transaction. */
-  private CommandSpec prepare(DispatchedClient client, Transaction transaction) {
+  private CommandSpec prepare(
+      DispatchedClient client, Transaction transaction, @Nullable OnceToken token) {
     int database = client.database();
-    boolean writesAny = false;
+    boolean writesAny = token != null; // The token is stored, even if the commands only read.
     boolean addsAny = false;
     for (QueuedCommand command : transaction.commands()) {
       CommandSpec spec = command.spec();
@@ -94,7 +106,11 @@ final class ExecPath {
     }
   }
 
-  private Outcome runBoth(DispatchedClient client, CommandSpec exec, Transaction transaction) {
+  private Outcome runBoth(
+      DispatchedClient client,
+      CommandSpec exec,
+      Transaction transaction,
+      @Nullable OnceToken token) {
     EncodedReply result = transaction.result();
     if (result == null) {
       boolean isAllHere =
@@ -102,7 +118,10 @@ final class ExecPath {
               && transaction.commands().stream().noneMatch(QueuedCommand::isOnKeyspace);
       result = isAllHere ? NO_REPLIES : client.query().end();
       if (result == null) {
-        return route.ask(client, prepare(client, transaction), transaction.request());
+        return route.ask(
+            client,
+            prepare(client, transaction, token),
+            OnceRequest.of(token, transaction.request()));
       }
       transaction.result(result);
     }

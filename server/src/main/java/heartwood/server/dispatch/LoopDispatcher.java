@@ -11,6 +11,7 @@ import heartwood.server.command.CommandAction.AwaitNodes;
 import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandAction.Once;
 import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
@@ -20,6 +21,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Moment;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
@@ -128,6 +130,9 @@ public final class LoopDispatcher {
   }
 
   private Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
+    if (spec.action() instanceof Once) {
+      return takeOnce(client, request);
+    }
     client.onCommand(spec);
     if (admission.isPaused(client, spec)) {
       if (!client.isGone()) {
@@ -151,6 +156,23 @@ public final class LoopDispatcher {
     return frozenAt == null
         ? route(client, spec, request)
         : past.frozen(client, frozenAt, spec, request);
+  }
+
+  /** The command inside ONCE passes all checks again, and takes its usual route. */
+  private Outcome takeOnce(DispatchedClient client, Request once) {
+    Request command = OnceRequest.commandOf(once);
+    CommandSpec spec = table.lookup(command);
+    Outcome refused = admission.refuse(client, spec, command);
+    if (refused != null) {
+      return refused;
+    }
+    Request withToken;
+    try {
+      withToken = OncePrefix.remove(client, requireNonNull(spec), once);
+    } catch (CommandException e) {
+      return transactions.refuse(client, requireNonNull(spec), e.reply());
+    }
+    return take(client, spec, withToken);
   }
 
   /**

@@ -79,7 +79,11 @@ final class RetryPlanner {
     writeCount++;
     int offset = batch.sideOffset(operation);
     args.decode(batch.writeBytes(), CommandHeader.argumentsOffset(batch.writeBytes(), offset));
-    onCommand(batch.spec(operation), args, CommandHeader.database(batch.writeBytes(), offset));
+    onCommand(
+        batch.spec(operation),
+        args,
+        CommandHeader.database(batch.writeBytes(), offset),
+        CommandHeader.hasToken(batch.writeBytes(), offset));
   }
 
   private void endWrite() {
@@ -105,13 +109,16 @@ final class RetryPlanner {
     return mayAddAnywhere;
   }
 
-  private void onCommand(CommandSpec spec, Arguments arguments, int database) {
+  /**
+   * @param mayBeRepeat whether the command has a token of ONCE, so that it may add nothing
+   */
+  private void onCommand(CommandSpec spec, Arguments arguments, int database, boolean mayBeRepeat) {
     if (spec.carried() != null) {
       onCarried(spec, arguments, database);
       mayAddAnywhere = true; // The commands may have selected another database.
       return;
     }
-    boolean isSure = AddedElements.isSure(spec, arguments);
+    boolean isSure = !mayBeRepeat && AddedElements.isSure(spec, arguments);
     for (WaitedKey key : added.keys(spec, arguments, database)) {
       wake(key, spec, AddedElements.most(spec, arguments), isSure);
       if (!isSure) {

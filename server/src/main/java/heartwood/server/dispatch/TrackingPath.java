@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.command.tracking.AttributedCommands;
@@ -87,6 +88,7 @@ final class TrackingPath {
   Request sign(DispatchedClient client, CommandSpec spec, Request request) {
     long author = client.state().tracking().author();
     long flag = tracksScript(client, spec) ? AttributedCommands.TRACKS_READS : 0;
-    return AttributedCommands.sign(author | flag, spec, client.database(), request);
+    Request carried = AttributedCommands.sign(author | flag, spec, client.database(), request);
+    return OnceRequest.of(OnceRequest.tokenOf(request), carried);
   }
 }

@@ -10,6 +10,7 @@ import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.InTransaction.Step;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Moment;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.WatchedKey;
@@ -104,7 +105,7 @@ final class TransactionPath {
     if (step == Step.EXEC && transaction.isOpen() && !transaction.isSpoiled()) {
       return transaction.hasSeveralSlots() && !slots.mayDiffer()
           ? refuseWhole(client, spec, ErrorReplies.CROSS_SLOT)
-          : exec.take(client, spec);
+          : exec.take(client, spec, OnceRequest.tokenOf(request));
     }
     if (LocalReplies.mustWait(client)) {
       return Outcome.HELD; // These commands take effect at once, so they must not run twice.

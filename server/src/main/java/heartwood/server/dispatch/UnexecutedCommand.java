@@ -5,6 +5,7 @@ import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import java.util.Arrays;
@@ -38,7 +39,8 @@ public record UnexecutedCommand(
     Arguments arguments = new Arguments();
     arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, offset));
     int database = CommandHeader.database(bytes, offset);
-    return new UnexecutedCommand(spec, arguments, null, database, version, isSilent, null);
+    Request request = OnceRequest.of(CommandHeader.token(bytes, offset), arguments);
+    return new UnexecutedCommand(spec, request, null, database, version, isSilent, null);
   }
 
   /** A reply that this node made itself. */

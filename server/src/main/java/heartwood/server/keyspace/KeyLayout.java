@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 08                                         → see Exclusions
  *              01 │ 09                                         → see KeyEventFlags
  *              01 │ 10                                         → see StreamBlockSize
+ *              01 │ 19                                         → see SharedLimit
  *              01 │ 1B                                         → see ImportMode
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
@@ -61,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  *              44 │ 04 or 05 │ name … │ 00                     → see FunctionLibraries
  *   JOB        45 │ 01 │ id 8                                  → see Job
  *              45 │ 02 │ id 8 │ part 4
+ *   ONCE       47 or 48 │ …                                    → see OnceTokens
  * </pre>
  *
  * <p>EXPIRY lists a key under the time at which it will be gone. This is its own expiry or, with
@@ -92,6 +94,8 @@ final class KeyLayout {
   static final byte FLOOR = 0x43;
   static final byte SCRIPT = 0x44;
   static final byte JOB = 0x45;
+  static final byte ONCE_TOKEN = 0x47;
+  static final byte ONCE_REPLY = 0x48;
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
@@ -104,6 +108,7 @@ final class KeyLayout {
   static final byte META_EXCLUSIONS = 8;
   static final byte META_KEY_EVENTS = 9;
   static final byte META_STREAM_BLOCK_SIZE = 16;
+  static final byte META_SHARED_LIMITS = 0x19;
   static final byte META_IMPORT = 0x1B;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
@@ -173,6 +178,11 @@ final class KeyLayout {
         @Override
         public boolean isListed(byte[] key) {
           return key[0] == DIRECTORY || (key[0] == META && key[1] == META_DATABASE);
+        }
+
+        @Override
+        public boolean isInDigest(byte[] key) {
+          return key[0] != ONCE_REPLY;
         }
 
         @Override

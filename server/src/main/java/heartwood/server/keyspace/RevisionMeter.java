@@ -135,6 +135,11 @@ public final class RevisionMeter {
     entryBytes += txn.bytes();
   }
 
+  /** Takes rows out of the entry's count, because their size may differ between nodes. */
+  void exempt(long bytes) {
+    entryBytes -= bytes;
+  }
+
   void endEntry() {
     entryBytes = 0;
   }

@@ -108,6 +108,7 @@ final class ForwardServer {
   private void requireWhole(byte[] command) {
     try {
       int end = new Arguments().decode(command, CommandHeader.argumentsOffset(command, 0));
+      CommandHeader.token(command, 0); // Throws if it is malformed.
       if (end == command.length && table.byId(CommandHeader.commandId(command, 0)) != null) {
         return;
       }

@@ -6,6 +6,7 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
@@ -80,7 +81,8 @@ final class ForwardedClient extends NettyClient {
     state.database(CommandHeader.database(command, 0));
     commandId = CommandHeader.commandId(command, 0);
     arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
-    boolean isTaken = context.dispatcher().dispatch(this, arguments) == Outcome.TAKEN;
+    Request request = OnceRequest.of(CommandHeader.token(command, 0), arguments);
+    boolean isTaken = context.dispatcher().dispatch(this, request) == Outcome.TAKEN;
     if (isTaken) {
       forwardSpan = null;
     }

@@ -4,6 +4,7 @@ import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +24,7 @@ public final class AppliedView {
   private volatile int clusterVersion;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
   private volatile long streamBlockSize = StreamBlockSize.DEFAULT;
+  private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
 
   public Point present() {
     return present;
@@ -58,6 +60,14 @@ public final class AppliedView {
   /** The setting {@code stream-node-max-entries}. */
   public long streamBlockSize() {
     return streamBlockSize;
+  }
+
+  public SharedLimit.Values sharedLimits() {
+    return sharedLimits;
+  }
+
+  void setSharedLimits(SharedLimit.Values ofState) {
+    sharedLimits = ofState;
   }
 
   void setStreamBlockSize(long ofState) {

@@ -6,6 +6,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.trace.SpanIds;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -117,7 +118,7 @@ public final class CommandBatch {
 
   /** Adds a write for the client's current database and protocol. */
   public void addWrite(Client client, CommandSpec spec, Request request) {
-    long bytes = CommandHeader.MIN_BYTES + Arguments.encodedBytes(request);
+    long bytes = CommandHeader.MIN_BYTES + tokenBytes(request) + Arguments.encodedBytes(request);
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
     SpanIds trace = client.nextTrace();
     if (trace != null) {
@@ -226,12 +227,19 @@ public final class CommandBatch {
 
   /** The most bytes that a request can take in a batch. */
   public static long commandBytes(Request request) {
-    return CommandHeader.MIN_BYTES + Arguments.maxEncodedBytes(request);
+    return CommandHeader.MIN_BYTES + tokenBytes(request) + Arguments.maxEncodedBytes(request);
+  }
+
+  private static int tokenBytes(Request request) {
+    return CommandHeader.tokenBytes(OnceRequest.tokenOf(request));
   }
 
   public static int encode(
       CommandSpec spec, int database, Request request, byte[] target, int offset) {
     int position = CommandHeader.put(target, offset, spec.id(), database);
+    if (request instanceof OnceRequest once) {
+      position = CommandHeader.putToken(target, offset, once.token());
+    }
     return Arguments.encode(request, target, position);
   }
 

@@ -1,11 +1,18 @@
 package heartwood.server.replication;
 
+import heartwood.resp.RespVersion;
+import heartwood.server.keyspace.OnceToken;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What precedes the arguments of a command in a log entry, a batch or a forwarded record. Big
  * endian. Stateless.
  *
  * <pre>
  *   id(2) flags(1) database(2) [user] [origin] [token]
+ *
+ *   token = time(8) fingerprint(8) length(1) text      flag 8; with flag 1, its client uses RESP3
  * </pre>
  *
  * A flag says that its field is present. The flags are 0 before cluster version 3.
@@ -16,6 +23,10 @@ public final class CommandHeader {
 
   private static final int FLAGS_OFFSET = 2;
   private static final int DATABASE_OFFSET = 3;
+
+  private static final int RESP3 = 1;
+  private static final int TOKEN = 8;
+  private static final int TOKEN_HEAD_BYTES = 8 + 8 + 1;
 
   private CommandHeader() {}
 
@@ -37,6 +48,57 @@ public final class CommandHeader {
 
   /** Where the arguments of the command at {@code offset} begin. */
   public static int argumentsOffset(byte[] source, int offset) {
+    int at = tokenOffset(offset);
+    return hasToken(source, offset)
+        ? at + TOKEN_HEAD_BYTES + source[at + TOKEN_HEAD_BYTES - 1]
+        : at;
+  }
+
+  /** The length of the token field; 0 if there is no token. */
+  public static int tokenBytes(@Nullable OnceToken token) {
+    return token == null ? 0 : TOKEN_HEAD_BYTES + token.text().length();
+  }
+
+  /**
+   * Adds a token to a header that has all its other fields; returns the offset of the arguments.
+   */
+  public static int putToken(byte[] target, int offset, OnceToken token) {
+    int at = tokenOffset(offset);
+    byte[] text = token.text().toArray();
+    target[offset + FLAGS_OFFSET] |=
+        (byte) (token.version() == RespVersion.RESP3 ? TOKEN | RESP3 : TOKEN);
+    Bytes.putLong(target, at, token.timeMillis());
+    Bytes.putLong(target, at + Long.BYTES, token.fingerprint());
+    target[at + TOKEN_HEAD_BYTES - 1] = (byte) text.length;
+    System.arraycopy(text, 0, target, at + TOKEN_HEAD_BYTES, text.length);
+    return at + TOKEN_HEAD_BYTES + text.length;
+  }
+
+  public static boolean hasToken(byte[] source, int offset) {
+    return (source[offset + FLAGS_OFFSET] & TOKEN) != 0;
+  }
+
+  /**
+   * Returns null if the command has no token.
+   *
+   * @throws IllegalArgumentException if the token is malformed
+   */
+  public static @Nullable OnceToken token(byte[] source, int offset) {
+    if (!hasToken(source, offset)) {
+      return null;
+    }
+    int at = tokenOffset(offset);
+    byte[] text =
+        Arrays.copyOfRange(source, at + TOKEN_HEAD_BYTES, argumentsOffset(source, offset));
+    return new OnceToken(
+        Bytes.getLong(source, at),
+        heartwood.resp.Bytes.wrap(text),
+        Bytes.getLong(source, at + Long.BYTES),
+        (source[offset + FLAGS_OFFSET] & RESP3) == 0 ? RespVersion.RESP2 : RespVersion.RESP3);
+  }
+
+  /** The token follows all other fields. */
+  private static int tokenOffset(int offset) {
     return offset + MIN_BYTES;
   }
 }

@@ -12,10 +12,14 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.SilentSink;
+import heartwood.server.command.once.OnceExecutor;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.OnceToken;
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.report.CommandObserver;
@@ -62,6 +66,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
 
+  private final OnceExecutor once = new OnceExecutor();
   private final BlockedRetry retry;
   private final WaitOutcomes waitOutcomes = new WaitOutcomes();
 
@@ -115,6 +120,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.setClusterVersion(newStore.rules());
     applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
     applied.setStreamBlockSize(StreamBlockSize.read(newStore.read()));
+    applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
     if (state.isInitialized()) {
       applied.setIncarnation(state.keyspace().incarnation());
     }
@@ -280,6 +286,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       offset += Long.BYTES;
     }
     retry.beginEntry();
+    once.beginEntry();
     if (proposal == null) {
       int count = EntryFormat.commandCount(payload);
       for (int i = 0; i < count; i++) {
@@ -299,6 +306,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
     sweeper.endEntry(EntryFormat.isSweep(payload), seed);
     applied.setStreamBlockSize(StreamBlockSize.read(state.store().read()));
+    applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,
         keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
@@ -405,10 +413,12 @@ public final class ReplicatedKeyspace implements StateMachine {
     boolean isRetry = BlockedRetry.is(spec);
     ReplySink sink = isRetry && reply == nobody ? waitOutcomes.replyTo(arguments, nobody) : reply;
     long revision = state.nextRevision();
+    KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
+    OnceToken token = CommandHeader.token(payload, offset);
     state
         .executor()
         .write(
-            isRetry ? retry::run : spec.keyspaceCommand(),
+            token == null ? command : once.guard(command, 0, token),
             arguments,
             CommandHeader.database(payload, offset),
             state.store().write(revision, spec.id()),

@@ -6,6 +6,7 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceTokens;
 import heartwood.storage.WriteTxn;
 import java.util.function.LongSupplier;
 
@@ -56,6 +57,7 @@ public final class Sweeper {
     WriteTxn txn = state.store().write(state.nextRevision());
     if (isSweep) {
       Jobs.sweep(txn, timestampMillis);
+      OnceTokens.sweep(txn, timestampMillis);
     }
     state.keyspace().endEntry(txn, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS, forgotten());
     txn.commit();
@@ -64,7 +66,8 @@ public final class Sweeper {
       retention.apply(timestampMillis);
     }
     if (isSweep) {
-      isSweepUnfinished = usedAllItems || hasDead();
+      isSweepUnfinished =
+          usedAllItems || hasDead() || OnceTokens.hasExpired(state.store().read(), timestampMillis);
     }
   }
 
@@ -81,8 +84,8 @@ public final class Sweeper {
 
   /**
    * Whether an entry would have something to sweep: rows of deleted values that the horizon has
-   * passed, keys or fields that have expired by the clock, abandoned jobs, or versions that are
-   * older than the retention.
+   * passed, keys or fields that have expired by the clock, abandoned jobs, expired tokens, or
+   * versions that are older than the retention.
    */
   public boolean wantsSweep() {
     long now = clockMillis.getAsLong();
@@ -91,6 +94,7 @@ public final class Sweeper {
             || (!state.keyspace().importMode().isOn()
                 && state.reading().databases().nextExpiry() <= now)
             || Jobs.hasAbandoned(state.store().read(), now)
+            || OnceTokens.hasExpired(state.store().read(), now)
             || retention.wantsEntry(now));
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.report;
 
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.keyspace.SharedLimit;
 import java.util.List;
 import java.util.Map;
 
@@ -24,6 +25,8 @@ public interface NodeStatistics {
 
   /** The setting {@code stream-node-max-entries}, which all nodes share. */
   long streamBlockSize();
+
+  SharedLimit.Values sharedLimits();
 
   Scrub scrub();
 

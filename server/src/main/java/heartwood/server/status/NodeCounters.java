@@ -3,6 +3,7 @@ package heartwood.server.status;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.TrafficCounters;
 import heartwood.server.replication.HorizonPoint;
@@ -189,6 +190,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public long streamBlockSize() {
     return state.applied().streamBlockSize();
+  }
+
+  @Override
+  public SharedLimit.Values sharedLimits() {
+    return state.applied().sharedLimits();
   }
 
   @Override

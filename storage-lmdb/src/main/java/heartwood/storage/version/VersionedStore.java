@@ -274,6 +274,7 @@ public final class VersionedStore implements Store {
     Overlay active = layers.active();
     long sum = 0; // A sum does not depend on the order in which a command wrote its rows.
     boolean wrote = false;
+    boolean changesDigest = false;
     listed.clear();
     for (int i = 0; i < writes.rowCount(); i++) {
       if (writes.isVoid(i)) {
@@ -282,8 +283,11 @@ public final class VersionedStore implements Store {
       byte[] key = writes.key(i);
       byte[] value = writes.value(i);
       long keyHash = Layers.hashOf(key);
-      long seed = Hash64.mix(keyHash, revision);
-      sum += value == null ? Hash64.mix(seed, DELETED) : Hash64.hash(seed, value);
+      if (kinds.isInDigest(key)) {
+        long seed = Hash64.mix(keyHash, revision);
+        sum += value == null ? Hash64.mix(seed, DELETED) : Hash64.hash(seed, value);
+        changesDigest = true;
+      }
       boolean isFormerKept = writes.isFormerKept(i);
       int row = active.put(key, keyHash, revision, value, isFormerKept);
       if (kinds.hasPast(key) && !writes.isForgotten(i)) {
@@ -299,8 +303,10 @@ public final class VersionedStore implements Store {
       writes.dropValue(i); // A large revision must not be in memory twice.
       wrote = true;
     }
-    if (wrote) {
+    if (changesDigest) {
       digest = Hash64.mix(digest, sum);
+    }
+    if (wrote) {
       isInsideEntry = true;
       committedRevision = revision;
       listed.addTo(active.log(), revision);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * follows redirects, and gives up when a reply takes too long. A client that has ended still waits
  * for elements of queues. Confined to the simulation.
  */
-final class KeyspaceClient extends SimClient {
+final class KeyspaceClient extends SimClient implements SimPeer {
   private record Sent(KeyspaceRequest request, int client, long atMicros) {
     @Override
     public String toString() {
@@ -160,13 +160,13 @@ final class KeyspaceClient extends SimClient {
     return oldest != null && QueueRequests.waitsForEver(oldest.request());
   }
 
-  /** The command whose reply it waits for, as text. */
-  String oldest() {
+  @Override
+  public String oldest() {
     return String.valueOf(unanswered.peekFirst());
   }
 
-  /** The command in which this client is blocked without a timeout, or null. */
-  @Nullable KeyspaceRequest waitingIn(SimConnection open) {
+  @Override
+  public @Nullable KeyspaceRequest waitingIn(SimConnection open) {
     return open == connection && waitsForEver() ? unanswered.getFirst().request() : null;
   }
 
@@ -202,8 +202,8 @@ final class KeyspaceClient extends SimClient {
 
   // ---- Replies ----
 
-  /** Schedules the arrival of a reply that the node has sent. */
-  void reply(SimConnection from, String text) {
+  @Override
+  public void reply(SimConnection from, String text) {
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + delayMicros());
     events.schedule(lastReturnMicros - events.nowMicros(), () -> onReply(from, text));
   }
@@ -266,8 +266,8 @@ final class KeyspaceClient extends SimClient {
     workload.onFailed(sent.request(), sent.client(), outcome, sent.atMicros());
   }
 
-  /** The node has died or closed the connection, which the client notices after a while. */
-  void disconnected(SimConnection from) {
+  @Override
+  public void disconnected(SimConnection from) {
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + delayMicros());
     events.schedule(
         lastReturnMicros - events.nowMicros(),

@@ -58,6 +58,9 @@ final class KeyspaceProcess {
 
   static {
     DataCommands.register(TABLE);
+    // The table finds the command for a shared setting only if it has CONFIG SET.
+    TABLE.connection(
+        "config|set", (args, client, reply) -> reply.error("ERR not a shared setting"));
   }
 
   private final SimNode node;
@@ -163,7 +166,7 @@ final class KeyspaceProcess {
 
   // ---- Connections ----
 
-  SimConnection accept(long id, KeyspaceClient peer) {
+  SimConnection accept(long id, SimPeer peer) {
     boolean isProxied = id % PROXIED == 0;
     SimConnection connection = new SimConnection(this, id, peer, isProxied);
     connections.removeIf(SimConnection::isGone);

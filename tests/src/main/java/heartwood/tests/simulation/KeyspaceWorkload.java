@@ -70,6 +70,11 @@ final class KeyspaceWorkload implements Workload {
   /** Whether clients rewind large hashes. They do with every odd seed. */
   private final boolean hasRewinds;
 
+  /** Whether every second client uses ONCE. They do with every third seed. */
+  private final boolean hasOnce;
+
+  private int userCount;
+
   /** The share of commands that use queues. In some runs nearly all of them do. */
   private final double queueChance;
 
@@ -92,6 +97,7 @@ final class KeyspaceWorkload implements Workload {
     this.queues = new QueueRequests(random, this::newValue);
     this.rewinds = new RewindRequests(random, this::newValue);
     this.hasRewinds = (simulation.seed() & 1) == 1;
+    this.hasOnce = simulation.seed() % 3 == 0;
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
 
@@ -117,6 +123,9 @@ final class KeyspaceWorkload implements Workload {
 
   @Override
   public User any() {
+    if (hasOnce && ++userCount % 2 == 0) {
+      return new OnceClient(simulation, this, "o" + userCount);
+    }
     return known(KeyspaceClient.any(simulation, this));
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class SimConnection extends DispatchedClient implements Connection {
   private final KeyspaceProcess process;
   private final long id;
-  private final KeyspaceClient peer;
+  private final SimPeer peer;
   private final ClientState state = new ClientState(true);
 
   /** Commands that have arrived and that the dispatcher has not taken yet. */
@@ -33,14 +33,14 @@ final class SimConnection extends DispatchedClient implements Connection {
   /**
    * @param isProxied whether the connection uses the proxy port
    */
-  SimConnection(KeyspaceProcess process, long id, KeyspaceClient peer, boolean isProxied) {
+  SimConnection(KeyspaceProcess process, long id, SimPeer peer, boolean isProxied) {
     this.process = process;
     this.id = id;
     this.peer = peer;
     this.isProxied = isProxied;
   }
 
-  KeyspaceClient peer() {
+  SimPeer peer() {
     return peer;
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.command.data;
 
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.SharedLimitText;
 import heartwood.server.command.data.common.SharedNotifications;
 import heartwood.server.command.data.dump.DumpCommands;
 import heartwood.server.command.data.generic.DatabaseCommands;
@@ -74,6 +75,8 @@ public final class DataCommands {
     RewindCommand.register(table);
     ScriptCommands.register(table);
     TransactionCommands.register(table);
+    table.once("once");
+    SharedLimitText.register(table);
     AttributedCommands.register(table);
   }
 }

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.SharedLimitText;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
@@ -29,7 +30,9 @@ import java.util.stream.Stream;
 final class ConfigCommands {
   /** The settings that are part of the state, and no directives. */
   private static final List<String> SHARED =
-      Stream.concat(HistorySettingsText.NAMES.stream(), Stream.of(StreamBlockSize.NAME)).toList();
+      Stream.of(HistorySettingsText.NAMES, List.of(StreamBlockSize.NAME), SharedLimitText.NAMES)
+          .flatMap(List::stream)
+          .toList();
 
   private final LiveConfig config;
   private final NodeStatistics statistics;
@@ -81,11 +84,17 @@ final class ConfigCommands {
         });
     for (String name : shared) {
       reply.bulk(name);
-      reply.bulk(
-          name.equals(StreamBlockSize.NAME)
-              ? Long.toString(statistics.streamBlockSize())
-              : HistorySettingsText.get(statistics.history().settings(), name));
+      reply.bulk(sharedValue(name));
     }
+  }
+
+  private String sharedValue(String name) {
+    if (SharedLimitText.NAMES.contains(name)) {
+      return SharedLimitText.get(statistics.sharedLimits(), name);
+    }
+    return name.equals(StreamBlockSize.NAME)
+        ? Long.toString(statistics.streamBlockSize())
+        : HistorySettingsText.get(statistics.history().settings(), name);
   }
 
   /** Whether one of the patterns matches a name. */

@@ -7,12 +7,12 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** SHA-1, by which Redis names scripts. Stateless. */
-final class Sha1 {
+public final class Sha1 {
   private static final int HEX_DIGITS = 40;
 
   private Sha1() {}
 
-  static byte[] of(byte[] bytes, int offset, int length) {
+  public static byte[] of(byte[] bytes, int offset, int length) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-1");
       digest.update(bytes, offset, length);
@@ -27,7 +27,7 @@ final class Sha1 {
   }
 
   /** Parses a SHA-1 from 40 hexadecimal digits, ignoring case. Returns null for any other text. */
-  static byte @Nullable [] parse(byte[] bytes, int offset, int length) {
+  public static byte @Nullable [] parse(byte[] bytes, int offset, int length) {
     if (length != HEX_DIGITS) {
       return null;
     }

@@ -21,6 +21,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.dispatch.Admission;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.ClusterMember;
@@ -279,6 +280,11 @@ public final class FakeNode
   @Override
   public long streamBlockSize() {
     return StreamBlockSize.DEFAULT;
+  }
+
+  @Override
+  public SharedLimit.Values sharedLimits() {
+    return SharedLimit.Values.DEFAULT;
   }
 
   @Override

@@ -28,11 +28,39 @@ final class NodeMutants {
     addAnswers(all);
     addState(all);
     addQueues(all);
+    addOnce(all);
     return all;
   }
 
   private static Mutant node(String name, String file, String snippet, String replacement) {
     return new Mutant(name, file, snippet, replacement, Mode.NODE);
+  }
+
+  private static void addOnce(List<Mutant> all) {
+    all.add(
+        node(
+            "followers store no tokens",
+            STATE,
+            "OnceToken token = CommandHeader.token(payload, offset);",
+            "OnceToken token = reply == nobody ? null : CommandHeader.token(payload, offset);"));
+    all.add(
+        node(
+            "a command that comes back loses its token",
+            SERVER + "dispatch/UnexecutedCommand.java",
+            "CommandHeader.token(bytes, offset)",
+            "null"));
+    all.add(
+        node(
+            "an expired token is taken for new",
+            SERVER + "command/once/OnceExecutor.java",
+            "token.timeMillis() < OnceTokens.floorMillis(keyspace)",
+            "false"));
+    all.add(
+        node(
+            "a longer retention revives swept tokens",
+            SERVER + "keyspace/SharedLimit.java",
+            "OnceTokens.keepFloor(keyspace);",
+            ""));
   }
 
   private static void addTime(List<Mutant> all) {
