@@ -18,6 +18,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.StateScrub;
@@ -25,6 +26,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.net.ClientService;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.Outboxes;
@@ -73,6 +75,7 @@ final class NodeCore {
   final SlowLog slowLog;
   final CommandObserver observer;
   final DiskSpace diskSpace;
+  final DataQuota quota;
   final StateScrub scrub;
   final CommandEngine engine;
   final NodeNetwork network;
@@ -122,6 +125,7 @@ final class NodeCore {
     probe = new NodeProbe(self.id(), clock, tracer, observer.latency());
     replies = new Outboxes(threads.applying());
     diskSpace = newDiskSpace(name);
+    quota = newQuota();
     scrub = newScrub(name);
     DataCommands.register(table);
     NodeClock nodeClock = NodeClock.of(System::nanoTime, clock::millis);
@@ -147,6 +151,19 @@ final class NodeCore {
         () -> engine.state().requestDurable());
   }
 
+  private DataQuota newQuota() {
+    return new DataQuota(
+        () -> engine.state().applied().sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
+        () -> data.stateBytes() - data.files().room().reusableBytes(),
+        () -> engine.state().store().overlayBytes(),
+        () -> engine.state().requestDurable());
+  }
+
+  private @Nullable String refusalOfData() {
+    String ofDisk = diskSpace.refusal();
+    return ofDisk != null ? ofDisk : quota.refusal();
+  }
+
   private StateScrub newScrub(String name) {
     return new StateScrub(
         name,
@@ -167,7 +184,7 @@ final class NodeCore {
         nodeClock,
         new EngineThreads(raftLoop, threads.apply(), threads.readers()),
         NodeSettings.dispatch(config, this::leaderWaitMillis),
-        new FreeSpace(diskSpace::refusal, diskSpace::isTight),
+        new FreeSpace(this::refusalOfData, diskSpace::isTight),
         seed,
         this::onStateFailure);
   }
@@ -239,6 +256,7 @@ final class NodeCore {
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
     diskSpace.start();
+    diskSpace.repeat(quota::look);
     scrub.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());

@@ -46,6 +46,7 @@ final class Observability {
             network,
             core.observer,
             core.data::stateBytes,
+            core.quota::dataBytes,
             core.diskSpace::disk,
             core.scrub::present);
     faults = new Faults(config.get(Directives.DEV), name, network.faults(), core::askForVotes);

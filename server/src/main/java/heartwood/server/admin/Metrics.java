@@ -1,5 +1,6 @@
 package heartwood.server.admin;
 
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.NodeReport;
@@ -175,6 +176,10 @@ final class Metrics {
     text.counter("connections_total", "Accepted connections", traffic.connectionsReceived());
     text.counter(
         "connections_rejected_total", "Rejected connections", traffic.rejectedConnections());
+    text.counter(
+        "login_limit_disconnections_total",
+        "Clients that exceeded login-timeout or login-buffer-limit",
+        statistics.limitCounts().loginDisconnections());
     text.counter("net_input_bytes_total", "Bytes received from clients", traffic.netInputBytes());
     text.counter("net_output_bytes_total", "Bytes sent to clients", traffic.netOutputBytes());
     text.counter("keyspace_hits_total", "Reads of existing keys", traffic.keyspaceHits());
@@ -209,6 +214,12 @@ final class Metrics {
     NodeStatistics.Storage storage = statistics.storage();
     NodeStatistics.History history = statistics.history();
     text.gauge("state_bytes", "The size of the state on disk", storage.stateBytes());
+    text.gauge(
+        "data_bytes", "The size that max-data-bytes limits", statistics.limitCounts().dataBytes());
+    text.gauge(
+        "max_data_bytes",
+        "The setting max-data-bytes; 0 for no limit",
+        statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
     NodeStatistics.Disk disk = statistics.disk();
     text.gauge("disk_free_bytes", "Free space on the data directory's disk", disk.freeBytes());
     text.gauge(

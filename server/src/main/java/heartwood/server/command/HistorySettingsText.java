@@ -93,7 +93,7 @@ public final class HistorySettingsText {
     throw new CommandException("ERR invalid duration '" + text + "': write it as 24h, or 0");
   }
 
-  private static long bytes(String text) {
+  static long bytes(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
     int digits = 0;
     while (digits < lower.length() && lower.charAt(digits) >= '0' && lower.charAt(digits) <= '9') {

@@ -60,6 +60,7 @@ public final class SharedLimitText {
         switch (limit) {
           case ONCE_RETENTION -> retention(args.text(3));
           case ONCE_MAX_TOKENS -> count(args);
+          case MAX_DATA_BYTES -> HistorySettingsText.bytes(args.text(3));
         };
     limit.write(keyspace, value);
     reply.ok();

@@ -675,6 +675,10 @@ public final class Directives {
           NODE,
           "LATENCY records events that take at least this many milliseconds; 0: none.");
 
+  static {
+    LimitDirectives.ALL.forEach(each -> ALL.put(each.name(), each));
+  }
+
   // Redis directives that clients and tools read. Each has only one value here.
 
   public static final Directive<Integer> DATABASES =

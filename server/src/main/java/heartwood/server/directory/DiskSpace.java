@@ -118,6 +118,21 @@ public final class DiskSpace implements AutoCloseable {
     lookAgainAndAgain();
   }
 
+  /** Runs another measurement regularly, on the same thread. */
+  public void repeat(Runnable measurement) {
+    thread.scheduleWithFixedDelay(
+        () -> {
+          try {
+            measurement.run();
+          } catch (RuntimeException | Error e) { // It would never run again.
+            logger.warn("disk measurement failed, will retry dir={}", directory, e);
+          }
+        },
+        0,
+        LOOK_MILLIS,
+        TimeUnit.MILLISECONDS);
+  }
+
   private void lookAgainAndAgain() {
     long millis = LOOK_MILLIS;
     try {

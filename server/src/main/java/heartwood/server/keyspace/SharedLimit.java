@@ -18,7 +18,10 @@ public enum SharedLimit {
   ONCE_RETENTION("once-retention", 10 * 60_000),
 
   /** The most tokens of ONCE that are stored. */
-  ONCE_MAX_TOKENS("once-max-tokens", 10_000_000);
+  ONCE_MAX_TOKENS("once-max-tokens", 10_000_000),
+
+  /** The size of the state above which a leader refuses to add data; 0 for no limit. */
+  MAX_DATA_BYTES("max-data-bytes", 0);
 
   private static final byte FORMAT = 1;
 

@@ -176,6 +176,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     return server.outputLimit(clientClass);
   }
 
+  boolean isOverLoginLimit(long bufferBytes) {
+    return server.isOverLoginLimit(bufferBytes);
+  }
+
   /** A command was answered. */
   void onDelivered() {
     ChannelHandlerContext ctx = handlerContext;
@@ -223,6 +227,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     if (from.isClosing() || !in.isReadable()) {
       in.release();
       unread = null;
+    } else if (!isHeld) { // Behind a held request, AUTH may be waiting with a whole pipeline.
+      from.limitBeforeLogin(in.readableBytes());
     }
     adjustReading(ctx);
   }

@@ -7,6 +7,7 @@ import heartwood.server.command.PortKind;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.Directives;
+import heartwood.server.config.LimitDirectives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.NetworkRules;
@@ -217,12 +218,22 @@ final class ClientServer implements ClientRegistry {
       client.context().loop().execute(() -> client.lookWhileLeaving(nowMillis));
     }
     long idleMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.TIMEOUT));
+    long loginMillis = TimeUnit.SECONDS.toMillis(config.get(LimitDirectives.LOGIN_TIMEOUT));
     for (SocketClient client : clients.values()) {
+      if (loginMillis > 0 && nowMillis - client.createdMillis() > loginMillis) {
+        client.requireLogin();
+      }
       OutputLimits.Limit limit = outputLimit(client.clientClass());
       if (idleMillis > 0 || !limit.isNone()) {
         client.context().loop().execute(() -> client.look(nowMillis, idleMillis, limit));
       }
     }
+  }
+
+  /** Whether a client that has not logged in may not have a buffer of this size. */
+  boolean isOverLoginLimit(long bufferBytes) {
+    long limit = config.get(LimitDirectives.LOGIN_BUFFER_LIMIT);
+    return limit > 0 && bufferBytes > limit;
   }
 
   /** How many bytes of replies a client may leave unread. */

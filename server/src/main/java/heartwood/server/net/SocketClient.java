@@ -76,6 +76,9 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   private boolean isClosing;
 
+  /** Whether the client has ever been authenticated, as far as {@link #hasLoggedIn} has seen. */
+  private volatile boolean hasLoggedIn;
+
   /** Whether the client has sent a command that is not only about its connection or this node. */
   private boolean hasUsedCluster;
 
@@ -319,6 +322,43 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
       cut("unread replies exceed the hard client-output-buffer-limit");
     } else if (waiting > MemoryBounds.MAX_CLIENT_REPLY_BYTES && context.room().isOverflowing()) {
       cutForRoom();
+    } else if (waiting > 0) {
+      limitBeforeLogin(waiting);
+    }
+  }
+
+  /** Whether the client has logged in, or needs no password. RESET does not undo that. */
+  private boolean hasLoggedIn() {
+    if (!hasLoggedIn && state.isAuthenticated()) {
+      hasLoggedIn = true;
+    }
+    return hasLoggedIn;
+  }
+
+  /** Disconnects a client that has not logged in, if a buffer of this size is too large for it. */
+  void limitBeforeLogin(long bufferBytes) {
+    if (!hasLoggedIn() && handler.isOverLoginLimit(bufferBytes)) {
+      cutBeforeLogin("it exceeded login-buffer-limit");
+    }
+  }
+
+  /** Disconnects the client unless it has logged in. Any thread. */
+  void requireLogin() {
+    if (!hasLoggedIn) {
+      loop()
+          .execute(
+              () -> {
+                if (!hasLoggedIn()) {
+                  cutBeforeLogin("it did not log in within login-timeout");
+                }
+              });
+    }
+  }
+
+  private void cutBeforeLogin(String reason) {
+    if (!isGone()) {
+      statistics.onLoginLimit();
+      cut(reason);
     }
   }
 
@@ -422,6 +462,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   @Override
   public void onCommand(CommandSpec spec) {
     lastCommand = spec;
+    hasLoggedIn(); // The command may be RESET.
     hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
     if (portKind == PortKind.SENTINEL && handler.turnsAway(spec)) {
       cut("this node reaches no leader");

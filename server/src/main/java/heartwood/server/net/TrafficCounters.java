@@ -7,6 +7,7 @@ public final class TrafficCounters {
   private final LongAdder connections = new LongAdder();
   private final LongAdder rejectedConnections = new LongAdder();
   private final LongAdder disconnectionsByOutputLimit = new LongAdder();
+  private final LongAdder disconnectionsBeforeLogin = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
   private final LongAdder commands = new LongAdder();
@@ -21,6 +22,10 @@ public final class TrafficCounters {
 
   void onOutputLimit() {
     disconnectionsByOutputLimit.increment();
+  }
+
+  void onLoginLimit() {
+    disconnectionsBeforeLogin.increment();
   }
 
   void onRead(int bytes) {
@@ -45,6 +50,11 @@ public final class TrafficCounters {
     return disconnectionsByOutputLimit.sum();
   }
 
+  /** How many clients were disconnected by the limits for those that have not logged in. */
+  public long disconnectionsBeforeLogin() {
+    return disconnectionsBeforeLogin.sum();
+  }
+
   public long readBytes() {
     return readBytes.sum();
   }
@@ -62,6 +72,7 @@ public final class TrafficCounters {
     connections.reset();
     rejectedConnections.reset();
     disconnectionsByOutputLimit.reset();
+    disconnectionsBeforeLogin.reset();
     readBytes.reset();
     writtenBytes.reset();
     commands.reset();

@@ -28,6 +28,8 @@ public interface NodeStatistics {
 
   SharedLimit.Values sharedLimits();
 
+  LimitCounts limitCounts();
+
   Scrub scrub();
 
   Cpu cpu();
@@ -142,6 +144,13 @@ public interface NodeStatistics {
    * @param isLow whether the node would refuse commands that add data, as a leader
    */
   record Disk(long freeBytes, long headroomBytes, boolean isLow) {}
+
+  /**
+   * @param dataBytes the size that {@code max-data-bytes} limits, as of the last check
+   * @param loginDisconnections clients that exceeded {@code login-timeout} or {@code
+   *     login-buffer-limit}
+   */
+  record LimitCounts(long dataBytes, long loginDisconnections) {}
 
   /**
    * The history on this node. The counts differ between nodes, the horizon does not.

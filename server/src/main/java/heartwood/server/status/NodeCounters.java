@@ -43,6 +43,7 @@ public final class NodeCounters implements NodeStatistics {
   private final CommandObserver commands;
   private final KeyspaceCounters keyspace;
   private final LongSupplier stateBytes;
+  private final LongSupplier dataBytes;
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
   private final boolean startedWithoutState;
@@ -61,11 +62,13 @@ public final class NodeCounters implements NodeStatistics {
       NodeNetwork network,
       CommandObserver commands,
       LongSupplier stateBytes,
+      LongSupplier dataBytes,
       Supplier<Disk> disk,
       Supplier<Scrub> scrub) {
     this.network = network;
     this.commands = commands;
     this.stateBytes = stateBytes;
+    this.dataBytes = dataBytes;
     this.disk = disk;
     this.scrub = scrub;
     engine = parts.engine();
@@ -195,6 +198,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public SharedLimit.Values sharedLimits() {
     return state.applied().sharedLimits();
+  }
+
+  @Override
+  public LimitCounts limitCounts() {
+    return new LimitCounts(dataBytes.getAsLong(), traffic.disconnectionsBeforeLogin());
   }
 
   @Override

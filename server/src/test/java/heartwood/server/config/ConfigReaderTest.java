@@ -305,6 +305,8 @@ class ConfigReaderTest {
 
   @Test
   void clusterWideSettingsAreRefusedAsDirectives() {
+    assertThatThrownBy(() -> ConfigReader.read(List.of("--max-data-bytes", "1gb")))
+        .hasMessageContaining("use CONFIG SET");
     assertThatThrownBy(() -> ConfigReader.read(List.of("--history-retention", "1h")))
         .isInstanceOf(ConfigException.class)
         .hasMessage(

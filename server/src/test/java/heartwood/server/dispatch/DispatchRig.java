@@ -24,6 +24,7 @@ import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.node.ConnectionFamilies;
 import heartwood.server.config.ClusterVersion;
@@ -229,6 +230,9 @@ final class DispatchRig implements NodeListener {
 
   private static String textOf(Request request) {
     List<String> words = new ArrayList<>();
+    if (request instanceof OnceRequest once) {
+      words.add("[" + once.token().text().utf8() + "]");
+    }
     for (int i = 0; i < request.count(); i++) {
       byte[] word = new byte[request.length(i)];
       request.copyTo(i, word, 0);

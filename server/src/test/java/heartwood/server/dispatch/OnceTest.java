@@ -256,6 +256,18 @@ class OnceTest {
   }
 
   @Test
+  void aCommandThatComesBackFromALostLeaderKeepsItsToken() {
+    ScriptedClient client = rig.proxiedClient();
+    rig.isPeerUp = false;
+    client.send(once("a", "INCR n"));
+    rig.settle();
+
+    rig.followCommitOf(rig.log.lastIndex());
+
+    assertThat(rig.forwardedRequests).containsExactly("[a] INCR n");
+  }
+
+  @Test
   void aRepeatedPushDoesNotHideARealOneFromABlockedClient() {
     ask(once("a", "RPUSH jobs old"), "LPOP jobs");
     ScriptedClient worker = rig.proxiedClient().send("BLPOP jobs 0");

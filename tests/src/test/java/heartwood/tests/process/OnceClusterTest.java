@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OnceClusterTest {
-  private final LocalCluster cluster = LocalCluster.of(2);
+  private final LocalCluster cluster = LocalCluster.of(3);
 
   @BeforeAll
   void awaitVersion() {
@@ -35,27 +35,37 @@ class OnceClusterTest {
   @Test
   void aNewLeaderRepeatsTheReplyInResp3() throws IOException {
     String[] pop = {"ONCE", token("pop"), "ZPOPMIN", "z", "1"}; // RESP3 nests this reply.
+    int leader = cluster.awaitLeader();
     int follower = cluster.follower();
-    try (RawConnection client = cluster.connect(follower);
-        RawConnection resp2 = cluster.connect(follower)) {
-      client.call("HELLO", "3");
-      client.call("ZADD", "z", "1.5", "a", "2", "b");
-      Reply first = client.call(pop);
+    cluster.call(follower, "ZADD", "z", "1.5", "a", "2", "b");
+    Reply first = callInResp3(follower, pop);
 
-      cluster.makeLeader(follower);
+    cluster.stop(leader);
+    int newLeader = cluster.awaitLeader();
+    cluster.start(leader);
+    cluster.awaitVersion();
 
-      assertThat(Replied.elements(Replied.elements(first).get(0)))
-          .containsExactly(Reply.BulkString.utf8("a"), new Reply.DoubleReply(1.5));
-      assertThat(client.call(pop)).isEqualTo(first);
+    assertThat(cluster.integer(newLeader, "ZCARD", "z")).isEqualTo(1);
+    assertThat(Replied.elements(Replied.elements(first).get(0)))
+        .containsExactly(Reply.BulkString.utf8("a"), new Reply.DoubleReply(1.5));
+    assertThat(callInResp3(newLeader, pop)).isEqualTo(first);
+    try (RawConnection resp2 = cluster.connect(newLeader)) {
       assertThat(RawConnection.errorOf(resp2.call(pop))).startsWith("EXECUTED @");
-      assertThat(Replied.number(client.call("ZCARD", "z"))).isEqualTo(1);
+    }
+    assertThat(cluster.integer(leader, "ZCARD", "z")).isEqualTo(1);
+  }
+
+  private Reply callInResp3(int node, String... words) throws IOException {
+    try (RawConnection client = cluster.connect(node)) {
+      client.call("HELLO", "3");
+      return client.call(words);
     }
   }
 
   @Test
-  void aTransactionRunsOnceThroughBothNodes() throws IOException {
+  void aTransactionRunsOnceThroughAllNodes() throws IOException {
     String token = token("exec");
-    for (int node = 1; node <= 2; node++) {
+    for (int node = 1; node <= 3; node++) {
       try (RawConnection client = cluster.connect(node)) {
         client.call("MULTI");
         client.call("INCR", "n");

@@ -4,6 +4,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.RedisText;
 import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
@@ -153,6 +154,7 @@ final class StatisticsSections {
     lines.put("instantaneous_input_kbps", RedisText.fixed(traffic.netInputKilobytesPerSecond()));
     lines.put("instantaneous_output_kbps", RedisText.fixed(traffic.netOutputKilobytesPerSecond()));
     lines.put("rejected_connections", traffic.rejectedConnections());
+    lines.put("login_limit_disconnections", statistics.limitCounts().loginDisconnections());
     lines.put("sync_full", 0);
     lines.put("sync_partial_ok", 0);
     lines.put("sync_partial_err", 0);
@@ -250,6 +252,8 @@ final class StatisticsSections {
     lines.put("history_merged_bytes", history.mergedBytes());
     lines.put("history_written_bytes", history.writtenBytes());
     lines.put("state_bytes", storage.stateBytes());
+    lines.put("data_bytes", statistics.limitCounts().dataBytes());
+    lines.put("max_data_bytes", statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
     lines.put("checkpoint_waits", history.checkpointWaits());
     lines.put("checkpoint_wait_ms", history.checkpointWaitMillis());
     for (int i = 0; i < history.busiestKeys().size(); i++) {

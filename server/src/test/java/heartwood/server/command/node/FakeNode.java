@@ -288,6 +288,11 @@ public final class FakeNode
   }
 
   @Override
+  public LimitCounts limitCounts() {
+    return new LimitCounts(1 << 19, 3);
+  }
+
+  @Override
   public History history() {
     return new History(
         12,

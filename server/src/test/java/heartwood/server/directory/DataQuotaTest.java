@@ -1,0 +1,59 @@
+package heartwood.server.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class DataQuotaTest {
+  private long maxBytes;
+  private long storedBytes;
+  private long unwrittenBytes;
+  private int checkpointCount;
+  private final DataQuota quota =
+      new DataQuota(
+          () -> maxBytes, () -> storedBytes, () -> unwrittenBytes, () -> checkpointCount++);
+
+  @Test
+  void withoutALimitNothingIsRefusedOrCheckpointed() {
+    storedBytes = 1L << 40;
+
+    quota.look();
+
+    assertThat(quota.refusal()).isNull();
+    assertThat(checkpointCount).isZero();
+  }
+
+  @Test
+  void writesInMemoryCauseACheckpointAndNoRefusal() {
+    maxBytes = 100;
+    storedBytes = 100;
+    unwrittenBytes = 1;
+
+    quota.look();
+
+    assertThat(quota.refusal()).isNull();
+    assertThat(checkpointCount).isOne();
+  }
+
+  @Test
+  void aChangeOfTheLimitCountsAtOnce() {
+    storedBytes = 101;
+    quota.look();
+
+    maxBytes = 100;
+    assertThat(quota.refusal()).startsWith("OOM ");
+    maxBytes = 0;
+    assertThat(quota.refusal()).isNull();
+  }
+
+  @Test
+  void aFileThatIsBeingReplacedKeepsItsLastSize() {
+    storedBytes = 101;
+    quota.look();
+    storedBytes = 0;
+
+    quota.look();
+
+    assertThat(quota.dataBytes()).isEqualTo(101);
+  }
+}

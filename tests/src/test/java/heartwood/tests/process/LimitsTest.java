@@ -1,0 +1,136 @@
+package heartwood.tests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.resp.Reply;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The limits of docs/limits.md, on a single node. */
+@Tag("slow")
+class LimitsTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+  private static final Reply OK = new Reply.SimpleString("OK");
+  private static final String PASSWORD = "secret";
+
+  private final LocalCluster cluster = LocalCluster.of(1);
+  private RawConnection admin;
+
+  @BeforeEach
+  void connect() throws IOException {
+    cluster.awaitVersion();
+    admin = cluster.connect(1);
+  }
+
+  @AfterEach
+  void stop() {
+    admin.close();
+    cluster.close();
+  }
+
+  private void set(String name, String value) throws IOException {
+    assertThat(admin.call("CONFIG", "SET", name, value)).isEqualTo(OK);
+  }
+
+  private Reply ask(String... words) {
+    try {
+      return admin.call(words);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private long info(String field) {
+    return Replied.text(ask("INFO", "everything"))
+        .lines()
+        .filter(line -> line.startsWith(field + ":"))
+        .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void assertClosed(RawConnection connection) {
+    assertThatThrownBy(connection::receive)
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Test
+  void aboveTheQuotaOnlyReadsAndDeletesWorkUntilSpaceIsFreed() throws IOException {
+    set("history-retention", "0");
+    admin.call("SET", "large", "x".repeat(3 << 20));
+    set("max-data-bytes", "2mb");
+
+    Await.until("the quota is exceeded", BOUND, () -> info("data_bytes") > 2 << 20);
+
+    assertThat(RawConnection.errorOf(admin.call("SET", "k", "v")))
+        .startsWith("OOM ")
+        .contains("max-data-bytes");
+    assertThat(Replied.number(admin.call("STRLEN", "large"))).isEqualTo(3 << 20);
+    assertThat(Replied.number(admin.call("DEL", "large"))).isEqualTo(1);
+    Await.until("writes work again", BOUND, () -> ask("SET", "k", "v").equals(OK));
+    assertThat(info("max_data_bytes")).isEqualTo(2 << 20);
+  }
+
+  @Test
+  void aClientThatDoesNotLogInIsDisconnectedAfterTheTimeout() throws IOException {
+    set("requirepass", PASSWORD);
+    try (RawConnection stranger = cluster.connect(1);
+        RawConnection pooled = cluster.connect(1)) {
+      assertThat(RawConnection.errorOf(stranger.call("PING"))).startsWith("NOAUTH");
+      pooled.call("AUTH", PASSWORD);
+      pooled.call("RESET");
+      set("login-timeout", "30");
+
+      cluster.clock(1).set(Duration.ofSeconds(31));
+
+      assertClosed(stranger);
+      assertThat(pooled.call("AUTH", PASSWORD)).isEqualTo(OK);
+      assertThat(info("login_limit_disconnections")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void onlyAClientThatHasLoggedInMaySendALongRequest() throws IOException {
+    set("requirepass", PASSWORD);
+    set("login-buffer-limit", "1kb");
+    try (RawConnection stranger = cluster.connect(1);
+        RawConnection known = cluster.connect(1)) {
+      stranger.sendBytes("*2\r\n$4\r\nAUTH\r\n$4000\r\n" + "x".repeat(2000));
+      stranger.flush();
+      known.send("AUTH", PASSWORD);
+      known.send("SET", "k", "x".repeat(200_000));
+      known.flush();
+
+      assertClosed(stranger);
+      assertThat(known.receive()).isEqualTo(OK);
+      assertThat(known.receive()).isEqualTo(OK);
+    }
+  }
+
+  @Test
+  void aClientThatNeitherLogsInNorReadsIsDisconnected() throws IOException {
+    set("requirepass", PASSWORD);
+    set("login-buffer-limit", "1kb");
+    try (RawConnection stranger = cluster.connect(1)) {
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 10_000; i++) { // Far more errors than the sockets can hold.
+                  stranger.sendBytes("PING\r\n".repeat(1000));
+                  stranger.flush();
+                }
+              })
+          .isInstanceOf(IOException.class);
+      assertThat(info("login_limit_disconnections")).isEqualTo(1);
+    }
+  }
+}
