@@ -256,7 +256,12 @@ public final class CommandSpec {
    * argument is normally a time.
    */
   public boolean isContainer() {
-    return !subcommands.isEmpty() && !(action instanceof ReadPast);
+    return !subcommands.isEmpty() && !hasOnlyHelp();
+  }
+
+  /** Whether it has a HELP subcommand although it is no container, as AT and REWIND do. */
+  public boolean hasOnlyHelp() {
+    return action instanceof ReadPast || has(CommandTrait.SLICED);
   }
 
   /** The subcommands, sorted by name. */

@@ -259,7 +259,7 @@ public final class CommandTable {
    */
   public @Nullable CommandSpec lookup(Request request) {
     CommandSpec command = index.find(request, 0);
-    if (command != null && command.action() instanceof ReadPast && request.count() == 2) {
+    if (command != null && command.hasOnlyHelp() && request.count() == 2) {
       CommandSpec help = command.subcommand(request);
       return help == null ? command : help;
     }

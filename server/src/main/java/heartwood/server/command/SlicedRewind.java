@@ -31,6 +31,11 @@ public final class SlicedRewind {
 
   private SlicedRewind() {}
 
+  /** Whether a command id is that of REWIND or of one of its steps. */
+  public static boolean isRewind(int commandId) {
+    return commandId == REWIND || commandId == BEGIN || commandId == SLICE;
+  }
+
   /** The request that begins a REWIND. */
   public static Arguments begin(Request rewind, JobLimits limits) {
     ByteBuffer bytes =

@@ -217,6 +217,13 @@ public final class KeyHistory {
     return first; // The database was emptied or swapped: its row comes before those of keys.
   }
 
+  /** The operation of a revision's first change; 0 if it has none. */
+  public static int firstOperationOf(Keyspace keyspace, long revision) {
+    try (Past.Changes changes = keyspace.past().changes(revision - 1, revision)) {
+      return changes.next() ? changes.operation() : 0;
+    }
+  }
+
   /**
    * The second key that the given operation wrote in a revision, as with RENAME. Null if it wrote
    * no other key, or more than one.

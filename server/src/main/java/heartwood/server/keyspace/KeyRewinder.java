@@ -19,7 +19,9 @@ public final class KeyRewinder {
     /** The key already had its old value. */
     UNCHANGED,
     /** The old value has expired since, so nothing was changed. */
-    EXPIRED
+    EXPIRED,
+    /** The key was written after the interval to undo, so it keeps its value. */
+    SKIPPED
   }
 
   /**
@@ -60,9 +62,17 @@ public final class KeyRewinder {
    * @param then the moment, from {@link Keyspace#at}
    */
   public Result rewind(byte[] key, Keyspace then) {
+    return rewind(key, then, false);
+  }
+
+  /**
+   * @param isKept whether the key must keep its value
+   */
+  Result rewind(byte[] key, Keyspace then, boolean isKept) {
     return rewind(
         key,
         then,
+        isKept,
         (is, was) -> new ValueComparison(keyspace, is, then, was).isSame(),
         (is, was) -> keyspace.writer().copy(was, then.reads(), is));
   }
@@ -75,6 +85,7 @@ public final class KeyRewinder {
   Result rewind(
       byte[] key,
       Keyspace then,
+      boolean isKept,
       BiPredicate<KeyEntry, KeyEntry> isSame,
       BiConsumer<KeyEntry, KeyEntry> restore) {
     KeyEntry is = keyspace.find(key);
@@ -82,6 +93,9 @@ public final class KeyRewinder {
     if (!was.exists()) {
       if (!is.exists()) {
         return new Result(Outcome.UNCHANGED, 0);
+      }
+      if (isKept) {
+        return new Result(Outcome.SKIPPED, 0);
       }
       if (!isDryRun) {
         keyspace.writer().remove(is);
@@ -95,6 +109,9 @@ public final class KeyRewinder {
     }
     if (isSame.test(is, was)) {
       return new Result(Outcome.UNCHANGED, origin);
+    }
+    if (isKept) {
+      return new Result(Outcome.SKIPPED, origin);
     }
     if (!isDryRun) {
       restore.accept(is, was);

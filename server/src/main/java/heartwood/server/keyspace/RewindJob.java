@@ -20,33 +20,37 @@ import org.jspecify.annotations.Nullable;
  * <p>Its bytes in the head of the {@link Job}, big endian. Each key is a {@link RewindTarget}:
  *
  * <pre>
- *   dry run 1 │ cursor 8 │ confirmed revision 8 │ first stamp 8 │ number of keys 4 │ next key 4
+ *   dry run 1 │ lists keys 1 │ cursor 8 │ until 8 │ confirmed revision 8 │ first stamp 8 │
+ *   number of keys 4 │ next key 4
  * </pre>
  */
 public final class RewindJob {
-  /** Stands for a cursor or a confirmed revision that the command does not have. */
+  /** Stands for a cursor or a revision that the command does not have. */
   public static final long NONE = -1;
 
-  private static final int HEAD_BYTES = 33;
+  private static final int HEAD_BYTES = 42;
 
   /**
    * What a command asks for.
    *
    * @param moments for each key, from {@link Keyspace#at}
-   * @param cursor the cursor of the next page, for the reply; or {@link #NONE}
    * @param confirmedRevision the database must not change after it; or {@link #NONE}
    */
   public record Plan(
-      List<byte[]> keys,
-      List<Keyspace> moments,
-      boolean isDryRun,
-      long cursor,
-      long confirmedRevision) {}
+      List<byte[]> keys, List<Keyspace> moments, Mode mode, long confirmedRevision) {}
+
+  /**
+   * What stays the same throughout a job.
+   *
+   * @param listsKeys whether the reply of a page names its keys
+   * @param cursor the cursor of the next page, for the reply; or {@link #NONE}
+   * @param untilRevision keys that were written after it keep their values; or {@link #NONE}
+   */
+  public record Mode(boolean isDryRun, boolean listsKeys, long cursor, long untilRevision) {}
 
   private final Keyspace keyspace;
   private final Job job;
-  private final boolean isDryRun;
-  private final long cursor;
+  private final Mode mode;
   private final KeyRewinder rewinding;
 
   /** The stamp of the first slice. Fields that had expired by then are not copied. */
@@ -66,19 +70,17 @@ public final class RewindJob {
   private RewindJob(
       Keyspace keyspace,
       Job job,
-      boolean isDryRun,
-      long cursor,
+      Mode mode,
       long confirmedRevision,
       long firstStampMillis,
       int keyCount) {
     this.keyspace = keyspace;
     this.job = job;
-    this.isDryRun = isDryRun;
-    this.cursor = cursor;
+    this.mode = mode;
     this.confirmedRevision = confirmedRevision;
     this.firstStampMillis = firstStampMillis;
     this.targets = new RewindTarget[keyCount];
-    this.rewinding = new KeyRewinder(keyspace, isDryRun);
+    this.rewinding = new KeyRewinder(keyspace, mode.isDryRun());
   }
 
   /** Begins a job in the selected database. */
@@ -91,8 +93,7 @@ public final class RewindJob {
         new RewindJob(
             keyspace,
             Job.begin(keyspace, oldest, limits),
-            plan.isDryRun(),
-            plan.cursor(),
+            plan.mode(),
             plan.confirmedRevision(),
             keyspace.context().stampMillis(),
             plan.keys().size());
@@ -100,7 +101,8 @@ public final class RewindJob {
     for (int i = 0; i < plan.keys().size(); i++) {
       byte[] key = plan.keys().get(i);
       CommandContext then = plan.moments().get(i).context();
-      Phase phase = plan.isDryRun() || named.add(ByteBuffer.wrap(key)) ? Phase.NEW : Phase.REPEATED;
+      Phase phase =
+          plan.mode().isDryRun() || named.add(ByteBuffer.wrap(key)) ? Phase.NEW : Phase.REPEATED;
       begun.targets[i] = new RewindTarget(key, then.revision(), then.stampMillis(), phase);
     }
     return begun;
@@ -117,8 +119,7 @@ public final class RewindJob {
         new RewindJob(
             keyspace,
             job,
-            head.get() == 1,
-            head.getLong(),
+            new Mode(head.get() == 1, head.get() == 1, head.getLong(), head.getLong()),
             head.getLong(),
             head.getLong(),
             head.getInt());
@@ -131,9 +132,8 @@ public final class RewindJob {
     return job.pinnedRevision();
   }
 
-  /** See {@link Plan}. */
-  public long cursor() {
-    return cursor;
+  public Mode mode() {
+    return mode;
   }
 
   /** See {@link Plan}. */
@@ -174,34 +174,47 @@ public final class RewindJob {
     if (!target.compare(keyspace, is, then, was, slice)) {
       return false;
     }
-    return isDryRun
+    return mode.isDryRun()
         || target.phase() != Phase.DIFFERENT
+        || isKept(target)
         || target.copy(
             keyspace, is, was, new KeyCopy(keyspace, then.reads(), firstStampMillis), slice);
   }
 
+  /** Once true, this stays true in later slices. */
+  private boolean isKept(RewindTarget target) {
+    return mode.untilRevision() != NONE
+        && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
+  }
+
   /** Switches all keys and ends the job. {@link #advance} must have just returned true. */
   public List<KeyRewinder.Result> finish() {
+    boolean[] areKept = new boolean[targets.length];
+    for (int i = 0; i < targets.length; i++) {
+      areKept[i] = isKept(target(i)); // History is read before any key is written.
+    }
     List<KeyRewinder.Result> results = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
-      results.add(rewind(target));
+      results.add(rewind(target, areKept[i]));
       if (target.objectId() != KeyEntry.NO_OBJECT) {
-        job.drop(target.objectId()); // The old value has expired while it was copied.
+        job.drop(target.objectId()); // The key was skipped, or its old value has expired.
       }
     }
     job.end(targets.length);
     return results;
   }
 
-  private KeyRewinder.Result rewind(RewindTarget target) {
+  private KeyRewinder.Result rewind(RewindTarget target, boolean isKept) {
     Keyspace then = momentOf(target);
     if (target.phase() == Phase.NEW) {
-      return rewinding.rewind(target.key, then); // There are no elements to compare or copy.
+      return rewinding.rewind(
+          target.key, then, isKept); // There are no elements to compare or copy.
     }
     return rewinding.rewind(
         target.key,
         then,
+        isKept,
         (is, was) -> target.phase() == Phase.SAME || target.phase() == Phase.REPEATED,
         (is, was) -> target.switchTo(keyspace, is, was));
   }
@@ -223,8 +236,10 @@ public final class RewindJob {
         job.savePart(i, target.encode());
       }
     }
-    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).put((byte) (isDryRun ? 1 : 0));
-    head.putLong(cursor).putLong(confirmedRevision).putLong(firstStampMillis);
+    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
+    head.put((byte) (mode.isDryRun() ? 1 : 0)).put((byte) (mode.listsKeys() ? 1 : 0));
+    head.putLong(mode.cursor()).putLong(mode.untilRevision());
+    head.putLong(confirmedRevision).putLong(firstStampMillis);
     job.save(head.putInt(targets.length).putInt(next).flip(), goesOn);
   }
 

@@ -2,7 +2,6 @@ package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
@@ -29,6 +28,17 @@ final class HelpCommands {
           "    1700000000s or 1700000000000: seconds or milliseconds since 1970",
           "    2026-11-21T03:15:55.120Z: a date, with Z or an offset",
           "    #name: a moment named by TIMELINE PIN");
+
+  private static final List<String> REWIND_OPTIONS =
+      List.of(
+          "UNTIL undoes only the changes up to that time. Keys that were written later are skipped.",
+          "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
+              + " and their revision.",
+          "    Repeat the command with CURSOR until the cursor is 0, or let 'heartwood rewind' do"
+              + " that.",
+          "    WITHKEYS adds the result of each key. ONLYREWOUND takes only keys that a REWIND wrote"
+              + " last.",
+          "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
 
   private HelpCommands() {}
 
@@ -58,8 +68,11 @@ final class HelpCommands {
   private static void help(CommandTable table, String container, ReplySink reply) {
     CommandSpec parent = table.named(container);
     List<String> lines = new ArrayList<>();
-    if (parent != null && parent.action() instanceof CommandAction.ReadPast) {
+    if (parent != null && parent.hasOnlyHelp()) {
       add(parent, lines);
+      if (parent.isWrite()) {
+        lines.addAll(REWIND_OPTIONS);
+      }
       lines.addAll(TIMES);
     } else {
       lines.add(

@@ -38,6 +38,11 @@ class AtMetadataTest {
   }
 
   @Test
+  void rewindHasHelpToo() {
+    assertThat(call("REWIND HELP")).contains("+UNTIL undoes", "+A time is");
+  }
+
+  @Test
   void getkeysFindsTheKeysOfTheInnerCommand() {
     assertThat(call("COMMAND GETKEYS AT -5m GET k")).isEqualTo("*1 $1 k");
     assertThat(call("COMMAND GETKEYS AT @7 WITHREV MGET a b")).isEqualTo("*2 $1 a $1 b");

@@ -8,6 +8,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.GlobPattern;
 import heartwood.server.keyspace.HistoryEvent;
@@ -19,6 +20,7 @@ import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.RewindJob;
+import heartwood.server.keyspace.RewindJob.Mode;
 import heartwood.server.keyspace.RewindJob.Plan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,7 +28,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * REWIND: restores keys to old values, as a new revision. The word TO decides between its forms:
@@ -57,12 +58,12 @@ public final class RewindCommand {
   /** Rewinds in one revision, as leaders log it before cluster version 3. */
   private static void rewind(Arguments args, Keyspace keyspace, ReplySink reply) {
     Plan plan = plan(args, keyspace, false);
-    KeyRewinder rewinding = new KeyRewinder(keyspace, plan.isDryRun());
+    KeyRewinder rewinding = new KeyRewinder(keyspace, plan.mode().isDryRun());
     List<KeyRewinder.Result> results = new ArrayList<>();
     for (int i = 0; i < plan.keys().size(); i++) {
       results.add(rewinding.rewind(plan.keys().get(i), plan.moments().get(i)));
     }
-    reply(results, plan.keys()::get, plan.cursor(), keyspace, reply);
+    reply(results, plan.keys()::get, plan.mode(), keyspace, reply);
   }
 
   /**
@@ -73,9 +74,9 @@ public final class RewindCommand {
    */
   static Plan plan(Arguments args, Keyspace keyspace, boolean isSliced) {
     if (args.count() >= 5 && args.is(1, "match") && args.is(3, "to")) {
-      return planMatching(args, keyspace);
+      return planMatching(args, keyspace, isSliced);
     } else if (args.is(1, "db") && args.is(2, "to")) {
-      return planDatabase(args, keyspace);
+      return planDatabase(args, keyspace, isSliced);
     }
     return planKeys(args, keyspace, isSliced);
   }
@@ -83,20 +84,23 @@ public final class RewindCommand {
   /**
    * For named keys, replies for each key with its name, the result, and the revision that wrote the
    * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
-   * 0, and its own revision, which the next call must confirm.
+   * 0, and its own revision, which the next call must confirm. WITHKEYS adds the results of its
+   * keys.
    */
   static void reply(
       List<KeyRewinder.Result> results,
       IntFunction<byte[]> keys,
-      long cursor,
+      Mode mode,
       Keyspace keyspace,
       ReplySink reply) {
-    if (cursor != RewindJob.NONE) {
-      reply.array(3);
+    if (mode.cursor() != RewindJob.NONE) {
+      reply.array(mode.listsKeys() ? 4 : 3);
       reply.integer(results.stream().filter(RewindCommand::isRewound).count());
-      reply.bulk(Long.toString(cursor));
+      reply.bulk(Long.toString(mode.cursor()));
       reply.integer(keyspace.context().revision());
-      return;
+      if (!mode.listsKeys()) {
+        return;
+      }
     }
     reply.array(results.size());
     for (int i = 0; i < results.size(); i++) {
@@ -112,11 +116,13 @@ public final class RewindCommand {
         || result.outcome() == KeyRewinder.Outcome.DELETED;
   }
 
-  /** REWIND key [key ...] TO time [DRYRUN]. TO ~n goes back n versions of each key. */
+  /** REWIND key [key ...] TO time [UNTIL time] [DRYRUN]. TO ~n goes back n versions of each key. */
   private static Plan planKeys(Arguments args, Keyspace keyspace, boolean isSliced) {
     int last = args.count() - 1;
     boolean isDryRun = args.is(last, "dryrun");
-    int time = isDryRun ? last - 1 : last;
+    int end = isDryRun ? last - 1 : last;
+    boolean hasUntil = isSliced && args.is(end - 1, "until");
+    int time = hasUntil ? end - 2 : end;
     int keyCount = time - 2;
     if (keyCount < 1 || !args.is(time - 1, "to")) {
       throw Errors.syntax();
@@ -133,7 +139,17 @@ public final class RewindCommand {
       throw new CommandException(
           "ERR these keys have over " + MAX_ROWS_OF_KEYS + " elements: name fewer keys");
     }
-    return new Plan(keys, moments, isDryRun, RewindJob.NONE, RewindJob.NONE);
+    long until = hasUntil ? new Moments(keyspace).find(args, end).revision() : RewindJob.NONE;
+    if (hasUntil) {
+      moments.forEach(then -> requireOrder(then.context().revision(), until));
+    }
+    return new Plan(keys, moments, new Mode(isDryRun, true, RewindJob.NONE, until), RewindJob.NONE);
+  }
+
+  private static void requireOrder(long toRevision, long untilRevision) {
+    if (toRevision > untilRevision) {
+      throw new CommandException("ERR the time after TO is later than the time after UNTIL");
+    }
   }
 
   /** The number of rows to copy for a key. */
@@ -202,26 +218,30 @@ public final class RewindCommand {
     throw new CommandException("ERR '" + name + "' has no version ~" + versionsBack);
   }
 
-  /** REWIND MATCH pattern TO time [CURSOR cursor] [COUNT n] [DRYRUN]. */
-  private static Plan planMatching(Arguments args, Keyspace keyspace) {
-    PageRequest request = new PageRequest(args, 4, keyspace);
-    request.options.pattern = new GlobPattern(args.bytes(2));
-    if (request.confirmed != null) {
+  /** REWIND MATCH pattern TO time [option ...]. */
+  private static Plan planMatching(Arguments args, Keyspace keyspace, boolean isSliced) {
+    PageRequest request = new PageRequest(args, 4, keyspace, isSliced);
+    request.options.page.pattern = new GlobPattern(args.bytes(2));
+    if (request.options.confirmed != null) {
       throw Errors.syntax();
     }
     return request.plan(RewindJob.NONE);
   }
 
   /**
-   * REWIND DB TO time CONFIRM revision [CURSOR cursor] [COUNT n] [DRYRUN]: fails if the database
-   * has changed since the revision that the caller confirms.
+   * REWIND DB TO time CONFIRM revision [option ...]: fails if the database has changed since the
+   * revision that the caller confirms. UNTIL and DRYRUN lose no write, so they need no CONFIRM.
    */
-  private static Plan planDatabase(Arguments args, Keyspace keyspace) {
+  private static Plan planDatabase(Arguments args, Keyspace keyspace, boolean isSliced) {
     if (args.count() < 4) {
       throw Errors.syntax();
     }
-    PageRequest request = new PageRequest(args, 3, keyspace);
-    Moment.Revision confirmed = request.confirmed;
+    PageRequest request = new PageRequest(args, 3, keyspace, isSliced);
+    RewindOptions options = request.options;
+    Moment.Revision confirmed = options.confirmed;
+    if (confirmed == null && isSliced && (options.until != null || options.isDryRun)) {
+      return request.plan(RewindJob.NONE);
+    }
     if (confirmed == null) {
       throw new CommandException(
           "ERR add CONFIRM and the last revision that you have seen, as TIMELINE NOW shows it");
@@ -248,62 +268,47 @@ public final class RewindCommand {
   }
 
   /**
-   * Finds one page of the keys that differ from the moment. Keys of an earlier page may appear
-   * again. They are equal by then and do not count.
+   * Finds one page of the keys that differ from the moment. Without UNTIL, keys of an earlier page
+   * may appear again. They are equal by then and do not count.
    */
   private static final class PageRequest {
     private final Keyspace keyspace;
     private final Moments moments;
-    private final Moment moment;
-    private final TimelineCommands.PageOptions options = new TimelineCommands.PageOptions();
-    private boolean isDryRun;
-    private Moment.@Nullable Revision confirmed;
+    private final RewindOptions options;
     private long pageRows;
 
     /** What the revision that switches the page's keys writes, without their elements. */
     private long pageBytes;
 
-    PageRequest(Arguments args, int time, Keyspace keyspace) {
+    PageRequest(Arguments args, int time, Keyspace keyspace, boolean isSliced) {
       this.keyspace = keyspace;
       this.moments = new Moments(keyspace);
-      this.moment = Moment.parse(args.text(time));
-      options.count = TimelineCommands.MAX_COUNT;
-      for (int i = time + 1; i < args.count(); i++) {
-        if (args.is(i, "dryrun")) {
-          isDryRun = true;
-        } else if (args.is(i, "confirm") && i + 1 < args.count()) {
-          confirmed = revision(args, ++i);
-        } else {
-          i = options.take(args, i);
-          if (i == 0) {
-            throw Errors.syntax();
-          }
-        }
-      }
-      Moments.requireFixed(moment, options.cursor);
-    }
-
-    private static Moment.Revision revision(Arguments args, int argument) {
-      String text = args.text(argument);
-      String written = text.startsWith("@") ? text : "@" + text;
-      return (Moment.Revision) Moment.parse(written);
+      this.options = new RewindOptions(args, time, isSliced);
     }
 
     Plan plan(long confirmedRevision) {
-      Timeline.Point point = moments.find(moment);
+      Timeline.Point point = moments.find(options.moment);
       Keyspace then = keyspace.at(point.revision(), point.stampMillis());
-      KeyDiff diff =
-          new KeyDiff(keyspace, then, point.revision(), keyspace, keyspace.lastRevision(), true);
-      TimelineCommands.requireCursor(diff, options.cursor);
+      Keyspace end = keyspace;
+      long endRevision = keyspace.lastRevision();
+      if (options.until != null) {
+        Timeline.Point until = moments.find(options.until);
+        requireOrder(point.revision(), until.revision());
+        endRevision = until.revision();
+        end = keyspace.at(endRevision, Math.max(point.stampMillis(), until.stampMillis()));
+      }
+      KeyDiff diff = new KeyDiff(keyspace, then, point.revision(), end, endRevision, true);
+      TimelineCommands.requireCursor(diff, options.page.cursor);
       List<byte[]> keys = new ArrayList<>();
       RevisionMeter meter = keyspace.meter();
       long maxBytes = meter.isOn() ? meter.budgetBytes() / PAGES_IN_BUDGET : Long.MAX_VALUE;
       long next =
           diff.page(
-              options.cursor,
-              options.count,
+              options.page.cursor,
+              options.page.count,
               (key, change, type, revision, laterRevision) -> {
-                if (options.pattern.matches(key, keyspace.budget())) {
+                if (options.page.pattern.matches(key, keyspace.budget())
+                    && (!options.isOnlyRewound || isRewind(laterRevision))) {
                   keys.add(key);
                   KeyEntry was = then.find(key);
                   pageRows += rowsOf(was);
@@ -311,8 +316,15 @@ public final class RewindCommand {
                 }
                 return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
               });
-      return new Plan(
-          keys, Collections.nCopies(keys.size(), then), isDryRun, next, confirmedRevision);
+      long until = options.until == null ? RewindJob.NONE : endRevision;
+      Mode mode = new Mode(options.isDryRun, options.listsKeys, next, until);
+      return new Plan(keys, Collections.nCopies(keys.size(), then), mode, confirmedRevision);
+    }
+
+    /** REWIND is never part of a transaction, so the first change speaks for its revision. */
+    private boolean isRewind(long revision) {
+      return revision > keyspace.past().horizon()
+          && SlicedRewind.isRewind(KeyHistory.firstOperationOf(keyspace, revision));
     }
   }
 }

@@ -92,6 +92,6 @@ final class RewindSlices {
 
   private static void finish(RewindJob job, Keyspace keyspace, ReplySink reply) {
     keyspace.beginInner(SlicedRewind.REWIND);
-    RewindCommand.reply(job.finish(), job::key, job.cursor(), keyspace, reply);
+    RewindCommand.reply(job.finish(), job::key, job.mode(), keyspace, reply);
   }
 }

@@ -1,0 +1,53 @@
+package heartwood.server.command.data.history;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Moment;
+import org.jspecify.annotations.Nullable;
+
+/** The options of REWIND MATCH and REWIND DB. Confined to one command. */
+final class RewindOptions {
+  final TimelineCommands.PageOptions page = new TimelineCommands.PageOptions();
+  final Moment moment;
+  @Nullable Moment until;
+  Moment.@Nullable Revision confirmed;
+  boolean isDryRun;
+  boolean listsKeys;
+  boolean isOnlyRewound;
+
+  /**
+   * @param time the position of the moment, which the options follow
+   * @param isSliced false in entries from before cluster version 3, which know fewer options
+   */
+  RewindOptions(Arguments args, int time, boolean isSliced) {
+    moment = Moment.parse(args.text(time));
+    page.count = TimelineCommands.MAX_COUNT;
+    for (int i = time + 1; i < args.count(); i++) {
+      boolean hasNext = i + 1 < args.count();
+      if (args.is(i, "dryrun")) {
+        isDryRun = true;
+      } else if (args.is(i, "confirm") && hasNext) {
+        confirmed = revision(args.text(++i));
+      } else if (isSliced && args.is(i, "until") && hasNext) {
+        until = Moment.parse(args.text(++i));
+      } else if (isSliced && args.is(i, "withkeys")) {
+        listsKeys = true;
+      } else if (isSliced && args.is(i, "onlyrewound")) {
+        isOnlyRewound = true;
+      } else {
+        i = page.take(args, i);
+        if (i == 0) {
+          throw Errors.syntax();
+        }
+      }
+    }
+    Moments.requireFixed(moment, page.cursor);
+    if (until != null) {
+      Moments.requireFixed(until, page.cursor);
+    }
+  }
+
+  private static Moment.Revision revision(String text) {
+    return (Moment.Revision) Moment.parse(text.startsWith("@") ? text : "@" + text);
+  }
+}
