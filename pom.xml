@@ -26,6 +26,7 @@
     <module>simulator</module>
     <module>storage-lmdb</module>
     <module>server</module>
+    <module>embedded</module>
     <module>tools</module>
     <module>dist</module>
     <module>tests</module>

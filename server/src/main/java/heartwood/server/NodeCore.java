@@ -279,7 +279,7 @@ final class NodeCore {
     }
   }
 
-  private static void await(ExecutorService executor, Runnable task) {
+  static void await(ExecutorService executor, Runnable task) {
     try {
       executor.submit(task).get();
     } catch (ExecutionException e) {
@@ -377,9 +377,12 @@ final class NodeCore {
     raftLoop.execute(
         () -> {
           NodeId leader = node.core().leader();
-          NodeId sender = leader == null ? data.identity().nodeId() : leader;
-          if (!node.isLeader()) {
-            node.receive(sender, new Message.TimeoutNow(node.core().currentTerm()));
+          // Raft drops a message from the node itself, so without a leader any peer stands in.
+          NodeId sender =
+              leader != null ? leader : otherMembers().stream().findFirst().orElse(null);
+          if (sender != null && !node.isLeader()) {
+            long term = Math.max(1, node.core().currentTerm()); // Term 0 has no leader.
+            node.receive(sender, new Message.TimeoutNow(term));
           }
         });
   }

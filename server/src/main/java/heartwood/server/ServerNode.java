@@ -156,7 +156,11 @@ public final class ServerNode implements AutoCloseable {
     return gossip.make();
   }
 
-  private void sendGossip() {
+  NodeCore core() {
+    return core;
+  }
+
+  void sendGossip() {
     core.raftLoop.execute(core.network::sendGossip);
   }
 
@@ -286,11 +290,11 @@ public final class ServerNode implements AutoCloseable {
     if (isShutdownRequested.get()) {
       shutdown.join(); // The caller may go on to delete the directory.
     } else {
-      stopInOrder();
+      stopInOrder(true);
     }
   }
 
-  private void stopInOrder() {
+  void stopInOrder(boolean transfersLeadership) {
     synchronized (this) {
       if (isClosed) {
         return;
@@ -298,7 +302,7 @@ public final class ServerNode implements AutoCloseable {
       isClosed = true;
     }
     if (!hasFailed) {
-      if (!core.transfer.beforeTheEnd()) {
+      if (transfersLeadership && !core.transfer.beforeTheEnd()) {
         logger.warn("leadership transfer before stopping failed node={}", data.identity().nodeId());
       }
       core.network.finish(FINISH_MILLIS);
@@ -313,7 +317,7 @@ public final class ServerNode implements AutoCloseable {
       Runnable stop =
           () -> {
             try {
-              stopInOrder();
+              stopInOrder(true);
             } finally {
               shutdown.complete(null);
             }

@@ -32,8 +32,7 @@ public final class MemoryBounds {
       (int) Math.min(Integer.MAX_VALUE - (1 << 20), Runtime.getRuntime().maxMemory() / SHARE);
 
   /** The largest command budget that this node can afford: a quarter of the heap, in whole MB. */
-  public static final long AFFORDABLE_BUDGET_BYTES =
-      Math.min(MAX_BUDGET_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PER_BUDGET) & -(1L << 20);
+  public static final long AFFORDABLE_BUDGET_BYTES = budgetFor(Runtime.getRuntime().maxMemory());
 
   /** The command budget is this many times the size of the largest command. */
   public static final int BUDGET_PER_COMMAND = SHARE / HEAP_PER_BUDGET;
@@ -66,10 +65,25 @@ public final class MemoryBounds {
    * least an eighth. A command that uses its whole budget must fit beside them. {@code
    * overlay-max-bytes} cannot raise it.
    */
-  public static final long MAX_OVERLAY_BYTES =
-      Math.max(
-          Runtime.getRuntime().maxMemory() / MIN_OVERLAY_SHARE,
-          Runtime.getRuntime().maxMemory() / OVERLAY_SHARE - FIXED_BYTES);
+  public static final long MAX_OVERLAY_BYTES = overlayFor(Runtime.getRuntime().maxMemory());
 
   private MemoryBounds() {}
+
+  /** Lowers the command budget and the overlay, for a node that has only a part of the heap. */
+  public static ServerConfig within(ServerConfig config, long heapBytes) {
+    ServerConfig budgeted = atMost(config, Directives.COMMAND_BUDGET, budgetFor(heapBytes));
+    return atMost(budgeted, Directives.OVERLAY_MAX_BYTES, overlayFor(heapBytes));
+  }
+
+  private static ServerConfig atMost(ServerConfig config, Directive<Long> directive, long bytes) {
+    return config.get(directive) > bytes ? config.with(directive, bytes) : config;
+  }
+
+  private static long budgetFor(long heapBytes) {
+    return Math.min(MAX_BUDGET_BYTES, heapBytes / HEAP_PER_BUDGET) & -(1L << 20);
+  }
+
+  private static long overlayFor(long heapBytes) {
+    return Math.max(heapBytes / MIN_OVERLAY_SHARE, heapBytes / OVERLAY_SHARE - FIXED_BYTES);
+  }
 }

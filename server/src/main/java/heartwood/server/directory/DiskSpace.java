@@ -5,8 +5,7 @@ import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -72,7 +71,7 @@ public final class DiskSpace implements AutoCloseable {
   private final LongSupplier unwrittenBytes;
   private final Runnable onChange;
   private final Runnable freePages;
-  private final ScheduledExecutorService thread;
+  private final ScheduledThreadPoolExecutor thread;
   private volatile @Nullable String whyLow;
   private volatile boolean isTight;
   private volatile Disk disk = new Disk(0, 0, false);
@@ -106,12 +105,14 @@ public final class DiskSpace implements AutoCloseable {
     this.onChange = onChange;
     this.freePages = freePages;
     this.thread =
-        Executors.newSingleThreadScheduledExecutor(
+        new ScheduledThreadPoolExecutor(
+            1,
             task -> {
               Thread looker = new Thread(task, name + "-disk-space");
               looker.setDaemon(true);
               return looker;
             });
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   public void start() {

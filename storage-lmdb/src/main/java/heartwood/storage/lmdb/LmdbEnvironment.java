@@ -95,7 +95,7 @@ final class LmdbEnvironment implements AutoCloseable {
     if (!options.readAhead()) {
       flags.add(EnvFlags.MDB_NORDAHEAD);
     }
-    return Env.create()
+    return Env.create(JniBufferProxy.orFaster())
         .setMapSize(mapSizeBytes)
         .setMaxDbs(MAX_TABLES)
         .setMaxReaders(options.maxReaders())

@@ -92,6 +92,16 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage("heartwood.tools..", "heartwood.tests..");
 
+  /** Its jar has its own copy of the node, with a relocated Netty. */
+  @ArchTest
+  static final ArchRule noModuleDependsOnEmbedded =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("heartwood.embedded")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("heartwood.embedded");
+
   @ArchTest static final ArchRule packagesHaveNoCycles = noCycles();
 
   private static ArchRule noCycles() {

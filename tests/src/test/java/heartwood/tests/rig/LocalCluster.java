@@ -1,6 +1,7 @@
 package heartwood.tests.rig;
 
 import heartwood.resp.Reply;
+import heartwood.server.AdjustableClock;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.ConfigException;
@@ -22,7 +23,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   private final ClusterLayout layout;
-  private final List<SteppedClock> clocks = new ArrayList<>();
+  private final List<AdjustableClock> clocks = new ArrayList<>();
   private final Map<Integer, ServerNode> nodes = new TreeMap<>();
 
   private LocalCluster(ClusterLayout layout) {
@@ -42,7 +43,7 @@ public final class LocalCluster implements AutoCloseable {
   private static LocalCluster started(LocalCluster cluster, int nodeCount) {
     try {
       for (int node = 1; node <= nodeCount; node++) {
-        cluster.clocks.add(new SteppedClock());
+        cluster.clocks.add(new AdjustableClock());
         cluster.start(node);
       }
       cluster.awaitLeader();
@@ -56,7 +57,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Node 1 of a new cluster whose other nodes do not run. */
   public static LocalCluster firstOf(int nodeCount, String... moreFlags) {
     LocalCluster cluster = laidOut(nodeCount, moreFlags);
-    cluster.clocks.add(new SteppedClock());
+    cluster.clocks.add(new AdjustableClock());
     cluster.start(1);
     return cluster;
   }
@@ -86,7 +87,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  public SteppedClock clock(int node) {
+  public AdjustableClock clock(int node) {
     return clocks.get(node - 1);
   }
 

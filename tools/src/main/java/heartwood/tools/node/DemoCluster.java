@@ -2,7 +2,6 @@ package heartwood.tools.node;
 
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
-import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
@@ -92,21 +91,11 @@ final class DemoCluster implements AutoCloseable {
 
   /** The nodes share one heap and the processors, so each gets a part of what one node may use. */
   static ServerConfig shared(ServerConfig config, int nodeCount) {
-    long budget = (MemoryBounds.AFFORDABLE_BUDGET_BYTES / nodeCount) & -(1L << 20);
-    long overlay = MemoryBounds.MAX_OVERLAY_BYTES / nodeCount;
     int loops = Sizing.of(config).clientLoops();
-    ServerConfig shared =
-        atMost(
-            atMost(config, Directives.COMMAND_BUDGET, budget),
-            Directives.OVERLAY_MAX_BYTES,
-            overlay);
+    ServerConfig shared = MemoryBounds.within(config, Runtime.getRuntime().maxMemory() / nodeCount);
     return loops == 0 || config.isGiven(Directives.IO_THREADS)
         ? shared
         : shared.with(Directives.IO_THREADS, Math.max(1, loops / nodeCount));
-  }
-
-  private static ServerConfig atMost(ServerConfig config, Directive<Long> directive, long bytes) {
-    return config.get(directive) > bytes ? config.with(directive, bytes) : config;
   }
 
   private ServerNode start(ServerConfig config, NodeFiles files, Clock clock) {

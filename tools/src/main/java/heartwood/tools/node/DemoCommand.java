@@ -1,5 +1,6 @@
 package heartwood.tools.node;
 
+import heartwood.server.AdjustableClock;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ServerConfig;
 import heartwood.tools.cli.LineEditor;
@@ -85,7 +86,9 @@ public final class DemoCommand implements Callable<Integer> {
     ClusterFiles files =
         isNew ? ClusterFiles.create(directory, nodeCount, basePort) : ClusterFiles.open(directory);
     LogSettings.toFile(directory.resolve("demo.log"), ServerConfig.defaults());
-    DemoClock clock = new DemoClock(isNew ? SampleData.AGE : Duration.ZERO);
+    // The clock begins in the past, so that the sample data has a history of some minutes at once.
+    AdjustableClock clock = new AdjustableClock();
+    clock.set(isNew ? SampleData.AGE.negated() : Duration.ZERO);
     cluster.start(files, clock);
     int proxyPort = cluster.nodes().get(0).proxyPort();
     try (RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", proxyPort))) {
@@ -99,9 +102,9 @@ public final class DemoCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private static void goTo(Duration ago, DemoClock clock, DemoCluster cluster)
+  private static void goTo(Duration ago, AdjustableClock clock, DemoCluster cluster)
       throws IOException, InterruptedException {
-    clock.jumpTo(ago);
+    clock.set(ago.negated());
     cluster.awaitClock();
   }
 

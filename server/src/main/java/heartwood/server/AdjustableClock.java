@@ -1,4 +1,4 @@
-package heartwood.tests.rig;
+package heartwood.server;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -6,13 +6,20 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** A clock that runs like the others and can be set. Thread-safe. */
-public final class SteppedClock extends Clock {
+/**
+ * A wall clock that runs with the system's clock, at an offset that can be changed. Thread-safe.
+ */
+public final class AdjustableClock extends Clock {
   private volatile Duration offset = Duration.ZERO;
 
-  /** Sets it so far ahead of the true time; behind it, if negative. */
-  public void set(Duration newOffset) {
+  /** Sets how far the clock is ahead of the system's; negative: behind it. */
+  public synchronized void set(Duration newOffset) {
     offset = newOffset;
+  }
+
+  /** Adds to the offset. */
+  public synchronized void advance(Duration step) {
+    offset = offset.plus(step);
   }
 
   @Override

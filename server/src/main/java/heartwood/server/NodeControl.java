@@ -1,0 +1,44 @@
+package heartwood.server;
+
+import heartwood.raft.message.Member;
+import heartwood.server.config.Directives;
+
+/**
+ * Steers a node that shares a JVM with the rest of its cluster, so that the owner need not wait for
+ * timeouts. Not part of the API. Thread-safe.
+ */
+public record NodeControl(ServerNode node) {
+  /**
+   * Starts an election, even if there is a leader, and returns when the node is a candidate. Does
+   * nothing on the leader.
+   */
+  public void campaign() {
+    node.core().askForVotes();
+    NodeCore.await(node.core().threads.raft(), () -> {});
+  }
+
+  /** Sends the node's clock and version to its peers at once. */
+  public void sendGossip() {
+    node.sendGossip();
+  }
+
+  /** Whether the node knows this leader, and has applied the cluster version that it allows. */
+  public boolean isServingUnder(ServerNode leader) {
+    NodeCore core = node.core();
+    Member known = core.engine.leadership().present().leader();
+    return known != null
+        && known.id().equals(leader.core().self.id())
+        && core.engine.state().applied().clusterVersion()
+            >= core.config.get(Directives.CLUSTER_VERSION_MAX);
+  }
+
+  /** The log's time at this node, in milliseconds since 1970. */
+  public long logMillis() {
+    return node.core().engine.logClock().millis();
+  }
+
+  /** Stops the node without a leadership transfer, because the other nodes stop too. */
+  public void closeWithCluster() {
+    node.stopInOrder(false);
+  }
+}
