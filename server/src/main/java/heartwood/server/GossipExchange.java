@@ -2,6 +2,7 @@ package heartwood.server;
 
 import heartwood.raft.message.NodeId;
 import heartwood.server.auth.PasswordSharing;
+import heartwood.server.auth.UserSharing;
 import heartwood.server.config.Directives;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.ServerConfig;
@@ -13,7 +14,11 @@ import heartwood.server.status.ClusterState;
  * raft loop.
  */
 record GossipExchange(
-    NodeCore core, PasswordSharing password, SentinelService sentinel, ClusterState clusterState) {
+    NodeCore core,
+    PasswordSharing password,
+    UserSharing users,
+    SentinelService sentinel,
+    ClusterState clusterState) {
   PeerGossip make() {
     ServerConfig config = core.config.current();
     return new PeerGossip(
@@ -24,12 +29,14 @@ record GossipExchange(
         core.network.sentinelPort(),
         sentinel.namedMaster(),
         NodeSettings.maxBudgetBytes(config),
-        core.network.replicaPort());
+        core.network.replicaPort(),
+        users.progress());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
     core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
     sentinel.heard(from, gossip);
+    users.heard(from, gossip.users());
     if (gossip.failed() != null) {
       clusterState.heard(gossip.failed());
     }

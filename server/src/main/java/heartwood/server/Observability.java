@@ -88,6 +88,7 @@ final class Observability {
         core.slowLog,
         new NodeControls(core.observer, core.engine.pause(), shutdown),
         password,
+        core.engine.logins(),
         core.clock);
   }
 

@@ -5,9 +5,15 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.DivergenceException;
+import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.auth.PasswordSharing;
+import heartwood.server.auth.UserSharing;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.UserTable;
 import heartwood.server.command.node.NodeCommands;
 import heartwood.server.command.node.NodeServices;
+import heartwood.server.config.AccessDirectives;
+import heartwood.server.config.ConfigException;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
@@ -47,6 +53,7 @@ public final class ServerNode implements AutoCloseable {
   private final NodeData data;
   private final NodeCore core;
   private final PasswordSharing password;
+  private final UserSharing users;
   private final SentinelService sentinel;
   private final Observability observability;
   private final GossipExchange gossip;
@@ -136,13 +143,26 @@ public final class ServerNode implements AutoCloseable {
             config,
             data.directory(),
             clock::millis,
+            UserTable.of(data.store().read()).defaultUser().replacedChange(),
             this::otherMembers,
             this::sendGossip);
     core = new NodeCore(config, clock, data, this::makeGossip, this::onFailure);
     sentinel = new SentinelService(core);
     core.prepareNetwork(sentinel.clients(), this::onGossip);
     observability = new Observability(core);
-    gossip = new GossipExchange(core, password, sentinel, observability.clusterState);
+    users =
+        new UserSharing(
+            core.engine,
+            this::otherMembers,
+            List.of(core.network.clients(), core.network.sentinelClients()),
+            this::sendGossip,
+            password::onUsersChanged);
+    core.engine
+        .logins()
+        .attachTo(
+            new Logins.Sources(
+                password::present, () -> config.get(AccessDirectives.RESCUE_PASSWORD), users));
+    gossip = new GossipExchange(core, password, users, sentinel, observability.clusterState);
     NodeServices services = observability.services(password, this::onShutdownCommand);
     NodeCommands.register(core.table, services);
     sentinel.register(services.withClients(core.network.sentinelClients()));
@@ -169,6 +189,13 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void open() {
+    try {
+      users.configure(
+          ConfiguredUsers.read(core.config.current(), core.table, core.engine.logins()));
+    } catch (ConfigException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+    password.followUsers(() -> core.engine.logins().users().table().defaultUser().replacedChange());
     core.start();
     observability.admin.open();
     ScheduledExecutorService raftLoop = core.threads.raft();
@@ -203,6 +230,7 @@ public final class ServerNode implements AutoCloseable {
 
   private void tick() {
     core.tick();
+    users.tick();
     sentinel.tick(core.node.core().configuration(), core.engine.leadership().present());
   }
 

@@ -60,6 +60,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   private final LiveConfig config;
   private final PasswordFile file;
   private final LongSupplier clockMillis;
+  private volatile LongSupplier replacedChange;
   private final Supplier<Set<NodeId>> members;
   private final Runnable tellPeers;
   private final ThreadPoolExecutor writer;
@@ -84,6 +85,8 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   private record Awaited(PasswordChange change, long sinceNanos) {}
 
   /**
+   * @param replacedChange the number of the change that ACL SETUSER has replaced by other passwords
+   *     of the default user, or -1
    * @param members all members except this node
    * @param tellPeers sends the news at once; any thread
    * @throws UnusableDirectoryException if the password file is damaged, so the password is unknown
@@ -93,12 +96,14 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
       LiveConfig config,
       Path directory,
       LongSupplier clockMillis,
+      long replacedChange,
       Supplier<Set<NodeId>> members,
       Runnable tellPeers) {
     this.self = self;
     this.config = config;
     this.file = new PasswordFile(directory);
     this.clockMillis = clockMillis;
+    this.replacedChange = () -> replacedChange;
     this.members = members;
     this.tellPeers = tellPeers;
     this.configured = PasswordHash.hashed(config.get(Directives.REQUIREPASS));
@@ -121,7 +126,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
                 .DiscardPolicy()); // Drops changes after close(); peers will resend them.
     if (kept != null && !kept.configured().equals(configured)) {
       synchronized (config) {
-        if (!configured.equals(present.requirepass())) {
+        if (!configured.equals(present.requirepass()) || isReplaced()) {
           logger.warn(
               "configured requirepass has changed since the last start, applying it to all nodes node={}",
               self);
@@ -133,6 +138,30 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
     enforce();
     config.onChange(changed -> onConfigChange(changed.get(Directives.REQUIREPASS)));
     config.onRewrite(this::onRewrite);
+  }
+
+  /** The change that this node uses now. Any thread. */
+  public PasswordChange present() {
+    return present;
+  }
+
+  /** From now on, the replaced change is read from the running node's users. */
+  public void followUsers(LongSupplier ofDefaultUser) {
+    replacedChange = ofDefaultUser;
+  }
+
+  private boolean isReplaced() {
+    return replacedChange.getAsLong() >= present.number();
+  }
+
+  /**
+   * Called after the users have changed. If the default user has its own passwords now, the file
+   * records the configured one, so that the next start notices an edit.
+   */
+  public void onUsersChanged() {
+    if (isReplaced()) {
+      writer.execute(this::keep);
+    }
   }
 
   /** The last change that this node has on disk, or null if there was none. Any thread. */
@@ -198,7 +227,8 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   }
 
   private PasswordChange next(String hashed) {
-    return new PasswordChange(present.number() + 1, clockMillis.getAsLong(), self.number(), hashed);
+    long number = Math.max(present.number(), replacedChange.getAsLong()) + 1;
+    return new PasswordChange(number, clockMillis.getAsLong(), self.number(), hashed);
   }
 
   /**
@@ -207,7 +237,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
    */
   private void onRewrite(ServerConfig written) {
     configured = PasswordHash.hashed(written.get(Directives.REQUIREPASS));
-    if (present.number() > 0) {
+    if (present.number() > 0 || isReplaced()) {
       writer.execute(this::write);
     }
   }
@@ -240,7 +270,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   @Override
   public void requireEverywhere(Connection connection) {
     synchronized (config) {
-      if (present.number() == 0) {
+      if (present.number() == 0 || (isReplaced() && !awaited.containsKey(connection))) {
         change(
             present
                 .requirepass()); // A password that only this node's file had becomes the password

@@ -1,4 +1,7 @@
-/** Keeps the password equal on all nodes. Begin with {@code PasswordSharing}. */
+/**
+ * Keeps logins the same on all nodes: {@code PasswordSharing} for {@code requirepass}, and {@code
+ * UserSharing} for the replicated users.
+ */
 @NullMarked
 package heartwood.server.auth;
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.WrongTypeException;
 import java.nio.ByteBuffer;
@@ -128,7 +129,7 @@ public final class BlockedRetry {
     try {
       BlockingRequest asked = requireNonNull(requireNonNull(spec.blocking()).read(args));
       return asked.readiness().isReady(args, keyspace, isFirst);
-    } catch (CommandException | WrongTypeException e) {
+    } catch (CommandException | WrongTypeException | ForbiddenKeyException e) {
       return true;
     }
   }

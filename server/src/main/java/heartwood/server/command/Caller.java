@@ -10,4 +10,14 @@ public interface Caller {
 
   /** The name from CLIENT SETNAME, or an empty string. */
   String name();
+
+  /** The number of the client's user. It never stands for another user. */
+  default int userNumber() {
+    return Login.DEFAULT_NUMBER;
+  }
+
+  /** The name of the client's user. */
+  default String user() {
+    return Login.DEFAULT_NAME;
+  }
 }

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * commands changes them. Any thread may read them, and may get slightly stale values.
  */
 public final class ClientState {
-  /** The only user. */
-  public static final String DEFAULT_USER = "default";
-
   /** The number of queued commands of a client that is in no transaction. */
   public static final int NO_TRANSACTION = -1;
 
@@ -31,6 +28,7 @@ public final class ClientState {
   private final Tracking tracking = new Tracking();
   private volatile RespVersion version = RespVersion.RESP2;
   private volatile boolean isAuthenticated;
+  private volatile Login login = Login.DEFAULT;
   private volatile int database;
   private volatile boolean isReadonly;
   private volatile boolean isMonitoring;
@@ -69,13 +67,19 @@ public final class ClientState {
     return isAuthenticated;
   }
 
-  public void authenticated(boolean isNow) {
-    isAuthenticated = isNow;
+  public void logIn(Login newLogin) {
+    login = newLogin;
+    isAuthenticated = true;
+  }
+
+  /** The next command needs a login. Commands in flight keep their user. */
+  public void logOut() {
+    isAuthenticated = false;
   }
 
   /** The user whose rights the connection has. */
-  public String user() {
-    return DEFAULT_USER;
+  public Login login() {
+    return login;
   }
 
   /** The database chosen by SELECT, initially 0. */
@@ -271,10 +275,11 @@ public final class ClientState {
     }
   }
 
-  /** Restores the initial settings, for RESET. The library's name and version stay. */
-  public void reset(boolean mayBeginAuthenticated) {
+  /**
+   * Restores the initial settings, for RESET. The login and the library's name and version stay.
+   */
+  public void reset() {
     version = RespVersion.RESP2;
-    isAuthenticated = mayBeginAuthenticated;
     database = 0;
     isReadonly = false;
     isNoEvict = false;

@@ -58,6 +58,13 @@ public sealed interface CommandAction {
   record ChangeMembers(MembershipRequest.Reader reader) implements CommandAction {}
 
   /**
+   * A command that changes the users. An internal command is logged in its place.
+   *
+   * @param internalId the id of that command
+   */
+  record ChangeUsers(UserChange change, int internalId) implements CommandAction {}
+
+  /**
    * A command that runs another command, a {@link Read}, on the past.
    *
    * @param commands the table with the other command

@@ -2,11 +2,13 @@ package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.keyspace.BelowFloorException;
+import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.HeapTooSmallException;
 import heartwood.server.keyspace.ImportRunningException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LargeChangeException;
 import heartwood.server.keyspace.LongReadException;
+import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.keyspace.WrongTypeException;
 import heartwood.storage.StorageException;
 import java.util.Locale;
@@ -40,10 +42,21 @@ public final class CommandCall {
    */
   public static void inner(
       CommandSpec spec, Arguments args, int database, Keyspace keyspace, ReplySink reply) {
+    inner(spec, args, database, Place.TOPLEVEL, keyspace, reply);
+  }
+
+  /** The same, in a transaction or a script. A refusal for the user's rights names the place. */
+  public static void inner(
+      CommandSpec spec,
+      Arguments args,
+      int database,
+      Place place,
+      Keyspace keyspace,
+      ReplySink reply) {
     keyspace.beginInner(spec.id());
     keyspace.calls().onCall(spec.id(), args, database);
     long mark = reply.mark();
-    if (!run(spec.keyspaceCommand(), args, database, keyspace, reply)) {
+    if (!run(spec.keyspaceCommand(), args, database, place, keyspace, reply)) {
       throw new InnerFailure(spec.name());
     }
     keyspace.calls().onReturn(reply.errorAt(mark));
@@ -52,19 +65,30 @@ public final class CommandCall {
   /** Runs the client's own command for code that wraps it, and goes on after an error reply. */
   public static void wrapped(
       KeyspaceCommand command, Arguments args, Keyspace keyspace, ReplySink reply) {
-    if (!run(command, args, keyspace.databases().selected(), keyspace, reply)) {
+    if (!run(command, args, keyspace.databases().selected(), Place.TOPLEVEL, keyspace, reply)) {
       throw new InnerFailure(nameOf(args));
     }
   }
 
   /**
-   * Runs a command. Returns false if its revision must be discarded.
+   * Runs a command, if its user may. Every command on the keyspace passes here. Returns false if
+   * its revision must be discarded.
    *
    * @throws LongReadException if it must run on another thread. Then there is no reply
    * @throws DiscardException if its revision must be discarded with another reply
    */
   static boolean run(
-      KeyspaceCommand command, Arguments args, int database, Keyspace keyspace, ReplySink reply) {
+      KeyspaceCommand command,
+      Arguments args,
+      int database,
+      Place place,
+      Keyspace keyspace,
+      ReplySink reply) {
+    String denial = keyspace.rights().refusal(args, place);
+    if (denial != null) {
+      reply.error(denial);
+      return true;
+    }
     long mark = reply.mark();
     long writesBefore = keyspace.writer().writeCount();
     long collectedBefore = keyspace.meter().collectedBytes();
@@ -83,6 +107,9 @@ public final class CommandCall {
     } catch (LongReadException | DiscardException e) {
       reply.rollback(mark);
       throw e;
+    } catch (ForbiddenKeyException e) {
+      reply.rollback(mark);
+      throw new DiscardException(e.reply());
     } catch (LargeChangeException e) {
       reply.rollback(mark);
       throw new DiscardException(e.reply());

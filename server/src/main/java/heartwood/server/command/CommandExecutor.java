@@ -6,6 +6,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LargeChangeException;
 import heartwood.server.keyspace.LongReadException;
 import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.Rights.Place;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
@@ -86,7 +87,7 @@ public final class CommandExecutor {
     ReplySink sink = keyspace.isWriting() && meter.isOn() ? new MeteredSink(reply, meter) : reply;
     boolean isSound;
     try {
-      isSound = CommandCall.run(command, args, database, keyspace, sink);
+      isSound = CommandCall.run(command, args, database, Place.TOPLEVEL, keyspace, sink);
     } catch (LargeChangeException e) { // The entry is too full even for an error reply.
       reply.error(e.reply());
       return false;

@@ -69,6 +69,7 @@ public final class CommandSpec {
             || (action instanceof Write
                 && !has(CommandTrait.NOT_AUDITED)
                 && (facts.categories().contains(AclCategory.HISTORY)
+                    || has(CommandTrait.HAS_RULES)
                     || facts.categories().contains(AclCategory.DANGEROUS)));
   }
 

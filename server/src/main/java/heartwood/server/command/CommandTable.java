@@ -245,6 +245,11 @@ public final class CommandTable {
     internal(id, 1, name, flags, action, carried);
   }
 
+  /** Registers a command that changes the users by an internal command. */
+  public void userChange(String name, UserChange change, int internalId) {
+    add(new CommandSpec(described(name), new CommandAction.ChangeUsers(change, internalId)));
+  }
+
   /** Registers a command that changes the members. */
   public void membership(String name, MembershipRequest.Reader reader) {
     add(new CommandSpec(described(name), new ChangeMembers(reader)));
@@ -283,6 +288,20 @@ public final class CommandTable {
       return requireId(SharedLimitText.SET);
     }
     return HistorySettingsText.isConfigSet(request) ? named("timeline|set") : subcommand;
+  }
+
+  /**
+   * The command or subcommand that the first words of a request name, or null. Unlike {@link
+   * #lookup}, this is never another command that runs in its place. ACL rules refer to it.
+   */
+  public @Nullable CommandSpec called(Request request) {
+    CommandSpec command = index.find(request, 0);
+    if (command == null || request.count() == 1) {
+      return command;
+    }
+    boolean mayBeSubcommand = command.isContainer() || request.count() == 2;
+    CommandSpec subcommand = mayBeSubcommand ? command.subcommand(request) : null;
+    return subcommand == null ? command : subcommand;
   }
 
   /** The command with an id from the log, or null if this version does not have it. */

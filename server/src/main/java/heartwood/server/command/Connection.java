@@ -20,6 +20,16 @@ public interface Connection extends Caller {
     return state().name();
   }
 
+  @Override
+  default int userNumber() {
+    return state().login().number();
+  }
+
+  @Override
+  default String user() {
+    return state().login().name();
+  }
+
   /** This node's address, {@code host:port}. Any thread. */
   String localAddress();
 

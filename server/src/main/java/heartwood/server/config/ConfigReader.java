@@ -32,6 +32,7 @@ public final class ConfigReader {
       Set.of(
           "requirepass",
           "admin-token",
+          "rescue-password",
           "masterauth",
           "user",
           "tls-key-file-pass",

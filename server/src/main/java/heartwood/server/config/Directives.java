@@ -400,6 +400,11 @@ public final class Directives {
           LIVE,
           NODE,
           "Password of the default user, or sha256: and its hash; empty: none.");
+
+  static {
+    AccessDirectives.ALL.forEach(directive -> ALL.put(directive.name(), directive));
+  }
+
   public static final Directive<Boolean> PEER_INSECURE =
       add(
           "peer-insecure",

@@ -17,10 +17,8 @@ public final class NetworkRules {
   private NetworkRules() {}
 
   /** Whether a client may connect. In protected mode, only loopback clients may. */
-  public static boolean acceptsClient(ServerConfig config, InetAddress client) {
-    return client.isLoopbackAddress()
-        || !config.get(Directives.PROTECTED_MODE)
-        || !config.get(Directives.REQUIREPASS).isEmpty();
+  public static boolean acceptsClient(ServerConfig config, InetAddress client, boolean needsLogin) {
+    return client.isLoopbackAddress() || !config.get(Directives.PROTECTED_MODE) || needsLogin;
   }
 
   /**
@@ -120,7 +118,7 @@ public final class NetworkRules {
   }
 
   /** Whether a host is a loopback address or localhost. Other names are not looked up. */
-  private static boolean isLoopback(String host) {
+  public static boolean isLoopback(String host) {
     return host.equalsIgnoreCase("localhost")
         || host.equals("::1")
         || host.equals("0:0:0:0:0:0:0:1")

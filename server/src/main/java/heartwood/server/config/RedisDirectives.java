@@ -19,7 +19,7 @@ final class RedisDirectives {
   private static final Set<String> IGNORED =
       names(
           """
-          acl-pubsub-default acllog-max-len aof-disable-auto-gc appendfsync appendonly
+          acl-pubsub-default aof-disable-auto-gc appendfsync appendonly
           bind-source-addr cluster-allow-pubsubshard-when-down cluster-allow-reads-when-down
           cluster-announce-hostname cluster-announce-human-nodename
           cluster-preferred-endpoint-type daemonize dbfilename enable-debug-command
@@ -43,6 +43,7 @@ final class RedisDirectives {
   private static final Map<String, String> REMARKS =
       Map.of(
           "stream-node-max-entries", "all nodes share this setting: set it with CONFIG SET",
+          "acl-pubsub-default", "a new user has no channels: give it the rule allchannels",
           "daemonize", "the node runs in the foreground",
           "syslog-enabled", "messages go to the logfile or to standard output",
           "dbfilename", "Redis data files are not read",
@@ -65,8 +66,6 @@ final class RedisDirectives {
   /** Directives that have some harmless values, with the message for all other values. */
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
-          Map.entry("aclfile", "there are no ACL users here, only requirepass"),
-          Map.entry("user", "there are no ACL users here, only requirepass"),
           Map.entry(
               "rename-command",
               "commands cannot be renamed or disabled here: any client could still run them"),
@@ -143,7 +142,6 @@ final class RedisDirectives {
               || isBetween(value, 0, config.get(Directives.CLUSTER_PEERS).size() / 2);
       case "maxmemory" -> isMemory(value);
       case "maxmemory-policy" -> value.equals("noeviction") || isZero(maxmemory);
-      case "user" -> isDefaultUser(words, config);
       default -> value.isEmpty();
     };
   }
@@ -174,7 +172,7 @@ final class RedisDirectives {
    * Whether the line describes the default user, which Redis' CONFIG REWRITE always writes. Its
    * password is that of requirepass.
    */
-  private static boolean isDefaultUser(List<String> words, ServerConfig config) {
+  static boolean isDefaultUser(List<String> words, ServerConfig config) {
     if (words.isEmpty() || !words.get(0).equals("default")) {
       return false;
     }

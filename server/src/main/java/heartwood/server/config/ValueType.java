@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Converts the words of a directive to a value, and back. The errors have the same text as those of
@@ -177,6 +178,41 @@ abstract class ValueType<T> {
       @Override
       String parse(String word) {
         return word;
+      }
+    };
+  }
+
+  /** A password, of which only the hash is kept. */
+  static ValueType<String> passwordHash() {
+    return new OneWord<>("PASSWORD") {
+      @Override
+      String parse(String word) {
+        return PasswordHash.hashed(word);
+      }
+    };
+  }
+
+  /** The words of each line of a repeated directive. CONFIG GET does not show them. */
+  static ValueType<List<List<String>>> secretLines(String placeholder) {
+    return new ValueType<>(placeholder) {
+      @Override
+      List<List<String>> parse(List<String> words) {
+        return String.join("", words).isEmpty() ? List.of() : List.of(List.copyOf(words));
+      }
+
+      @Override
+      String format(List<List<String>> value) {
+        return "";
+      }
+
+      @Override
+      boolean isList() {
+        return true;
+      }
+
+      @Override
+      List<List<String>> add(List<List<String>> earlier, List<List<String>> later) {
+        return Stream.concat(earlier.stream(), later.stream()).toList();
       }
     };
   }

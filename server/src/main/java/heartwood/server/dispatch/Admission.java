@@ -37,11 +37,13 @@ public final class Admission {
   private final TransactionPath transactions;
   private final ClientPause pause;
   private final LeadershipView leadership;
+  private final AccessCheck access;
   private volatile boolean isStopping;
 
   Admission(
       CommandEngine engine,
       PendingBytes backlog,
+      AccessCheck access,
       LocalReplies answers,
       TransactionPath transactions) {
     this.table = engine.table();
@@ -51,6 +53,7 @@ public final class Admission {
     this.transactions = transactions;
     this.pause = engine.pause();
     this.leadership = engine.leadership();
+    this.access = access;
   }
 
   /** Admits no more commands of this node's clients. Any thread. */
@@ -91,9 +94,18 @@ public final class Admission {
       return answers.error(
           client, state.isAuthenticated() ? commands.unknown(request) : ErrorReplies.NO_AUTH);
     }
+    Outcome early = access.awaitUsers(client, spec, request);
+    if (early != null) {
+      return early;
+    }
     String refusal = refusal(client, spec, request.count());
     if (refusal != null && !client.hasBegunCommand()) {
       return transactions.refuse(client, spec, refusal);
+    }
+    // The Sentinel port has no data, and serves every user.
+    Outcome denied = commands == table ? access.refuse(client, spec, request) : null;
+    if (denied != null) {
+      return denied;
     }
     if (commands == table && spec.facts().clusterVersion() > applied.clusterVersion()) {
       return refuseForVersion(client, spec, request);

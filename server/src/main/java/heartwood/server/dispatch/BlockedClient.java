@@ -78,9 +78,10 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   public byte[] logCommand() {
     Arguments request =
         BlockedRetry.request(ticket.number(), number, spec(), args(), database(), isFirst);
-    int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
+    int user = batch.user(0);
+    int bytes = CommandHeader.bytes(user) + (int) Arguments.encodedBytes(request);
     byte[] command = new byte[bytes];
-    CommandBatch.encode(owner.retrySpec(), database(), request, command, 0);
+    CommandBatch.encode(owner.retrySpec(), database(), user, request, command, 0);
     return command;
   }
 

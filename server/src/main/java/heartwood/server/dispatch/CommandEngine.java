@@ -10,6 +10,7 @@ import heartwood.raft.node.RaftNode;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.acl.Logins;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.keyspace.JobLimits;
 import heartwood.server.keyspace.KeyspaceCounters;
@@ -58,6 +59,7 @@ public final class CommandEngine {
   private final KeyspaceCounters counters = new KeyspaceCounters();
   private final LongReads longReads;
   private final ReplicatedKeyspace state;
+  private final Logins logins;
   private final MessageExchange exchange;
   private final TrackingTable copies;
   private final BatchCompletion ends;
@@ -124,6 +126,7 @@ public final class CommandEngine {
             counters,
             this::onTimeWanted,
             longReads);
+    logins = new Logins(state.users());
     exchange = new MessageExchange(this::leaderTerm);
     state.attachTo(exchange, ErrorReplies.NOT_EXECUTED);
     copies = new TrackingTable(settings.maxTrackedKeys());
@@ -357,6 +360,10 @@ public final class CommandEngine {
 
   public ReplicatedKeyspace state() {
     return state;
+  }
+
+  public Logins logins() {
+    return logins;
   }
 
   /** Pub/sub on this node. */

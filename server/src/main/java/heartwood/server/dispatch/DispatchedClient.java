@@ -25,6 +25,7 @@ public abstract class DispatchedClient implements Client {
   private final InternalQuery query = new InternalQuery();
   private final RefusedMulti refusedMulti = new RefusedMulti();
   private final Transaction transaction = new Transaction();
+  private final UserState userState = new UserState();
 
   // ---- What the transport supplies ----
 
@@ -90,6 +91,16 @@ public abstract class DispatchedClient implements Client {
   @Override
   public String name() {
     return state().name();
+  }
+
+  @Override
+  public int userNumber() {
+    return state().login().number();
+  }
+
+  @Override
+  public String user() {
+    return state().login().name();
   }
 
   @Override
@@ -194,7 +205,7 @@ public abstract class DispatchedClient implements Client {
 
   /** Whether the next command has already run in part, and so must be completed. */
   final boolean hasBegunCommand() {
-    return query.isOpen() || transaction.result() != null;
+    return query.isOpen() || transaction.result() != null || userState.changeResult != null;
   }
 
   /** Whether the client is in a blocking command such as BLPOP, its only unanswered one. */
@@ -232,5 +243,9 @@ public abstract class DispatchedClient implements Client {
 
   final RefusedMulti refusedMulti() {
     return refusedMulti;
+  }
+
+  final UserState userState() {
+    return userState;
   }
 }

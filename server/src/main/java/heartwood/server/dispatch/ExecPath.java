@@ -155,7 +155,7 @@ final class ExecPath {
       if (command.spec().action() instanceof InTransaction) {
         answers.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
         answers.ran(client, command.spec(), command.arguments(), 0);
-      } else if (!local.tryRun(client, command.spec(), command.arguments())) {
+      } else if (!local.tryRunQueued(client, command.spec(), command.arguments())) {
         return false;
       }
       command.reply(answers.takeBegun());

@@ -9,10 +9,12 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.MomentFinder;
+import heartwood.server.command.acl.Users;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.keyspace.Rights;
 import heartwood.server.replication.AppliedView;
 import java.util.List;
 import org.slf4j.Logger;
@@ -25,6 +27,7 @@ final class LocalCommands {
   private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
 
   private final AppliedView applied;
+  private final Users users;
   private final SlotRules slots;
   private final LocalReplies answers;
   private final HeldClients held;
@@ -37,6 +40,7 @@ final class LocalCommands {
       HeldClients held,
       HistoryReadPath past) {
     this.applied = engine.routes().applied();
+    this.users = engine.logins().users();
     this.slots = slots;
     this.answers = answers;
     this.held = held;
@@ -82,6 +86,18 @@ final class LocalCommands {
       answers.sendBegun(client);
     }
     return Outcome.TAKEN;
+  }
+
+  /**
+   * Like {@link #tryRun}, for a command that was queued while its user may have had more rights.
+   */
+  boolean tryRunQueued(DispatchedClient client, CommandSpec spec, Arguments args) {
+    String denial = users.rightsOf(client.userNumber(), client).refusal(args, Rights.Place.MULTI);
+    if (denial == null) {
+      return tryRun(client, spec, args);
+    }
+    answers.begin(client).error(denial);
+    return true;
   }
 
   /**

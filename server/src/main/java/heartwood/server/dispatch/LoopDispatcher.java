@@ -23,6 +23,7 @@ import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.WaitCommand;
+import heartwood.server.command.acl.Logins;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.CommandBatch;
@@ -65,6 +66,8 @@ public final class LoopDispatcher {
   private final BlockingPath blocking;
   private final SlicedPath sliced;
   private final LocalCommands local;
+  private final UserChangePath userChanges;
+  private final Logins logins;
   private final Admission admission;
 
   /** How many clients have commands that came back and must be sent again. */
@@ -95,7 +98,10 @@ public final class LoopDispatcher {
     local = new LocalCommands(engine, slots, answers, held, past);
     transactions =
         new TransactionPath(engine, slots, answers, local, tracking, backlog, this::route);
-    admission = new Admission(engine, backlog, answers, transactions);
+    userChanges = new UserChangePath(engine, answers, held, this::route);
+    logins = engine.logins();
+    AccessCheck access = new AccessCheck(engine, held, answers, transactions, userChanges);
+    admission = new Admission(engine, backlog, access, answers, transactions);
   }
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
@@ -124,6 +130,11 @@ public final class LoopDispatcher {
     return observer;
   }
 
+  /** Any thread. */
+  public Logins logins() {
+    return logins;
+  }
+
   /** The memory that every member can afford for one command. Any thread. */
   public long budgetBytes() {
     return routes.applied().budgetBytes();
@@ -147,6 +158,9 @@ public final class LoopDispatcher {
     }
     if (spec.action() instanceof OnConnection action) {
       return local.take(client, spec, action, request);
+    }
+    if (spec.action() instanceof CommandAction.ChangeUsers action) {
+      return userChanges.take(client, spec, action, request);
     }
     if (spec.action() instanceof ReadPast) {
       return past.at(client, spec, request);

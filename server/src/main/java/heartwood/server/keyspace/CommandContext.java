@@ -10,10 +10,24 @@ package heartwood.server.keyspace;
  * @param clockMillis the time from which remaining times are counted: the stamp, or this node's
  *     clock for a stale read. Never before the stamp. It affects neither what is stored nor which
  *     keys are visible
+ * @param rights of the command's user
  */
-public record CommandContext(long stampMillis, long seed, long revision, long clockMillis) {
+public record CommandContext(
+    long stampMillis, long seed, long revision, long clockMillis, Rights rights) {
+  /** A command with all rights. */
+  public CommandContext(long stampMillis, long seed, long revision, long clockMillis) {
+    this(stampMillis, seed, revision, clockMillis, Rights.ALL);
+  }
+
   /** A command that sees only the time of the log. */
   public CommandContext(long stampMillis, long seed, long revision) {
     this(stampMillis, seed, revision, stampMillis);
+  }
+
+  /** This context for a user. */
+  public CommandContext as(Rights ofUser) {
+    return ofUser == rights
+        ? this
+        : new CommandContext(stampMillis, seed, revision, clockMillis, ofUser);
   }
 }

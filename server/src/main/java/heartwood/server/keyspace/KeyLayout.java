@@ -62,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  *              44 │ 04 or 05 │ name … │ 00                     → see FunctionLibraries
  *   JOB        45 │ 01 │ id 8                                  → see Job
  *              45 │ 02 │ id 8 │ part 4
+ *   USER       46 │ …                                          → see UserRows
  *   ONCE       47 or 48 │ …                                    → see OnceTokens
  * </pre>
  *
@@ -94,6 +95,7 @@ final class KeyLayout {
   static final byte FLOOR = 0x43;
   static final byte SCRIPT = 0x44;
   static final byte JOB = 0x45;
+  static final byte USER = 0x46;
   static final byte ONCE_TOKEN = 0x47;
   static final byte ONCE_REPLY = 0x48;
 

@@ -279,6 +279,11 @@ public final class Keyspace {
     return context;
   }
 
+  /** What the user of the present command may do. */
+  public Rights rights() {
+    return context.rights();
+  }
+
   public CommandClock clock() {
     return clock;
   }
@@ -347,6 +352,7 @@ public final class Keyspace {
   }
 
   private KeyEntry find(NamespaceCounts counts, byte[] key) {
+    rights().requireAccess(key);
     writer.flush();
     byte[] rawKey = state().layout().directoryKey(counts.namespace, key);
     KeyEntry entry = new KeyEntry(key, rawKey, counts);
@@ -527,7 +533,7 @@ public final class Keyspace {
     Keyspace then = new Keyspace();
     then.budget.limitRows(budget.maxRowsOfViews());
     then.loadPast(this, view, revision);
-    then.begin(view, new CommandContext(stampMillis, 0, revision));
+    then.begin(view, new CommandContext(stampMillis, 0, revision).as(rights()));
     then.meter.beginViewOf(meter);
     then.databases.select(databases.selected());
     return then;

@@ -53,7 +53,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     this.server = server;
     this.context = context;
     this.portKind = portKind;
-    this.decoder = new RespDecoder(limits, !server.needsPassword());
+    this.decoder = new RespDecoder(limits, false);
   }
 
   @Override

@@ -4,6 +4,7 @@ import heartwood.resp.netty.FrameLimits;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
+import heartwood.server.command.acl.Logins;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.Directives;
@@ -158,7 +159,8 @@ final class ClientServer implements ClientRegistry {
 
   private @Nullable String refusal(Channel accepted) {
     if (accepted.remoteAddress() instanceof InetSocketAddress from
-        && !NetworkRules.acceptsClient(config.current(), from.getAddress())) {
+        && !NetworkRules.acceptsClient(
+            config.current(), from.getAddress(), !logins(accepted).isOpen())) {
       return "-" + NetworkRules.PROTECTED_MODE_DENIED + "\r\n";
     }
     return clients.size() >= config.get(Directives.MAXCLIENTS) || !OpenFiles.hasRoom(clients.size())
@@ -197,12 +199,12 @@ final class ClientServer implements ClientRegistry {
             context,
             portKind,
             service.commands(),
-            !needsPassword(),
             service.hub(),
             copies,
             nowMillis(),
             handler,
             statistics);
+    logins(channel).greet(client.state());
     clients.put(id, client);
     return client;
   }
@@ -256,8 +258,8 @@ final class ClientServer implements ClientRegistry {
     leaving.add(client);
   }
 
-  boolean needsPassword() {
-    return !config.get(Directives.REQUIREPASS).isEmpty();
+  private Logins logins(Channel channel) {
+    return contexts.apply(channel).dispatcher().logins();
   }
 
   TrafficCounters statistics() {

@@ -33,6 +33,7 @@ final class ForwardedClient extends NettyClient {
   private final ClientState state = new ClientState(true);
 
   private int commandId;
+  private volatile int userNumber;
 
   /** The forwarding node's span for the next command; null if that is not traced. */
   private @Nullable SpanIds forwardSpan;
@@ -79,6 +80,7 @@ final class ForwardedClient extends NettyClient {
     this.ticket = ticket;
     state.version(ForwardFormat.version(flags));
     state.database(CommandHeader.database(command, 0));
+    userNumber = CommandHeader.user(command, 0);
     commandId = CommandHeader.commandId(command, 0);
     arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
     Request request = OnceRequest.of(CommandHeader.token(command, 0), arguments);
@@ -174,6 +176,16 @@ final class ForwardedClient extends NettyClient {
   @Override
   public ClientState state() {
     return state;
+  }
+
+  @Override
+  public int userNumber() {
+    return userNumber;
+  }
+
+  @Override
+  public String user() {
+    return context.dispatcher().logins().users().numbered(userNumber).name();
   }
 
   @Override

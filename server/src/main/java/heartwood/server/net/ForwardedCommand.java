@@ -50,9 +50,14 @@ final class ForwardedCommand {
   @Nullable ForwardSpan span;
 
   ForwardedCommand(
-      CommandSpec spec, int database, Request request, RespVersion version, boolean isSilent) {
+      CommandSpec spec,
+      int database,
+      int user,
+      Request request,
+      RespVersion version,
+      boolean isSilent) {
     byte[] room = new byte[Math.toIntExact(CommandBatch.commandBytes(request))];
-    int end = CommandBatch.encode(spec, database, request, room, 0);
+    int end = CommandBatch.encode(spec, database, user, request, room, 0);
     this.spec = spec;
     this.version = version;
     this.bytes = end == room.length ? room : Arrays.copyOf(room, end);

@@ -7,6 +7,7 @@ import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.Login;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.Forwarding;
 import heartwood.server.dispatch.Leadership;
@@ -120,7 +121,13 @@ final class Forwarder implements Forwarding {
     NettyClient from = (NettyClient) client;
     from.hasForwarded = true;
     ForwardedCommand command =
-        new ForwardedCommand(spec, client.database(), request, client.version(), client.isSilent());
+        new ForwardedCommand(
+            spec,
+            client.database(),
+            client.userNumber(),
+            request,
+            client.version(),
+            client.isSilent());
     SpanIds trace = spec.isWrite() ? from.nextTrace() : null;
     if (trace != null) {
       command.span = new ForwardSpan(trace, System.nanoTime());
@@ -361,7 +368,7 @@ final class Forwarder implements Forwarding {
       WaitTicket ticket = client.ticketInDoubt();
       if (ticket != null && ticket.term() == present.term()) {
         Request fence = BlockedRetry.fence(ticket.number());
-        new ForwardedCommand(fenceSpec, 0, fence, RespVersion.RESP2, false)
+        new ForwardedCommand(fenceSpec, 0, Login.DEFAULT_NUMBER, fence, RespVersion.RESP2, false)
             .writeTo(frame, ForwardFormat.NO_CLIENT);
       }
     }

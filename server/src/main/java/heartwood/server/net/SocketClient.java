@@ -95,7 +95,6 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
       LoopContext context,
       PortKind portKind,
       CommandTable commands,
-      boolean isAuthenticated,
       SubscriberRegistry hub,
       TrackingTable copies,
       long nowMillis,
@@ -106,7 +105,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     this.context = context;
     this.portKind = portKind;
     this.commands = commands;
-    this.state = new ClientState(isAuthenticated);
+    this.state = new ClientState(false);
     this.hub = hub;
     this.copies = copies;
     SocketAddress listener = channel.parent().localAddress();

@@ -243,7 +243,11 @@ final class BatchReads {
             present,
             snapshot,
             new CommandContext(
-                state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis),
+                state.stampMillis(),
+                readSeeds.nextLong(),
+                state.revision(),
+                toldFromMillis,
+                state.rightsOf(batch, operation)),
             at,
             limit,
             reply,
@@ -286,7 +290,11 @@ final class BatchReads {
             CommandHeader.database(bytes, offset),
             state.store().read(),
             new CommandContext(
-                state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis),
+                state.stampMillis(),
+                readSeeds.nextLong(),
+                state.revision(),
+                toldFromMillis,
+                state.rightsOf(batch, operation)),
             reply);
     return true;
   }
@@ -325,6 +333,7 @@ final class BatchReads {
         state.keyspace(),
         at,
         readSeeds.nextLong(),
+        state.rightsOf(batch, operation),
         reply);
     counters.onRead(pastReader.foundCount(), pastReader.missedCount());
     return false;

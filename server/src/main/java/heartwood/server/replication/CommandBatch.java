@@ -118,7 +118,8 @@ public final class CommandBatch {
 
   /** Adds a write for the client's current database and protocol. */
   public void addWrite(Client client, CommandSpec spec, Request request) {
-    long bytes = CommandHeader.MIN_BYTES + tokenBytes(request) + Arguments.encodedBytes(request);
+    int user = client.userNumber();
+    long bytes = CommandHeader.bytes(user) + tokenBytes(request) + Arguments.encodedBytes(request);
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
     SpanIds trace = client.nextTrace();
     if (trace != null) {
@@ -128,7 +129,7 @@ public final class CommandBatch {
       traces.put(count, trace);
     }
     add(client, WRITE, spec, writeEnd);
-    writeEnd = encode(spec, client.database(), request, writeBytes, writeEnd);
+    writeEnd = encode(spec, client.database(), user, request, writeBytes, writeEnd);
     writeCount++;
   }
 
@@ -145,7 +146,8 @@ public final class CommandBatch {
   public void addRead(Client client, CommandSpec spec, Request request) {
     sideBytes = withRoom(sideBytes, sideLength, commandBytes(request));
     add(client, READ, spec, sideLength);
-    sideLength = encode(spec, client.database(), request, sideBytes, sideLength);
+    sideLength =
+        encode(spec, client.database(), client.userNumber(), request, sideBytes, sideLength);
   }
 
   /**
@@ -155,7 +157,7 @@ public final class CommandBatch {
     CommandBatch changed = withOnly(spec(0));
     changed.sideBytes = withRoom(changed.sideBytes, 0, commandBytes(request));
     int database = CommandHeader.database(sideBytes, offsets[0]);
-    changed.sideLength = encode(spec(0), database, request, changed.sideBytes, 0);
+    changed.sideLength = encode(spec(0), database, user(0), request, changed.sideBytes, 0);
     return changed;
   }
 
@@ -166,7 +168,7 @@ public final class CommandBatch {
     step.offsets[0] = FIRST_WRITE;
     step.writeBytes = withRoom(step.writeBytes, FIRST_WRITE, commandBytes(request));
     int database = CommandHeader.database(writeBytes, offsets[0]);
-    step.writeEnd = encode(spec, database, request, step.writeBytes, FIRST_WRITE);
+    step.writeEnd = encode(spec, database, user(0), request, step.writeBytes, FIRST_WRITE);
     step.writeCount = 1;
     return step;
   }
@@ -196,6 +198,11 @@ public final class CommandBatch {
     return CommandHeader.database(commandBytesOf(operation), commandOffset(operation));
   }
 
+  /** The user of a write or a read. */
+  public int user(int operation) {
+    return CommandHeader.user(commandBytesOf(operation), commandOffset(operation));
+  }
+
   /** Decodes the arguments of a write or a read. */
   public Arguments arguments(int operation) {
     Arguments arguments = new Arguments();
@@ -214,7 +221,8 @@ public final class CommandBatch {
     add(client, (byte) (READ | AS_OF | withRevision), read.spec(), sideLength);
     System.arraycopy(prefix, 0, sideBytes, sideLength, prefix.length);
     sideLength += prefix.length;
-    sideLength = encode(read.spec(), client.database(), request, sideBytes, sideLength);
+    sideLength =
+        encode(read.spec(), client.database(), client.userNumber(), request, sideBytes, sideLength);
   }
 
   /** Adds a finished reply, which is sent in its turn. */
@@ -227,7 +235,10 @@ public final class CommandBatch {
 
   /** The most bytes that a request can take in a batch. */
   public static long commandBytes(Request request) {
-    return CommandHeader.MIN_BYTES + tokenBytes(request) + Arguments.maxEncodedBytes(request);
+    return CommandHeader.MIN_BYTES
+        + Integer.BYTES
+        + tokenBytes(request)
+        + Arguments.maxEncodedBytes(request);
   }
 
   private static int tokenBytes(Request request) {
@@ -235,8 +246,8 @@ public final class CommandBatch {
   }
 
   public static int encode(
-      CommandSpec spec, int database, Request request, byte[] target, int offset) {
-    int position = CommandHeader.put(target, offset, spec.id(), database);
+      CommandSpec spec, int database, int user, Request request, byte[] target, int offset) {
+    int position = CommandHeader.put(target, offset, spec.id(), database, user);
     if (request instanceof OnceRequest once) {
       position = CommandHeader.putToken(target, offset, once.token());
     }

@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.resp.RespVersion;
+import heartwood.server.command.Login;
 import heartwood.server.keyspace.OnceToken;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +16,15 @@ import org.jspecify.annotations.Nullable;
  *   token = time(8) fingerprint(8) length(1) text      flag 8; with flag 1, its client uses RESP3
  * </pre>
  *
- * A flag says that its field is present. The flags are 0 before cluster version 3.
+ * The user is its number (4); without that field it is the default user. A flag says that its field
+ * is present. The flags are 0 before cluster version 3.
  */
 public final class CommandHeader {
   /** The length of a header without optional fields. */
   public static final int MIN_BYTES = 5;
+
+  /** The flag of the user field. */
+  private static final int USER = 2;
 
   private static final int FLAGS_OFFSET = 2;
   private static final int DATABASE_OFFSET = 3;
@@ -38,6 +43,32 @@ public final class CommandHeader {
     return offset + MIN_BYTES;
   }
 
+  /** Writes a header with its user; returns the offset of the arguments. */
+  public static int put(byte[] target, int offset, int commandId, int database, int user) {
+    int end = put(target, offset, commandId, database);
+    if (user != Login.DEFAULT_NUMBER) {
+      target[offset + FLAGS_OFFSET] = USER;
+      Bytes.putInt(target, end, user);
+    }
+    return offset + bytes(user);
+  }
+
+  /** The length of a header that has only this user. */
+  public static int bytes(int user) {
+    return user == Login.DEFAULT_NUMBER ? MIN_BYTES : MIN_BYTES + Integer.BYTES;
+  }
+
+  /** The number of the command's user. */
+  public static int user(byte[] source, int offset) {
+    return hasUser(source, offset)
+        ? Bytes.getInt(source, offset + MIN_BYTES)
+        : Login.DEFAULT_NUMBER;
+  }
+
+  private static boolean hasUser(byte[] source, int offset) {
+    return (source[offset + FLAGS_OFFSET] & USER) != 0;
+  }
+
   public static int commandId(byte[] source, int offset) {
     return Bytes.getShort(source, offset);
   }
@@ -48,7 +79,7 @@ public final class CommandHeader {
 
   /** Where the arguments of the command at {@code offset} begin. */
   public static int argumentsOffset(byte[] source, int offset) {
-    int at = tokenOffset(offset);
+    int at = tokenOffset(source, offset);
     return hasToken(source, offset)
         ? at + TOKEN_HEAD_BYTES + source[at + TOKEN_HEAD_BYTES - 1]
         : at;
@@ -63,7 +94,7 @@ public final class CommandHeader {
    * Adds a token to a header that has all its other fields; returns the offset of the arguments.
    */
   public static int putToken(byte[] target, int offset, OnceToken token) {
-    int at = tokenOffset(offset);
+    int at = tokenOffset(target, offset);
     byte[] text = token.text().toArray();
     target[offset + FLAGS_OFFSET] |=
         (byte) (token.version() == RespVersion.RESP3 ? TOKEN | RESP3 : TOKEN);
@@ -87,7 +118,7 @@ public final class CommandHeader {
     if (!hasToken(source, offset)) {
       return null;
     }
-    int at = tokenOffset(offset);
+    int at = tokenOffset(source, offset);
     byte[] text =
         Arrays.copyOfRange(source, at + TOKEN_HEAD_BYTES, argumentsOffset(source, offset));
     return new OnceToken(
@@ -98,7 +129,7 @@ public final class CommandHeader {
   }
 
   /** The token follows all other fields. */
-  private static int tokenOffset(int offset) {
-    return offset + MIN_BYTES;
+  private static int tokenOffset(byte[] source, int offset) {
+    return offset + MIN_BYTES + (hasUser(source, offset) ? Integer.BYTES : 0);
   }
 }

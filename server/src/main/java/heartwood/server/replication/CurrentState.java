@@ -1,9 +1,11 @@
 package heartwood.server.replication;
 
 import heartwood.server.command.CommandExecutor;
+import heartwood.server.command.acl.Users;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rights;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 
@@ -12,13 +14,15 @@ import heartwood.storage.version.VersionedStore;
  */
 final class CurrentState {
   private volatile VersionedStore store;
+  private final Users users;
   private Keyspace keyspace = new Keyspace();
   private CommandExecutor executor = new CommandExecutor(keyspace);
   private boolean isInitialized;
   private long revision;
   private long stampMillis;
 
-  CurrentState(VersionedStore store) {
+  CurrentState(VersionedStore store, Users users) {
+    this.users = users;
     this.store = store;
   }
 
@@ -30,6 +34,7 @@ final class CurrentState {
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(keyspace);
     loadKeyspace();
+    users.load(newStore.read());
     Applied stored = newStore.applied();
     revision = stored.revision();
     stampMillis = stored.stamp();
@@ -44,6 +49,26 @@ final class CurrentState {
   /** Any thread. */
   VersionedStore store() {
     return store;
+  }
+
+  /** Any thread. */
+  Users users() {
+    return users;
+  }
+
+  /**
+   * Loads the users after a command that may have changed them. A change asks for a checkpoint,
+   * because a node without a quorum has only that after a restart.
+   */
+  void loadUsers() {
+    if (users.load(store.read())) {
+      store.requestCheckpoint();
+    }
+  }
+
+  /** The rights for an operation of a batch. */
+  Rights rightsOf(CommandBatch batch, int operation) {
+    return users.rightsOf(batch.user(operation), batch.client(operation));
   }
 
   Keyspace keyspace() {

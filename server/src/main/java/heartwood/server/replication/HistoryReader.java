@@ -11,6 +11,7 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.LongReadException;
+import heartwood.server.keyspace.Rights;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ final class HistoryReader {
       Keyspace present,
       Moment.Resolved at,
       long seed,
+      Rights rights,
       ReplySink reply) {
     ReadTxn txn = view;
     if (txn == null || viewRevision != at.revision()) {
@@ -86,7 +88,7 @@ final class HistoryReader {
         args,
         database,
         txn,
-        new CommandContext(at.millis(), seed, at.revision()),
+        new CommandContext(at.millis(), seed, at.revision()).as(rights),
         reply);
   }
 

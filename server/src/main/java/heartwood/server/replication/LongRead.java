@@ -127,7 +127,9 @@ final class LongRead {
       read = new Keyspace();
       view = snapshot.past().at(moment.revision());
       read.loadPast(present, view, moment.revision());
-      then = new CommandContext(moment.millis(), context.seed(), moment.revision());
+      then =
+          new CommandContext(moment.millis(), context.seed(), moment.revision())
+              .as(context.rights());
     }
     read.budget().watchSteps(limit);
     CommandExecutor executor = new CommandExecutor(read);

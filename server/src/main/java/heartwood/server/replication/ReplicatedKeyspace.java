@@ -14,11 +14,14 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.SilentSink;
+import heartwood.server.command.acl.UserWrites;
+import heartwood.server.command.acl.Users;
 import heartwood.server.command.once.OnceExecutor;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.keyspace.OnceToken;
+import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.MessageExchange;
@@ -97,7 +100,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.replies = new BatchReplies(replies, observer, table);
     this.counters = counters;
     this.longReads = longReads;
-    this.state = new CurrentState(store);
+    this.state = new CurrentState(store, new Users(table));
     this.reads = new BatchReads(state, this.replies, counters, longReads, clockMillis);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
     this.sweeper = new Sweeper(state, clockMillis);
@@ -173,6 +176,11 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   public VersionedStore store() {
     return state.store();
+  }
+
+  /** Any thread. */
+  public Users users() {
+    return state.users();
   }
 
   public Sweeper sweeper() {
@@ -412,20 +420,25 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
     boolean isRetry = BlockedRetry.is(spec);
     ReplySink sink = isRetry && reply == nobody ? waitOutcomes.replyTo(arguments, nobody) : reply;
+    int user = CommandHeader.user(payload, offset);
+    Rights rights = users().rightsOf(user, replies.calls().caller());
     long revision = state.nextRevision();
     KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
     OnceToken token = CommandHeader.token(payload, offset);
     state
         .executor()
         .write(
-            token == null ? command : once.guard(command, 0, token),
+            token == null ? command : once.guard(command, user, token),
             arguments,
             CommandHeader.database(payload, offset),
             state.store().write(revision, spec.id()),
-            new CommandContext(state.stampMillis(), seed, revision),
+            new CommandContext(state.stampMillis(), seed, revision).as(rights),
             sink);
     if (isRetry) {
       waitOutcomes.onTried(arguments, retry.isDone(), sink);
+    }
+    if (UserWrites.is(spec)) {
+      state.loadUsers();
     }
     listeners.followFlags();
     reads.forgetPast();

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs commands with effects on all users: on the history (PURGE, REWIND, settings, pins), on whole
- * databases, and on the members of the cluster. Each command is one line in the log of the node
- * that ran it, and one in the log of a follower that forwarded it. Stateless.
+ * databases, on the users, and on the members of the cluster. Each command is one line in the log
+ * of the node that ran it, and one in the log of a follower that forwarded it. Stateless.
  */
 public final class AuditLog {
   private static final Logger logger = LoggerFactory.getLogger("heartwood.audit");
@@ -31,11 +31,17 @@ public final class AuditLog {
     List<byte[]> shortened = SlowLog.shortened(command, args);
     String line = shortened.stream().map(AuditLog::printable).collect(Collectors.joining(" "));
     logger.info(
-        "audit command=\"{}\" client={} name=\"{}\" error={}",
+        "audit command=\"{}\" client={} name=\"{}\" error={} user={}",
         line,
         caller.address(),
         SlowLog.shortenedName(caller),
-        error);
+        error,
+        caller.user());
+  }
+
+  /** Records an attempt to log in with {@code rescue-password}. */
+  public static void rescueLogin(Caller caller, boolean isAccepted) {
+    logger.warn("rescue login client={} accepted={}", caller.address(), isAccepted);
   }
 
   private static String printable(byte[] argument) {

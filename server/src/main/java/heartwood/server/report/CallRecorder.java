@@ -77,6 +77,11 @@ public final class CallRecorder implements CallListener {
     caller = client;
   }
 
+  /** The client of the current command; null while this node only replicates. */
+  public @Nullable Caller caller() {
+    return caller;
+  }
+
   /** Forgets the current command, because it will run again. */
   public void cancel() {
     caller = null;

@@ -2,13 +2,20 @@ package heartwood.server.report;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.CommandTrait;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Finds the arguments that are passwords. SLOWLOG, MONITOR and messages must not show them. */
 public final class Secrets {
+  private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+
   private Secrets() {}
 
   public static boolean isSecret(CommandSpec command, Arguments args, int argument) {
+    if (command.has(CommandTrait.HAS_RULES)) {
+      return HASH.matcher(args.text(argument)).find();
+    }
     for (Map.Entry<String, Integer> secret : command.facts().secrets().entrySet()) {
       for (int i = Math.max(0, argument - secret.getValue()); i < argument; i++) {
         if (args.is(i, secret.getKey())) {

@@ -31,7 +31,8 @@ public final class SlowLog {
       long micros,
       List<byte[]> arguments,
       String address,
-      String name) {}
+      String name,
+      String user) {}
 
   private final Clock clock;
   private final Deque<Entry> newestFirst = new ArrayDeque<>();
@@ -70,7 +71,8 @@ public final class SlowLog {
               TimeUnit.NANOSECONDS.toMicros(nanos),
               arguments,
               caller.address(),
-              shortenedName(caller)));
+              shortenedName(caller),
+              caller.user()));
       while (newestFirst.size() > maxEntries) {
         newestFirst.removeLast();
       }

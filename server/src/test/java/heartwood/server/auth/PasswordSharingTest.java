@@ -25,6 +25,7 @@ class PasswordSharingTest {
   private static final long NOW = 1_700_000_000_000L;
 
   private final Path directory;
+  private long replacedChange = -1;
   private LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
 
   PasswordSharingTest(@TempDir Path directory) {
@@ -137,7 +138,7 @@ class PasswordSharingTest {
 
   private PasswordSharing sharing() {
     return new PasswordSharing(
-        new NodeId(1), config, directory, () -> NOW, () -> Set.of(PEER), () -> {});
+        new NodeId(1), config, directory, () -> NOW, replacedChange, () -> Set.of(PEER), () -> {});
   }
 
   private String required() {

@@ -87,8 +87,9 @@ class NetworkRulesTest {
 
   private static boolean accepts(String client, String... flags)
       throws ConfigException, UnknownHostException {
-    return NetworkRules.acceptsClient(
-        ConfigReader.read(List.of(flags)), InetAddress.getByName(client));
+    ServerConfig config = ConfigReader.read(List.of(flags));
+    boolean needsLogin = !config.get(Directives.REQUIREPASS).isEmpty();
+    return NetworkRules.acceptsClient(config, InetAddress.getByName(client), needsLogin);
   }
 
   private static List<String> reasons(String... flags) throws ConfigException {

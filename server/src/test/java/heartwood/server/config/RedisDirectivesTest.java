@@ -110,9 +110,6 @@ class RedisDirectivesTest {
   void directivesForUnsupportedFeaturesAreRefused() {
     assertRefused("rename-command FLUSHALL \"\"");
     assertRefused("rename-command FLUSHALL \"\"\nrename-command GET GET2");
-    assertRefused("aclfile /etc/redis/users.acl");
-    assertRefused("user alice on >secret ~* +@all");
-    assertRefused("user default off");
     assertRefused("tls-port 6380");
     assertRefused("tls-replication yes");
     assertRefused("loadmodule /usr/lib/search.so");
@@ -150,13 +147,26 @@ class RedisDirectivesTest {
 
   /** Redis writes it into its file by itself. */
   @Test
-  void defaultUserIsAcceptedWhenEquivalentToRequirepass() throws Exception {
-    read("user default on nopass sanitize-payload ~* &* +@all");
+  void defaultUserThatEqualsRequirepassChangesNothing() throws Exception {
     String hash = "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b"; // of "secret"
-    read("user default on sanitize-payload #" + hash + " ~* &* +@all\nrequirepass secret");
+    String line = "user default on sanitize-payload #" + hash + " ~* &* +@all";
 
-    assertRefused("user default on #" + hash + " ~* &* +@all\nrequirepass other");
-    assertRefused("user default on #" + hash + " ~* &* +@all");
+    assertThat(userLines("user default on nopass sanitize-payload ~* &* +@all")).isEmpty();
+    assertThat(userLines(line + "\nrequirepass secret")).isEmpty();
+    assertThat(userLines(line + "\nrequirepass other")).hasSize(1);
+    assertThat(userLines(line + "\nrequirepass secret\nuser alice on")).hasSize(2);
+  }
+
+  @Test
+  void configGetShowsNeitherUsersNorTheRescuePassword() throws Exception {
+    ServerConfig config = read("user alice on >secret\nrescue-password secret");
+
+    assertThat(config.text(AccessDirectives.USER)).isEmpty();
+    assertThat(config.text(AccessDirectives.RESCUE_PASSWORD)).startsWith("sha256:");
+  }
+
+  private List<List<String>> userLines(String text) throws Exception {
+    return AccessDirectives.userLines(read(text));
   }
 
   private void assertRefused(String text) {

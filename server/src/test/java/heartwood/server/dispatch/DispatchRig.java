@@ -152,7 +152,6 @@ final class DispatchRig implements NodeListener {
     Configuration configuration = Configuration.of(members);
     CommandTable table = new CommandTable();
     DataCommands.register(table);
-    ConnectionFamilies.register(table);
     table.connection(
         "time",
         (args, connection, reply) -> {
@@ -186,6 +185,7 @@ final class DispatchRig implements NodeListener {
             failure -> {
               throw new AssertionError("the state has failed", failure);
             });
+    ConnectionFamilies.register(table, engine.logins());
     state = engine.state();
     node =
         new RaftNode(

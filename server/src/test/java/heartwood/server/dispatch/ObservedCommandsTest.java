@@ -45,7 +45,9 @@ class ObservedCommandsTest {
 
     assertThat(auditLines())
         .containsExactly(
-            "audit command=\"FLUSHDB\" client=" + client.address() + " name=\"me\" error=null");
+            "audit command=\"FLUSHDB\" client="
+                + client.address()
+                + " name=\"me\" error=null user=default");
   }
 
   @Test
@@ -128,7 +130,7 @@ class ObservedCommandsTest {
 
     assertThat(counts()).containsOnly("eval 1 failed 1", "flushdb 1 failed 1");
     assertThat(errors().values()).containsExactly(1L);
-    assertThat(auditLines()).singleElement().asString().matches(".*FLUSHDB.* error=[A-Z]+");
+    assertThat(auditLines()).singleElement().asString().matches(".*FLUSHDB.* error=[A-Z]+ .*");
   }
 
   @Test
@@ -163,7 +165,7 @@ class ObservedCommandsTest {
     rig.follow();
     rig.giveUpOnOpenProposals();
 
-    assertThat(auditLines()).singleElement().asString().endsWith("error=UNCERTAIN");
+    assertThat(auditLines()).singleElement().asString().contains("error=UNCERTAIN");
     assertThat(errors()).containsOnly(entry("UNCERTAIN", 1L));
   }
 

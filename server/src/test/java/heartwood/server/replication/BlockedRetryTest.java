@@ -47,7 +47,7 @@ class BlockedRetryTest {
       Arguments request = BlockedRetry.request(100 + number, number, batch.spec(0), args, 0, false);
       int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
       byte[] command = new byte[bytes];
-      CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, request, command, 0);
+      CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, 0, request, command, 0);
       return command;
     }
 

@@ -83,7 +83,11 @@ class AuditLogTest {
   }
 
   private static String line(String command, @Nullable String error) {
-    return "audit command=\"" + command + "\" client=127.0.0.1:1234 name=\"admin\" error=" + error;
+    return "audit command=\""
+        + command
+        + "\" client=127.0.0.1:1234 name=\"admin\" error="
+        + error
+        + " user=default";
   }
 
   private interface Runner {

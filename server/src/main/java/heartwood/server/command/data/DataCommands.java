@@ -3,6 +3,7 @@ package heartwood.server.command.data;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SharedLimitText;
+import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.data.common.SharedNotifications;
 import heartwood.server.command.data.dump.DumpCommands;
 import heartwood.server.command.data.generic.DatabaseCommands;
@@ -77,6 +78,7 @@ public final class DataCommands {
     TransactionCommands.register(table);
     table.once("once");
     SharedLimitText.register(table);
+    UserWrites.register(table);
     AttributedCommands.register(table);
   }
 }

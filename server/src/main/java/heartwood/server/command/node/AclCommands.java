@@ -2,74 +2,193 @@ package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.Numbers;
+import heartwood.server.command.acl.Denial;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.RuleException;
+import heartwood.server.command.acl.Rules;
+import heartwood.server.command.acl.Selector;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.acl.UserLines;
+import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.AclCategory;
-import heartwood.server.config.LiveConfig;
+import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** ACL: there is one user, {@code default}, with all rights. Only its password can be changed. */
+/** ACL: shows this node's copy of the users, and prepares their changes for the log. */
 final class AclCommands {
-  private final CommandTable table;
-  private final Passwords passwords;
+  private static final int DEFAULT_LOG_COUNT = 10;
+  private static final int DEFAULT_PASSWORD_BITS = 256;
+  private static final int MAX_PASSWORD_BITS = 4096;
 
-  AclCommands(CommandTable table, LiveConfig config) {
+  /** The event loop checks each rule. */
+  private static final int MAX_RULES = 10_000;
+
+  private final CommandTable table;
+  private final Logins logins;
+  private final AclLog log;
+  private final AclFile file;
+  private final SecureRandom random = new SecureRandom();
+
+  AclCommands(CommandTable table, NodeServices node) {
     this.table = table;
-    this.passwords = new Passwords(config);
+    this.logins = node.logins();
+    this.log = new AclLog(node.config(), node.clock());
+    this.file = new AclFile(node.config(), table);
   }
 
-  void register(CommandTable commands) {
-    commands.connection(
-        "acl|whoami", (args, connection, reply) -> reply.bulk(connection.state().user()));
-    commands.connection("acl|users", AclCommands::users);
-    commands.connection("acl|list", this::list);
-    commands.connection("acl|getuser", this::getUser);
-    commands.connection("acl|cat", this::categories);
+  void register() {
+    logins.users().onDenied(log);
+    table.connection("acl|whoami", (args, connection, reply) -> reply.bulk(connection.user()));
+    table.connection("acl|users", this::users);
+    table.connection("acl|list", (args, connection, reply) -> bulks(lines(), reply));
+    table.connection("acl|getuser", this::getUser);
+    table.connection("acl|cat", this::categories);
+    table.connection("acl|dryrun", this::dryRun);
+    table.connection("acl|genpass", this::generatePassword);
+    table.connection("acl|log", this::log);
+    table.connection("acl|save", this::save);
+    table.userChange("acl|setuser", this::setUser, UserWrites.SET);
+    table.userChange(
+        "acl|deluser", (args, connection) -> Arguments.copyOf(args), UserWrites.DELETE);
+    table.userChange(
+        "acl|load",
+        (args, connection) ->
+            UserWrites.loadRequest(file.load(connection), false, logins.requirepass()),
+        UserWrites.LOAD);
+  }
+
+  /** ACL SETUSER username [rule ...]: applies all rules or none. */
+  private Arguments setUser(Arguments args, Connection connection) {
+    if (args.count() - 3 > MAX_RULES) {
+      throw new CommandException("ERR at most " + MAX_RULES + " rules can be set at once");
+    }
+    List<String> words =
+        IntStream.range(3, args.count()).mapToObj(i -> Rules.text(args.bytes(i))).toList();
+    try {
+      Rules.requireName(args.text(2));
+      return UserWrites.setRequest(args.text(2), Rules.prepare(words, table), logins.requirepass());
+    } catch (RuleException e) {
+      throw new CommandException("ERR " + e.reason());
+    }
   }
 
   /** ACL USERS. */
-  private static void users(Arguments args, Connection connection, ReplySink reply) {
-    reply.array(1);
-    reply.bulk(ClientState.DEFAULT_USER);
+  private void users(Arguments args, Connection connection, ReplySink reply) {
+    Collection<User> users = logins.users().table().all();
+    reply.array(users.size());
+    users.forEach(user -> reply.bulk(user.name()));
   }
 
-  /** ACL LIST: replies with the users as rules. */
-  private void list(Arguments args, Connection connection, ReplySink reply) {
-    String password = passwords.areRequired() ? "#" + passwords.hash() : "nopass";
-    reply.array(1);
-    reply.bulk("user " + ClientState.DEFAULT_USER + " on " + password + " ~* &* +@all");
+  private List<String> lines() {
+    return logins.users().table().all().stream().map(logins::resolve).map(UserLines::of).toList();
+  }
+
+  private static void bulks(List<String> rules, ReplySink reply) {
+    reply.array(rules.size());
+    rules.forEach(rule -> reply.bulk(Rules.bytes(rule)));
+  }
+
+  /** ACL SAVE. */
+  private void save(Arguments args, Connection connection, ReplySink reply) {
+    file.save(connection, this::lines);
+    reply.ok();
   }
 
   /** ACL GETUSER username: replies with a map, or null. */
   private void getUser(Arguments args, Connection connection, ReplySink reply) {
-    if (!args.text(2).equals(ClientState.DEFAULT_USER)) {
+    User stored = logins.users().table().named(args.text(2));
+    if (stored == null) {
       reply.nullBulk();
       return;
     }
-    boolean hasPassword = passwords.areRequired();
+    User user = logins.resolve(stored);
+    List<Selector> selectors = user.selectors();
     reply.map(6);
     reply.bulk("flags");
-    reply.set(hasPassword ? 1 : 2);
-    reply.bulk("on");
-    if (!hasPassword) {
-      reply.bulk("nopass");
-    }
+    reply.set(user.flags().size());
+    user.flags().forEach(reply::bulk);
     reply.bulk("passwords");
-    reply.array(hasPassword ? 1 : 0);
-    if (hasPassword) {
-      reply.bulk(passwords.hash());
-    }
-    reply.bulk("commands");
-    reply.bulk("+@all");
-    reply.bulk("keys");
-    reply.bulk("~*");
-    reply.bulk("channels");
-    reply.bulk("&*");
+    bulks(user.passwordHashes(), reply);
+    describe(selectors.get(0), reply);
     reply.bulk("selectors");
-    reply.array(0);
+    reply.array(selectors.size() - 1);
+    for (Selector selector : selectors.subList(1, selectors.size())) {
+      reply.map(3);
+      describe(selector, reply);
+    }
+  }
+
+  private static void describe(Selector selector, ReplySink reply) {
+    reply.bulk("commands");
+    reply.bulk(Rules.bytes(String.join(" ", selector.commandRules())));
+    reply.bulk("keys");
+    reply.bulk(Rules.bytes(String.join(" ", selector.keyRules())));
+    reply.bulk("channels");
+    reply.bulk(Rules.bytes(String.join(" ", selector.channelRules())));
+  }
+
+  /** ACL DRYRUN username command [arg ...]: replies OK, or with the reason for a refusal. */
+  private void dryRun(Arguments args, Connection connection, ReplySink reply) {
+    User user = logins.users().table().named(args.text(2));
+    if (user == null) {
+      throw new CommandException("ERR User '" + args.text(2) + "' not found");
+    }
+    Arguments request =
+        Arguments.of(IntStream.range(3, args.count()).mapToObj(args::bytes).toArray(byte[][]::new));
+    CommandSpec command = table.lookup(request) == null ? null : table.called(request);
+    if (command == null) {
+      throw new CommandException("ERR Command '" + args.text(3) + "' not found");
+    }
+    if (!command.accepts(request.count())) {
+      throw new CommandException(command.wrongArgumentCount());
+    }
+    Denial denial = logins.users().check(user, request, false);
+    if (denial == null) {
+      reply.ok();
+    } else {
+      reply.bulk(denial.explanation(user.name()));
+    }
+  }
+
+  /** ACL GENPASS [bits]: replies with a hexadecimal digit for every four bits. */
+  private void generatePassword(Arguments args, Connection connection, ReplySink reply) {
+    if (args.count() > 3) {
+      throw HelpCommands.wrongSubcommand(args);
+    }
+    long bits = args.count() == 3 ? Numbers.requireLong(args, 2) : DEFAULT_PASSWORD_BITS;
+    if (bits <= 0 || bits > MAX_PASSWORD_BITS) {
+      throw new CommandException(
+          "ERR ACL GENPASS argument must be the number of bits for the output password, a positive"
+              + " number up to "
+              + MAX_PASSWORD_BITS);
+    }
+    int digits = (int) (bits + 3) / 4;
+    byte[] bytes = new byte[(digits + 1) / 2];
+    random.nextBytes(bytes);
+    reply.bulk(HexFormat.of().formatHex(bytes).substring(0, digits));
+  }
+
+  /** ACL LOG [count | RESET]. */
+  private void log(Arguments args, Connection connection, ReplySink reply) {
+    if (args.count() > 3) {
+      throw HelpCommands.wrongSubcommand(args);
+    }
+    if (args.count() == 3 && args.is(2, "reset")) {
+      log.clear();
+      reply.ok();
+    } else {
+      log.writeTo(
+          reply, args.count() == 3 ? Math.max(0, Numbers.requireLong(args, 2)) : DEFAULT_LOG_COUNT);
+    }
   }
 
   /** ACL CAT [category]: replies with all categories, or with the commands in one of them. */

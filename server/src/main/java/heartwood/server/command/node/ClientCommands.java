@@ -10,6 +10,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.acl.Users;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,8 +26,10 @@ final class ClientCommands {
 
   private final ClientRegistry clients;
   private final Clock clock;
+  private final Users users;
 
   ClientCommands(NodeServices node) {
+    this.users = node.logins().users();
     this.clients = node.clients();
     this.clock = node.clock();
   }
@@ -179,7 +182,7 @@ final class ClientCommands {
       filter.address(args.text(2));
     } else {
       filter.skip(connection);
-      filter.readKillOptions(args, 2);
+      filter.readKillOptions(args, 2, users.table());
     }
     int killed = kill(filter, connection);
     if (!isOldForm) {

@@ -1,11 +1,12 @@
 package heartwood.server.command.node;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.acl.UserTable;
 import heartwood.server.config.OutputLimits.ClientClass;
 import java.util.Locale;
 import java.util.Set;
@@ -46,7 +47,7 @@ final class ClientFilter {
   }
 
   /** Reads the filters of CLIENT KILL, each a name and a value. */
-  void readKillOptions(Arguments args, int first) {
+  void readKillOptions(Arguments args, int first, UserTable users) {
     for (int option = first; option < args.count(); option += 2) {
       if (option + 1 == args.count()) {
         throw Errors.syntax();
@@ -63,7 +64,7 @@ final class ClientFilter {
       } else if (args.is(option, "laddr")) {
         localAddress = args.text(value);
       } else if (args.is(option, "user")) {
-        user = knownUser(args.text(value));
+        user = knownUser(args.text(value), users);
       } else if (args.is(option, "skipme") && args.is(value, "no")) {
         skipped = null;
       } else if (!args.is(option, "skipme") || !args.is(value, "yes")) {
@@ -81,8 +82,8 @@ final class ClientFilter {
     return value;
   }
 
-  private static String knownUser(String name) {
-    if (!name.equals(ClientState.DEFAULT_USER)) {
+  private static String knownUser(String name, UserTable users) {
+    if (users.named(name) == null && !name.equals(User.RESCUE.name())) {
       throw new CommandException("ERR No such user '" + name + "'");
     }
     return name;
@@ -91,7 +92,7 @@ final class ClientFilter {
   boolean matches(Connection client, long nowMillis) {
     return (ids == null || ids.contains(client.id()))
         && (type == null || isOfType(client, type))
-        && (user == null || user.equals(client.state().user()))
+        && (user == null || user.equals(client.user()))
         && (address == null || address.equals(client.address()))
         && (localAddress == null || localAddress.equals(client.localAddress()))
         && nowMillis - client.createdMillis() >= 1000 * maxAgeSeconds

@@ -1,5 +1,6 @@
 package heartwood.server.command.node;
 
+import heartwood.server.command.Caller;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
@@ -40,7 +41,7 @@ final class ClientLine {
     put(line, "tot-mem", client.queryBytes() + client.replyBytes());
     put(line, "events", client.replyBytes() == 0 ? "r" : "rw");
     put(line, "cmd", command == null ? "NULL" : command.name());
-    put(line, "user", state.user());
+    put(line, "user", client.user());
     put(line, "redir", state.tracking().redirect());
     put(line, "resp", state.version().number());
     put(line, "lib-name", state.libraryName());
@@ -52,6 +53,18 @@ final class ClientLine {
       put(line, "asof", "-" + ago.millis() + "ms");
     }
     return line.toString();
+  }
+
+  /** The line of another node's client. Tools expect the numbers, which this node does not know. */
+  static String ofForwarded(Caller client) {
+    StringBuilder line = new StringBuilder();
+    put(line, "id", 0);
+    put(line, "addr", client.address());
+    put(line, "name", client.name());
+    return line
+        + " age=0 idle=0 flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0"
+        + " multi-mem=0 obl=0 oll=0 omem=0 tot-mem=0 user="
+        + client.user();
   }
 
   private static void put(StringBuilder line, String name, Object value) {

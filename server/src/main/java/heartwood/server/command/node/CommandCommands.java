@@ -10,6 +10,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.KeyFlags;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.GlobPattern;
 import java.util.ArrayList;

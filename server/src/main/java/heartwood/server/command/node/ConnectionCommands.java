@@ -8,11 +8,19 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
+import heartwood.server.command.Login;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.acl.Denial;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.acl.UserSpread.Standing;
+import heartwood.server.config.NetworkRules;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rights;
+import heartwood.server.report.AuditLog;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that set up a connection, such as HELLO, AUTH and SELECT. */
@@ -21,11 +29,11 @@ final class ConnectionCommands {
       "WRONGPASS invalid username-password pair or user is disabled.";
 
   private final NodeServices node;
-  private final Passwords passwords;
+  private final Logins logins;
 
   ConnectionCommands(NodeServices node) {
     this.node = node;
-    this.passwords = new Passwords(node.config());
+    this.logins = node.logins();
   }
 
   void register(CommandTable table) {
@@ -72,40 +80,72 @@ final class ConnectionCommands {
    * {@code default~-5m} is the user default, five minutes ago. So any program can read the past if
    * its URL is changed.
    *
+   * @param login null if the password is wrong
    * @param moment the text after the last tilde; null if the whole name is a user
    */
-  private record Login(boolean isRight, @Nullable String moment) {
+  private record Attempt(String user, @Nullable Login login, @Nullable String moment) {
     /**
      * The moment, or null if there is none. With a wrong password the moment is not read, so the
      * reply reveals no error in it.
      */
     @Nullable Moment findMoment() {
-      return isRight && moment != null ? Moment.parse(moment) : null;
-    }
-
-    void enter(ClientState state) {
-      state.authenticated(true);
-      Moment.Resolved resolved = state.takeResolved();
-      if (resolved != null) {
-        state.frozenAt(resolved);
-      }
+      return login != null && moment != null ? Moment.parse(moment) : null;
     }
   }
 
   /** Checks the name at an argument and the password after it. */
-  private Login login(Arguments args, int argument) {
+  private Attempt attempt(Arguments args, int argument, Connection connection) {
     String name = args.text(argument);
     byte[] password = args.bytes(argument + 1);
-    int tilde = name.lastIndexOf('~');
-    if (tilde < 0 || passwords.knowsUser(name)) {
-      return new Login(passwords.match(name, password), null);
+    if (name.equals(User.RESCUE.name())) {
+      return new Attempt(name, isLocal(connection) ? checkRescue(password) : null, null);
     }
-    boolean isRight = passwords.match(name.substring(0, tilde), password);
-    return new Login(isRight, name.substring(tilde + 1));
+    int tilde = name.lastIndexOf('~');
+    String user = tilde < 0 ? name : name.substring(0, tilde);
+    return new Attempt(
+        user, logins.check(user, password), tilde < 0 ? null : name.substring(tilde + 1));
+  }
+
+  /**
+   * Until the users are changed, the default user has all rights, and older nodes know no other.
+   */
+  private @Nullable Login checkRescue(byte[] password) {
+    Login login = logins.checkRescue(password);
+    return login == null || logins.users().table().revision() > 0 ? login : Login.DEFAULT;
+  }
+
+  private static boolean isLocal(Connection connection) {
+    String address = connection.address();
+    return connection.isUnixSocket()
+        || NetworkRules.isLoopback(
+            address.substring(0, address.lastIndexOf(':')).replaceAll("[\\[\\]]", ""));
+  }
+
+  /** Logs the connection in, or throws the error. */
+  private void enter(Attempt attempt, Arguments args, Connection connection) {
+    Login login = attempt.login();
+    if (attempt.user().equals(User.RESCUE.name())) {
+      AuditLog.rescueLogin(connection, login != null);
+    }
+    if (login == null) {
+      Standing standing = logins.spread().standing();
+      if (standing == Standing.BEHIND || standing == Standing.UNINITIALIZED) {
+        throw new CommandException(Logins.LOADING);
+      }
+      Denial denial = new Denial(Denial.Reason.AUTH, args.text(0), 0);
+      logins.users().report(denial, attempt.user(), Rights.Place.TOPLEVEL, connection);
+      throw new CommandException(WRONG_PASSWORD);
+    }
+    ClientState state = connection.state();
+    state.logIn(login);
+    Moment.Resolved resolved = state.takeResolved();
+    if (resolved != null) {
+      state.frozenAt(resolved);
+    }
   }
 
   private @Nullable Moment findMomentOfAuth(Arguments args, Connection connection) {
-    return args.count() == 3 ? login(args, 1).findMoment() : null;
+    return args.count() == 3 ? attempt(args, 1, connection).findMoment() : null;
   }
 
   /** AUTH [username] password. */
@@ -115,22 +155,19 @@ final class ConnectionCommands {
       return;
     }
     boolean hasUser = args.count() == 3;
-    if (!hasUser && !passwords.areRequired()) {
+    if (!hasUser && logins.defaultUser().needsNoPassword()) {
       reply.error(
           "ERR AUTH <password> called without any password configured for the default user. Are you"
               + " sure your configuration is correct?");
       return;
     }
-    Login login =
+    Attempt attempt =
         hasUser
-            ? login(args, 1)
-            : new Login(passwords.match(ClientState.DEFAULT_USER, args.bytes(1)), null);
-    if (login.isRight()) {
-      login.enter(connection.state());
-      reply.ok();
-    } else {
-      reply.error(WRONG_PASSWORD);
-    }
+            ? attempt(args, 1, connection)
+            : new Attempt(
+                Login.DEFAULT_NAME, logins.check(Login.DEFAULT_NAME, args.bytes(1)), null);
+    enter(attempt, args, connection);
+    reply.ok();
   }
 
   /** The options of HELLO: the position of AUTH, or 0, and the name from SETNAME, or null. */
@@ -169,8 +206,8 @@ final class ConnectionCommands {
   private @Nullable Moment findMomentOfHello(Arguments args, Connection connection) {
     ClientState state = connection.state();
     Greeting greeting = Greeting.parse(args, state.version());
-    boolean isHeard = greeting.auth() > 0 && refusal(args, greeting, state) == null;
-    return isHeard ? login(args, greeting.auth() + 1).findMoment() : null;
+    boolean isHeard = greeting.auth() > 0 && refusal(greeting, state) == null;
+    return isHeard ? attempt(args, greeting.auth() + 1, connection).findMoment() : null;
   }
 
   /**
@@ -180,13 +217,13 @@ final class ConnectionCommands {
   private void hello(Arguments args, Connection connection, ReplySink reply) {
     ClientState state = connection.state();
     Greeting greeting = Greeting.parse(args, state.version());
-    String refusal = refusal(args, greeting, state);
+    String refusal = refusal(greeting, state);
     if (refusal != null) {
       reply.error(refusal);
       return;
     }
     if (greeting.auth() > 0) {
-      login(args, greeting.auth() + 1).enter(state);
+      enter(attempt(args, greeting.auth() + 1, connection), args, connection);
     }
     if (greeting.name() != null) {
       state.name(greeting.name());
@@ -195,12 +232,9 @@ final class ConnectionCommands {
     introduce(connection, reply);
   }
 
-  private @Nullable String refusal(Arguments args, Greeting greeting, ClientState state) {
+  private static @Nullable String refusal(Greeting greeting, ClientState state) {
     int auth = greeting.auth();
     String name = greeting.name();
-    if (auth > 0 && !login(args, auth + 1).isRight()) {
-      return WRONG_PASSWORD;
-    }
     if (auth == 0 && !state.isAuthenticated()) {
       return "NOAUTH HELLO must be called with the client already authenticated, otherwise the"
           + " HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and"
@@ -253,7 +287,8 @@ final class ConnectionCommands {
   /** RESET: restores the initial settings of the connection. The reply is already in RESP2. */
   private void reset(Arguments args, Connection connection, ReplySink reply) {
     connection.leaveModes();
-    connection.state().reset(!passwords.areRequired());
+    connection.state().reset();
+    logins.greet(connection.state());
     reply.simpleString("RESET");
   }
 }

@@ -34,12 +34,12 @@ public final class NodeCommands {
     new ConfigCommands(node).register(table);
     new ServerCommands(node).register(table);
     WaitCommand.register(table);
-    new SlowLogCommands(node.slowLog()).register(table);
+    new SlowLogCommands(node.slowLog(), node.logins().users()).register(table);
     new LatencyCommands(node).register(table);
     new MemoryCommands(node).register(table);
     new HotKeysCommands(node).register(table);
     new ControlCommands(node).register(table);
-    new AclCommands(table, node.config()).register(table);
+    new AclCommands(table, node).register();
     new ClusterCommands(node).register(table);
     new RaftCommands(node).register(table);
     HelpCommands.register(table);

@@ -1,5 +1,6 @@
 package heartwood.server.command.node;
 
+import heartwood.server.command.acl.Logins;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeStatistics;
@@ -21,10 +22,11 @@ public record NodeServices(
     SlowLog slowLog,
     NodeControls controls,
     SharedPassword password,
+    Logins logins,
     Clock clock) {
   /** Returns a copy with another port's client registry. */
   public NodeServices withClients(ClientRegistry others) {
     return new NodeServices(
-        identity, cluster, statistics, others, config, slowLog, controls, password, clock);
+        identity, cluster, statistics, others, config, slowLog, controls, password, logins, clock);
   }
 }

@@ -4,7 +4,9 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.Login;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.acl.Users;
 import heartwood.server.report.SlowLog;
 import java.util.List;
 
@@ -14,8 +16,10 @@ final class SlowLogCommands {
   private static final String BAD_COUNT = "ERR count should be greater than or equal to -1";
 
   private final SlowLog slowLog;
+  private final Users users;
 
-  SlowLogCommands(SlowLog slowLog) {
+  SlowLogCommands(SlowLog slowLog, Users users) {
+    this.users = users;
     this.slowLog = slowLog;
   }
 
@@ -25,7 +29,10 @@ final class SlowLogCommands {
     table.connection("slowlog|reset", this::reset);
   }
 
-  /** SLOWLOG GET [count]: replies with the newest commands first. A count of -1 means all. */
+  /**
+   * SLOWLOG GET [count]: replies with the newest commands first. A count of -1 means all. A user
+   * that may not read every key gets no arguments.
+   */
   private void get(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 3) {
       throw HelpCommands.wrongSubcommand(args);
@@ -37,17 +44,26 @@ final class SlowLogCommands {
     }
     boolean wantsAll = count == -1 || count > Integer.MAX_VALUE;
     List<SlowLog.Entry> entries = slowLog.latest(wantsAll ? Integer.MAX_VALUE : (int) count);
+    boolean mayReadValues = users.numbered(connection.userNumber()).mayReadAnyKey();
     reply.array(entries.size());
     for (SlowLog.Entry entry : entries) {
       reply.array(6);
       reply.integer(entry.id());
       reply.integer(entry.unixSeconds());
       reply.integer(entry.micros());
-      reply.array(entry.arguments().size());
-      entry.arguments().forEach(reply::bulk);
+      List<byte[]> shown = mayReadValues ? entry.arguments() : entry.arguments().subList(0, 1);
+      reply.array(shown.size());
+      shown.forEach(reply::bulk);
       reply.bulk(entry.address());
-      reply.bulk(entry.name());
+      reply.bulk(nameAndUser(entry));
     }
+  }
+
+  /** Clients expect six fields, so the user follows the name. A name contains no space. */
+  private static String nameAndUser(SlowLog.Entry entry) {
+    return entry.user().equals(Login.DEFAULT_NAME)
+        ? entry.name()
+        : (entry.name() + " user=" + entry.user()).stripLeading();
   }
 
   /** SLOWLOG RESET. */

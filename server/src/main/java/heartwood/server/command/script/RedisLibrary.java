@@ -178,10 +178,11 @@ final class RedisLibrary {
 
   /** redis.acl_check_cmd(name, argument ...): whether the user may call a command. */
   private static Object mayCall(Arguments call) {
-    if (run(call).lookup(command(call)) == null) {
+    var command = command(call);
+    if (run(call).lookup(command) == null) {
       throw raised(call, "ERR Invalid command passed to redis.acl_check_cmd()");
     }
-    return true;
+    return run(call).mayCall(command);
   }
 
   // ---- Replies ----

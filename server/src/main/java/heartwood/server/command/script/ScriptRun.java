@@ -1,5 +1,7 @@
 package heartwood.server.command.script;
 
+import static java.util.Objects.requireNonNull;
+
 import heartwood.lua.Sandbox;
 import heartwood.lua.library.LargeJsonKeys;
 import heartwood.lua.runtime.BudgetExceededException;
@@ -25,6 +27,7 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.FunctionLibraries.Definition;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rights.Place;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -230,6 +233,11 @@ final class ScriptRun {
     return spec == null || spec.facts().clusterVersion() > keyspace.rules() ? null : spec;
   }
 
+  /** Whether the script's user may call a command. */
+  boolean mayCall(Arguments args) {
+    return keyspace.rights().allows(args);
+  }
+
   /** Calls a command. Its reply, or the reason why it is refused, becomes a Lua value. */
   CallReply call(Arguments args) {
     budget.beforeCall(args.count());
@@ -239,6 +247,8 @@ final class ScriptRun {
       reply.error("ERR Wrong number of args calling Redis command from script");
     } else if (spec != null && isForbidden(spec)) {
       reply.error("ERR This Redis command is not allowed from script");
+    } else if (spec != null && !keyspace.rights().allows(args)) {
+      reply.error(requireNonNull(keyspace.rights().refusal(args, Place.LUA)));
     } else if (spec != null && isReadOnly && mayWrite(spec)) {
       reply.error("ERR Write commands are not allowed from read-only scripts.");
     } else if (spec != null && spec.action() instanceof OnKeyspace) {
@@ -246,7 +256,7 @@ final class ScriptRun {
       if (spec.isRead() && keyspace.changes().wantsScriptReads()) {
         reportReads(spec, args);
       }
-      CommandCall.inner(spec, args, database, keyspace, reply);
+      CommandCall.inner(spec, args, database, Place.LUA, keyspace, reply);
       meter.steps(STEPS_A_ROW * (keyspace.budget().visitedRows() - rowsBefore));
     } else if (spec != null) {
       keyspace.calls().onCall(spec.id(), args, database);

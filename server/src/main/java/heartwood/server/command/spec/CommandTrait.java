@@ -28,6 +28,12 @@ public enum CommandTrait {
    */
   TAKES_EFFECT_LOCALLY,
 
+  // For access control. These apply to requests that name no key.
+  /** Shows the values of any keys, so its user must be allowed to read all keys. */
+  READS_ALL_KEYS,
+  /** Changes any keys, so its user must be allowed to write all keys. */
+  WRITES_ALL_KEYS,
+
   // For blocked clients. By default, a write adds one element to each "insert" or "OW" key.
   /** Adds one element for each argument after the key. */
   PUSHES,
@@ -40,6 +46,10 @@ public enum CommandTrait {
   /** Adds only to a value that has elements, on which no client is blocked. */
   EXTENDS_ONLY,
 
+  /** May change the connection's user. */
+  LOGS_IN,
+  /** Its arguments are ACL rules, which may contain the hashes of passwords. */
+  HAS_RULES,
   /** A client with subscriptions can run it in RESP2. */
   WHILE_SUBSCRIBED,
   /** Runs at once after MULTI, and discards the transaction. */

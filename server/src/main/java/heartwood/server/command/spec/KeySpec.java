@@ -136,6 +136,18 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
     return true;
   }
 
+  /**
+   * Whether the keyword before the keys appears more than once. The command may then take other
+   * arguments for its keys than this spec finds.
+   */
+  public boolean isAmbiguous(Request request) {
+    int count = 0;
+    for (int i = 1; begin instanceof After after && i < request.count(); i++) {
+      count += i >= after.startFrom() && AsciiWords.equal(request, i, after.keyword()) ? 1 : 0;
+    }
+    return count > 1;
+  }
+
   private boolean addKeys(int first, int last, int step, Request request, KeyPositions keys) {
     if (last >= request.count()) {
       return false;
@@ -179,9 +191,9 @@ public record KeySpec(List<String> flags, Begin begin, Find find) {
     return ABSENT;
   }
 
-  /** A decimal number below a million, or -1. */
+  /** A decimal number below a billion, or -1. */
   private static int number(Request request, int argument) {
-    if (argument >= request.count() || request.length(argument) > 6) {
+    if (argument >= request.count() || request.length(argument) > 9) {
       return -1;
     }
     int value = request.length(argument) == 0 ? -1 : 0;

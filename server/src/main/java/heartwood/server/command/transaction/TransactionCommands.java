@@ -12,6 +12,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rights.Place;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 
@@ -71,7 +72,7 @@ public record TransactionCommands(
       int database = Short.toUnsignedInt(head.getShort());
       int offset = request.offset(i) + TransactionRequest.COMMAND_HEAD_BYTES;
       arguments.decode(request.array(), offset);
-      CommandCall.inner(table.requireId(id), arguments, database, keyspace, reply);
+      CommandCall.inner(table.requireId(id), arguments, database, Place.MULTI, keyspace, reply);
     }
   }
 

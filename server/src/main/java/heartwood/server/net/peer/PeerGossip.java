@@ -7,6 +7,7 @@ import heartwood.server.config.PasswordChange;
 import heartwood.server.config.PasswordHash;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.report.UserProgress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   type 7  BUDGET    bytes(8)  the largest command budget that the sender accepts; missing if its
  *                     release has none
  *   type 8  REPLICA   port(2)  where the sender says that it is a replica; missing: nowhere
+ *   type 9  USERS     revision(8) durable revision(8)  see {@link UserProgress}; missing if the
+ *                     users were never changed
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -57,7 +60,8 @@ public record PeerGossip(
     int sentinelPort,
     @Nullable NamedMaster master,
     long budgetBytes,
-    int replicaPort) {
+    int replicaPort,
+    UserProgress users) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -66,6 +70,7 @@ public record PeerGossip(
   private static final short MASTER = 6;
   private static final short BUDGET = 7;
   private static final short REPLICA = 8;
+  private static final short USERS = 9;
 
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
@@ -84,6 +89,7 @@ public record PeerGossip(
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
                 + (sentinelPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
+                + (users.revision() == 0 ? 0 : HEAD_BYTES + 2 * Long.BYTES)
                 + (master == null ? 0 : HEAD_BYTES + MASTER_BYTES));
     body.putShort(CLOCK).putShort((short) Long.BYTES).putLong(clockMillis);
     body.putShort(VERSION).putShort((short) Short.BYTES).putShort((short) clusterVersion);
@@ -99,6 +105,10 @@ public record PeerGossip(
     }
     if (replicaPort != 0) {
       body.putShort(REPLICA).putShort((short) Short.BYTES).putShort((short) replicaPort);
+    }
+    if (users.revision() != 0) {
+      body.putShort(USERS).putShort((short) (2 * Long.BYTES));
+      body.putLong(users.revision()).putLong(users.durableRevision());
     }
     if (master != null) {
       body.putShort(MASTER).putShort((short) MASTER_BYTES);
@@ -126,6 +136,7 @@ public record PeerGossip(
     int replicaPort = 0;
     NamedMaster master = null;
     long budgetBytes = 0;
+    UserProgress users = UserProgress.NONE;
     try {
       while (body.hasRemaining()) {
         short type = body.getShort();
@@ -146,6 +157,8 @@ public record PeerGossip(
           replicaPort = Short.toUnsignedInt(value.getShort());
         } else if (type == MASTER) {
           master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
+        } else if (type == USERS) {
+          users = new UserProgress(value.getLong(), value.getLong());
         } else if (type == BUDGET) {
           budgetBytes = value.getLong();
         }
@@ -164,7 +177,8 @@ public record PeerGossip(
         sentinelPort,
         master,
         budgetBytes,
-        replicaPort);
+        replicaPort,
+        users);
   }
 
   private static FailedMembers decodeFailed(ByteBuffer value) {

@@ -2,6 +2,7 @@ package heartwood.server.command.node;
 
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.WaitCommand;
+import heartwood.server.command.acl.Logins;
 import heartwood.server.config.ConfigException;
 
 /** What clients say about their connections, for a rig that has a dispatcher and no node. */
@@ -11,11 +12,12 @@ public final class ConnectionFamilies {
 
   private ConnectionFamilies() {}
 
-  public static void register(CommandTable table) {
+  public static void register(CommandTable table, Logins logins) {
     try {
-      NodeServices ports = new FakeNode("--requirepass", PASSWORD).ports;
+      NodeServices ports = new FakeNode(logins, new String[] {"--requirepass", PASSWORD}).ports;
       new ConnectionCommands(ports).register(table);
       new ClientCommands(ports).register(table);
+      new AclCommands(table, ports).register();
       WaitCommand.register(table);
     } catch (ConfigException e) {
       throw new IllegalStateException(e);

@@ -11,13 +11,19 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.RespText;
 import heartwood.server.command.WaitCommand;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.UserSpread;
+import heartwood.server.command.acl.Users;
 import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
+import heartwood.server.config.AccessDirectives;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.config.PasswordHash;
 import heartwood.server.dispatch.Admission;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.HistorySettings;
@@ -41,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node with all its commands and no network: three members, the first of which leads and is this
@@ -73,7 +80,22 @@ public final class FakeNode
   int resets;
 
   public FakeNode(String... flags) throws ConfigException {
+    this(null, flags);
+  }
+
+  /**
+   * @param shared the logins of another rig; null for a node whose users never change
+   */
+  FakeNode(@Nullable Logins shared, String[] flags) throws ConfigException {
     config = new LiveConfig(ConfigReader.read(List.of(flags)), null);
+    Logins logins = shared == null ? new Logins(new Users(table)) : shared;
+    logins.attachTo(
+        new Logins.Sources(
+            () ->
+                new PasswordChange(
+                    0, 0, 0, PasswordHash.hashed(config.get(Directives.REQUIREPASS))),
+            () -> config.get(AccessDirectives.RESCUE_PASSWORD),
+            UserSpread.ALONE));
     Clock clock = Clock.fixed(Instant.ofEpochMilli(NOW_MILLIS), ZoneOffset.UTC);
     slowLog = new SlowLog(config, clock);
     NodeIdentity identity =
@@ -82,7 +104,9 @@ public final class FakeNode
     controls =
         new NodeControls(new CommandObserver(slowLog), new ClientPause(() -> 0), shutdowns::add);
     controls.observer().latency().follow(config);
-    ports = new NodeServices(identity, this, this, this, config, slowLog, controls, this, clock);
+    ports =
+        new NodeServices(
+            identity, this, this, this, config, slowLog, controls, this, logins, clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     NodeCommands.register(table, ports);

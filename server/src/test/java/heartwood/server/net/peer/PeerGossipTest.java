@@ -9,6 +9,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.report.UserProgress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Set;
@@ -24,13 +25,15 @@ class PeerGossipTest {
           26_379,
           null,
           64 << 20,
-          0);
+          0,
+          new UserProgress(40, 38));
 
   @Test
   void gossipIsDecodedAsItWasEncoded() {
     PeerGossip withoutPassword =
-        new PeerGossip(7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0, 0);
-    PeerGossip neverChanged = new PeerGossip(8, null, 0, null, 0, null, 0, 0);
+        new PeerGossip(
+            7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0, 0, UserProgress.NONE);
+    PeerGossip neverChanged = new PeerGossip(8, null, 0, null, 0, null, 0, 0, UserProgress.NONE);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -39,7 +42,9 @@ class PeerGossipTest {
 
   @Test
   void aLeaderNamesTheFailedMembers() {
-    PeerGossip allWell = new PeerGossip(7, null, 1, new FailedMembers(3, Set.of()), 0, null, 0, 0);
+    PeerGossip allWell =
+        new PeerGossip(
+            7, null, 1, new FailedMembers(3, Set.of()), 0, null, 0, 0, UserProgress.NONE);
     PeerGossip twoFailed =
         new PeerGossip(
             7,
@@ -49,7 +54,8 @@ class PeerGossipTest {
             65_535,
             new NamedMaster(1L << 40, new NodeId(70_000)),
             1L << 33,
-            65_534);
+            65_534,
+            UserProgress.NONE);
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -69,12 +75,16 @@ class PeerGossipTest {
   @Test
   void truncatedGossipIsRefused() {
     byte[] whole = NEWS.encode().array();
-    int withoutPassword = new PeerGossip(7, null, 0, null, 26_379, null, 1, 0).encode().remaining();
+    int withoutPassword =
+        new PeerGossip(7, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE)
+            .encode()
+            .remaining();
     int withoutSentinel = withoutPassword - 6;
     int withoutBudget = withoutSentinel - 12;
     int withoutVersion = withoutBudget - 6;
     for (int length = 0; length < whole.length; length++) {
-      if (Set.of(withoutPassword, withoutSentinel, withoutBudget, withoutVersion)
+      if (Set.of(
+              withoutPassword + 20, withoutPassword, withoutSentinel, withoutBudget, withoutVersion)
           .contains(length)) {
         continue; // Nothing is missing from that.
       }

@@ -14,6 +14,7 @@ import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RewindJob;
+import heartwood.server.keyspace.Rights;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -40,7 +41,12 @@ final class RewindSlices {
   }
 
   private static void begin(Arguments request, Keyspace keyspace, ReplySink reply) {
-    RewindJob.Plan plan = RewindCommand.plan(SlicedRewind.rewindOf(request), keyspace, true);
+    Arguments rewind = SlicedRewind.rewindOf(request);
+    String denial = keyspace.rights().refusal(rewind, Rights.Place.TOPLEVEL);
+    if (denial != null) {
+      throw new CommandException(denial);
+    }
+    RewindJob.Plan plan = RewindCommand.plan(rewind, keyspace, true);
     RewindJob job = RewindJob.begin(keyspace, plan, SlicedRewind.limitsOf(request));
     if (job.advance()) {
       finish(job, keyspace, reply);

@@ -165,7 +165,8 @@ public final class TimelineCommands {
             options.count,
             (key, change, type, revision, laterRevision) -> {
               if ((wanted == null || wanted.equals(type.redisName()))
-                  && options.pattern.matches(key, keyspace.budget())) {
+                  && options.pattern.matches(key, keyspace.budget())
+                  && keyspace.rights().mayRead(args, key)) {
                 found.add(new Difference(key, change, revision, laterRevision));
               }
               return true;

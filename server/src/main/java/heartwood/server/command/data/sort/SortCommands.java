@@ -2,6 +2,7 @@ package heartwood.server.command.data.sort;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.KeyEntry;
@@ -115,6 +116,15 @@ public final class SortCommands {
 
   private static SortRequest parse(Arguments args, boolean mayStore, Keyspace keyspace) {
     keyspace.meter().collect((long) args.count() * PATTERN_BYTES); // There may be a million GETs.
-    return SortRequest.parse(args, mayStore);
+    SortRequest request = SortRequest.parse(args, mayStore);
+    SortPattern by = request.by();
+    boolean readsBy = by != null && by.namesKeys();
+    if ((readsBy || !request.gets().isEmpty()) && !keyspace.rights().mayReadAnyKey(args)) {
+      throw new CommandException(
+          "ERR "
+              + (readsBy ? "BY" : "GET")
+              + " option of SORT denied due to insufficient ACL permissions.");
+    }
+    return request;
   }
 }

@@ -1,0 +1,145 @@
+package heartwood.server.auth;
+
+import heartwood.raft.message.NodeId;
+import heartwood.server.command.Connection;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.UserSpread;
+import heartwood.server.command.node.ClientRegistry;
+import heartwood.server.dispatch.AccessCheck;
+import heartwood.server.dispatch.CommandEngine;
+import heartwood.server.dispatch.DispatchedClient;
+import heartwood.server.report.UserProgress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Follows the changes of the users: reports this node's progress to its peers, keeps theirs, and
+ * has the connections checked again. {@link #tick} and {@link #heard} are called on the raft loop,
+ * the other methods on any thread.
+ *
+ * <p>A change is confirmed when it is in a checkpoint. A node that restarts without a quorum cannot
+ * replay its log, so it would otherwise accept the old passwords again.
+ */
+public final class UserSharing implements UserSpread {
+  /**
+   * A member that has sent no gossip for this long is unreachable. Members send it every second.
+   */
+  private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private record Report(UserProgress progress, long atNanos) {}
+
+  private final CommandEngine engine;
+  private final Logins logins;
+  private final Supplier<Set<NodeId>> members;
+  private final List<ClientRegistry> clients;
+  private final Runnable tellPeers;
+  private final Runnable onChange;
+  private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
+
+  /** The latest revision of the users that any peer has reported. */
+  private volatile long latestRevision;
+
+  private volatile Map<String, List<String>> configuredUsers = Map.of();
+
+  private long lastRevision;
+  private boolean wasDurable = true;
+  private Standing lastStanding = Standing.UNKNOWN;
+
+  /**
+   * @param members all members except this node
+   */
+  public UserSharing(
+      CommandEngine engine,
+      Supplier<Set<NodeId>> members,
+      List<ClientRegistry> clients,
+      Runnable tellPeers,
+      Runnable onChange) {
+    this.onChange = onChange;
+    this.engine = engine;
+    this.logins = engine.logins();
+    this.members = members;
+    this.clients = clients;
+    this.tellPeers = tellPeers;
+  }
+
+  /** To be called before clients connect. */
+  public void configure(Map<String, List<String>> users) {
+    configuredUsers = users;
+  }
+
+  @Override
+  public Map<String, List<String>> configuredUsers() {
+    return configuredUsers;
+  }
+
+  public UserProgress progress() {
+    return new UserProgress(revision(), engine.state().store().durable().revision());
+  }
+
+  private long revision() {
+    return logins.users().table().revision();
+  }
+
+  public void heard(NodeId from, UserProgress progress) {
+    reports.put(from, new Report(progress, System.nanoTime()));
+    latestRevision =
+        reports.values().stream().mapToLong(each -> each.progress().revision()).max().orElse(0);
+  }
+
+  /** To be called once a tick. */
+  public void tick() {
+    UserProgress progress = progress();
+    Standing standing = standing();
+    boolean isChanged = progress.revision() != lastRevision;
+    boolean isDurable = progress.durableRevision() >= progress.revision();
+    if (isChanged) {
+      onChange.run();
+    }
+    if (isChanged || isDurable != wasDurable) {
+      tellPeers.run();
+    }
+    if (isChanged || (standing == Standing.CURRENT && lastStanding != standing)) {
+      clients.forEach(registry -> registry.forEach(this::checkAgain));
+    }
+    lastRevision = progress.revision();
+    wasDurable = isDurable;
+    lastStanding = standing;
+  }
+
+  private void checkAgain(Connection connection) {
+    if (connection instanceof DispatchedClient client) {
+      client.loop().execute(() -> AccessCheck.maybeDisconnect(client, logins));
+    }
+  }
+
+  /** A peer sends its gossip before any message of Raft, so the leader's progress is known. */
+  @Override
+  public Standing standing() {
+    long revision = revision();
+    if (revision == 0 && !configuredUsers.isEmpty()) {
+      return Standing.UNINITIALIZED;
+    }
+    if (!engine.leadership().present().isKnown()) {
+      return Standing.UNKNOWN;
+    }
+    return latestRevision > revision ? Standing.BEHIND : Standing.CURRENT;
+  }
+
+  @Override
+  public boolean isConfirmed(long revision) {
+    long now = System.nanoTime();
+    for (NodeId member : members.get()) {
+      Report report = reports.get(member);
+      if (report != null
+          && now - report.atNanos() < SILENT_NANOS
+          && report.progress().durableRevision() < revision) {
+        return false;
+      }
+    }
+    return progress().durableRevision() >= revision;
+  }
+}

@@ -1,0 +1,42 @@
+package heartwood.server.command.acl;
+
+import java.util.List;
+import java.util.Map;
+
+/** How far the last change of the users has spread through the cluster. Thread-safe. */
+public interface UserSpread {
+  /** For a node that hears nothing about the users of other nodes. */
+  UserSpread ALONE =
+      new UserSpread() {
+        @Override
+        public Standing standing() {
+          return Standing.CURRENT;
+        }
+
+        @Override
+        public boolean isConfirmed(long revision) {
+          return true;
+        }
+      };
+
+  /** What a node knows about its own copy of the users. */
+  enum Standing {
+    CURRENT,
+    /** There is no leader, so the copy may be outdated. */
+    UNKNOWN,
+    /** Another node has later users, and the leader will send them. */
+    BEHIND,
+    /** The configuration has users, and the cluster has not taken them yet. */
+    UNINITIALIZED
+  }
+
+  Standing standing();
+
+  /** The prepared rules of the users in this node's configuration. */
+  default Map<String, List<String>> configuredUsers() {
+    return Map.of();
+  }
+
+  /** Whether this node and all reachable members have a revision in their checkpoints. */
+  boolean isConfirmed(long revision);
+}

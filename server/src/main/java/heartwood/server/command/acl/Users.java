@@ -1,0 +1,178 @@
+package heartwood.server.command.acl;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.HistoryRead;
+import heartwood.server.keyspace.ForbiddenKeyException;
+import heartwood.server.keyspace.Rights;
+import heartwood.storage.ReadTxn;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The users that this node has applied, and the check of a request against them. The apply thread
+ * loads them, and any thread may ask.
+ *
+ * <p>A request is checked when its node admits it, and again when it runs. The second check covers
+ * the calls of scripts, and rights that were revoked in between.
+ */
+public final class Users {
+  /** Is told of the requests and logins that this node refuses. Any thread. */
+  public interface DenialListener {
+    void onDenied(Denial denial, String user, Rights.Place place, Caller caller);
+  }
+
+  private final CommandTable commands;
+  private volatile UserTable table = UserTable.UNCHANGED;
+  private volatile DenialListener listener = (denial, user, place, caller) -> {};
+
+  public Users(CommandTable commands) {
+    this.commands = commands;
+  }
+
+  /** Reads the users of a state. Returns whether they have changed. Apply thread. */
+  public boolean load(ReadTxn txn) {
+    UserTable former = table;
+    table = former.reloaded(txn);
+    return table.revision() != former.revision();
+  }
+
+  public UserTable table() {
+    return table;
+  }
+
+  public void onDenied(DenialListener newListener) {
+    listener = newListener;
+  }
+
+  public void report(Denial denial, String user, Rights.Place place, Caller caller) {
+    listener.onDenied(denial, user, place, caller);
+  }
+
+  /** The user with a number. A user that does not exist may do nothing. */
+  public User numbered(int number) {
+    User user = table.numbered(number);
+    return user == null ? User.empty(number, "(deleted)") : user;
+  }
+
+  /**
+   * The rights for one command.
+   *
+   * @param caller null if this node only replicates the command; then refusals are not reported
+   */
+  public Rights rightsOf(int number, @Nullable Caller caller) {
+    User user = numbered(number);
+    return user.isUnrestricted() ? Rights.ALL : new Restricted(user, caller);
+  }
+
+  /**
+   * Checks a request by its words. An internal command whose first word is no command is allowed,
+   * because the commands that it carries are checked when they run.
+   *
+   * @param isFrozen whether a read goes to the past, as if it began with AT
+   * @return null if the user may run it
+   */
+  public @Nullable Denial check(User user, Request request, boolean isFrozen) {
+    CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
+    if (command == null) {
+      return null;
+    }
+    if (command == commands.at()) {
+      return checkAt(user, request);
+    }
+    CommandSpec run = commands.lookup(request);
+    return check(user, command, request, isFrozen && run != null && run.isRead());
+  }
+
+  private @Nullable Denial checkAt(User user, Request request) {
+    HistoryRead read = null;
+    try {
+      read =
+          commands.at().accepts(request.count())
+              ? HistoryRead.parse(commands, commands.at(), request)
+              : null;
+    } catch (CommandException e) {
+      // The request fails by itself, so only AT is checked.
+    }
+    CommandSpec inner = read != null && read.hasCommand() ? commands.called(read.request()) : null;
+    return read == null || inner == null
+        ? check(user, commands.at(), request, false)
+        : check(user, inner, read.request(), true);
+  }
+
+  private @Nullable Denial check(User user, CommandSpec command, Request request, boolean isPast) {
+    Denial furthest = null;
+    for (Selector selector : user.selectors()) {
+      Denial denial = isPast ? selector.checkCommand(commands.at(), request) : null;
+      if (denial == null) {
+        denial = selector.check(command, request);
+      }
+      if (denial == null) {
+        return null;
+      }
+      if (furthest == null || denial.outranks(furthest)) {
+        furthest = denial;
+      }
+    }
+    return furthest;
+  }
+
+  private final class Restricted implements Rights {
+    private final User user;
+    private final @Nullable Caller caller;
+
+    Restricted(User user, @Nullable Caller caller) {
+      this.user = user;
+      this.caller = caller;
+    }
+
+    @Override
+    public @Nullable String refusal(Request request, Place place) {
+      Denial denial = check(user, request, false);
+      return denial == null ? null : refuse(denial, place);
+    }
+
+    @Override
+    public boolean allows(Request request) {
+      return check(user, request, false) == null;
+    }
+
+    @Override
+    public boolean mayReadAnyKey(Request request) {
+      return selectorsAllowing(request).anyMatch(Selector::mayReadAnyKey);
+    }
+
+    @Override
+    public boolean mayRead(Request request, byte[] key) {
+      return selectorsAllowing(request)
+          .anyMatch(selector -> selector.allowsKey(key, Patterns.READ));
+    }
+
+    private Stream<Selector> selectorsAllowing(Request request) {
+      CommandSpec command = commands.called(request);
+      return user.selectors().stream()
+          .filter(selector -> command != null && selector.check(command, request) == null);
+    }
+
+    @Override
+    public void requireAccess(byte[] key) {
+      for (Selector selector : user.selectors()) {
+        if (selector.allowsKey(key, 0)) {
+          return;
+        }
+      }
+      throw new ForbiddenKeyException(
+          refuse(new Denial(Denial.Reason.KEY, Selector.shown(key), 0), Place.TOPLEVEL));
+    }
+
+    private String refuse(Denial denial, Place place) {
+      if (caller != null) {
+        report(denial, user.name(), place, caller);
+      }
+      return denial.error(user.name(), place);
+    }
+  }
+}

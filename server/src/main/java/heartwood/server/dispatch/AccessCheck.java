@@ -1,0 +1,199 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandAction.OnConnection;
+import heartwood.server.command.CommandAction.Read;
+import heartwood.server.command.CommandAction.ReadPast;
+import heartwood.server.command.CommandAction.Write;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.PortKind;
+import heartwood.server.command.acl.Denial;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.User;
+import heartwood.server.command.acl.UserSpread.Standing;
+import heartwood.server.command.acl.UserWrites;
+import heartwood.server.command.acl.Users;
+import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.InFlightCommands.Lane;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.keyspace.Rights.Place;
+import heartwood.server.pubsub.ChannelKind;
+import heartwood.server.replication.AppliedView;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The part of {@link Admission} that concerns the client's user. Confined to an event loop. */
+public final class AccessCheck {
+  /** The shortest time for which a command waits until the node has current users. */
+  private static final long MIN_WAIT_MILLIS = 2000;
+
+  private static final Arguments MONITOR = Arguments.of("monitor");
+
+  private final Logins logins;
+  private final Users users;
+  private final AppliedView applied;
+  private final LeaderWait clock;
+  private final LongSupplier leaderWaitMillis;
+  private final HeldClients held;
+  private final LocalReplies answers;
+  private final TransactionPath transactions;
+  private final UserChangePath changes;
+
+  AccessCheck(
+      CommandEngine engine,
+      HeldClients held,
+      LocalReplies answers,
+      TransactionPath transactions,
+      UserChangePath changes) {
+    this.changes = changes;
+    this.logins = engine.logins();
+    this.users = logins.users();
+    this.applied = engine.routes().applied();
+    this.clock = engine.leaderWait();
+    this.leaderWaitMillis = engine::leaderWaitMillis;
+    this.held = held;
+    this.answers = answers;
+    this.transactions = transactions;
+  }
+
+  /**
+   * Holds a login, and the commands of an unconfirmed login, while the node knows that its users
+   * are outdated. Returns null if the command may go on.
+   */
+  @Nullable Outcome awaitUsers(DispatchedClient client, CommandSpec spec, Request request) {
+    ClientState state = client.state();
+    // HELLO without options only chooses the protocol.
+    boolean isLogin =
+        spec.has(CommandTrait.LOGS_IN) && (request.count() > 2 || !spec.name().equals("hello"));
+    boolean isUnconfirmed = state.login().unconfirmed() != null && state.isAuthenticated();
+    boolean isInitializing = client.userState().isInitializing;
+    if (!isInitializing && ((!isLogin && !isUnconfirmed) || client.hasBegunCommand())) {
+      return null;
+    }
+    if (isLogin && client.lane() != Lane.NONE) {
+      return Outcome.HELD; // Earlier commands may be sent again, and must keep their user.
+    }
+    if (isInitializing || canInitialize()) {
+      Outcome outcome = changes.initialize(client, spec);
+      if (outcome != null) {
+        return outcome;
+      }
+    }
+    Standing standing = logins.spread().standing();
+    boolean isAboutNode = spec.action() instanceof OnConnection && !isLogin;
+    if (standing == Standing.UNINITIALIZED || (standing == Standing.BEHIND && !isAboutNode)) {
+      long waitMillis = Math.max(MIN_WAIT_MILLIS, leaderWaitMillis.getAsLong());
+      if (client.userState().waitNanos(clock.nowNanos())
+          < TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
+        held.holdForMoment(client, applied.present());
+        return Outcome.HELD;
+      }
+      if (!spec.has(CommandFlag.NO_AUTH)) {
+        client.userState().endWait();
+        return transactions.refuse(client, spec, Logins.LOADING);
+      }
+    }
+    client.userState().endWait();
+    logins.review(state);
+    return null;
+  }
+
+  private boolean canInitialize() {
+    return logins.spread().standing() == Standing.UNINITIALIZED
+        && applied.clusterVersion() >= UserWrites.CLUSTER_VERSION;
+  }
+
+  /** Refuses a request that the client's user may not run, or returns null. */
+  @Nullable Outcome refuse(DispatchedClient client, CommandSpec spec, Request request) {
+    if (client.isForwarded()) {
+      return refuseForwarded(client, spec, request);
+    }
+    if (spec.blocking() != null) {
+      client.userState().blocking = Arguments.copyOf(request);
+    }
+    return client.hasBegunCommand() ? null : check(client, spec, request);
+  }
+
+  /**
+   * Reads and writes are checked when they run, against the users of that revision. This node's
+   * present users may be older.
+   */
+  private @Nullable Outcome refuseForwarded(
+      DispatchedClient client, CommandSpec spec, Request request) {
+    if (spec.action() instanceof Read
+        || spec.action() instanceof Write
+        || spec.action() instanceof ReadPast) {
+      return null;
+    }
+    return users.table().isLater(client.userNumber())
+        ? answers.reject(client, spec, ErrorReplies.NOT_EXECUTED)
+        : check(client, spec, request);
+  }
+
+  private @Nullable Outcome check(DispatchedClient client, CommandSpec spec, Request request) {
+    User user = users.numbered(client.userNumber());
+    Denial denial = users.check(user, request, client.state().frozenAt() != null);
+    if (denial == null) {
+      return null;
+    }
+    if (LocalReplies.mustWait(client)) {
+      return Outcome.HELD;
+    }
+    Place place = client.transaction().isOpen() ? Place.MULTI : Place.TOPLEVEL;
+    users.report(denial, user.name(), place, client);
+    return transactions.refuse(client, spec, denial.error(user.name(), place));
+  }
+
+  /**
+   * Disconnects a client whose user is deleted, or may no longer run the command in which it
+   * listens or is blocked. To be called on the client's loop, after the users have changed.
+   */
+  public static void maybeDisconnect(DispatchedClient client, Logins logins) {
+    if (client.userState().change != null) {
+      return; // The client gets the reply to its change first.
+    }
+    ClientState state = client.state();
+    logins.review(state);
+    User user = logins.users().table().numbered(client.userNumber());
+    if (user == null || !mayGoOn(client, user, logins.users())) {
+      if (client.isBlocked()) {
+        client.connection().close();
+      } else {
+        client.connection().closeAfterReply();
+      }
+    }
+  }
+
+  private static boolean mayGoOn(DispatchedClient client, User user, Users users) {
+    ClientState state = client.state();
+    if (!state.isAuthenticated()) {
+      return !state.subscriptions().isAny()
+          && !state.isMonitoring()
+          && !state.tracking().isOn()
+          && !client.isBlocked();
+    }
+    if (client.connection().portKind() == PortKind.SENTINEL) {
+      return true;
+    }
+    Arguments blocking = client.isWaitingForElements() ? client.userState().blocking : null;
+    if ((blocking != null && users.check(user, blocking, false) != null)
+        || (state.isMonitoring() && users.check(user, MONITOR, false) != null)) {
+      return false;
+    }
+    for (ChannelKind kind : ChannelKind.values()) {
+      for (ByteBuffer name : state.subscriptions().all(kind)) {
+        byte[] channel = new byte[name.remaining()];
+        name.duplicate().get(channel);
+        if (!user.mayListenTo(channel, kind == ChannelKind.PATTERN)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,136 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.EncodedReply;
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.ChangeUsers;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.HeldException;
+import heartwood.server.command.Moment;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.UserWrites;
+import heartwood.server.dispatch.InFlightCommands.Lane;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.AppliedView;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * ACL SETUSER, DELUSER and LOAD. The client's command is held while an internal command without
+ * passwords goes through the log, and then while the other nodes confirm it. Confined to an event
+ * loop.
+ */
+final class UserChangePath {
+  private static final Logger logger = LoggerFactory.getLogger(UserChangePath.class);
+
+  private static final long CONFIRMATION_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final CommandTable table;
+  private final Logins logins;
+  private final AppliedView applied;
+  private final LeaderWait clock;
+  private final LocalReplies answers;
+  private final HeldClients held;
+  private final TransactionPath.Route route;
+
+  UserChangePath(
+      CommandEngine engine, LocalReplies answers, HeldClients held, TransactionPath.Route route) {
+    this.table = engine.table();
+    this.logins = engine.logins();
+    this.applied = engine.routes().applied();
+    this.clock = engine.leaderWait();
+    this.answers = answers;
+    this.held = held;
+    this.route = route;
+  }
+
+  /** Called again while the command is held. */
+  Outcome take(DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
+    if (client.lane() != Lane.NONE) {
+      return Outcome.HELD;
+    }
+    UserState state = client.userState();
+    if (state.changeResult == null) {
+      state.changeResult = client.query().end();
+    }
+    EncodedReply result = state.changeResult;
+    Outcome outcome =
+        result == null ? send(client, spec, action, request) : finish(client, spec, result);
+    if (outcome == Outcome.TAKEN) {
+      state.change = null;
+      state.changeResult = null;
+      state.endWait();
+      AccessCheck.maybeDisconnect(client, logins); // The client may have changed its own user.
+    }
+    return outcome;
+  }
+
+  private Outcome send(
+      DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
+    Moment frozenAt = client.state().frozenAt();
+    if (frozenAt != null) {
+      return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
+    }
+    Arguments change = client.userState().change;
+    try {
+      if (change == null) {
+        change = action.change().prepare(Arguments.from(request), client.connection());
+        client.userState().change = change;
+      }
+    } catch (CommandException e) {
+      return answers.reject(client, spec, e.reply());
+    } catch (HeldException later) {
+      held.holdForMoment(client, applied.present());
+      return Outcome.HELD;
+    }
+    return route.ask(client, table.requireId(action.internalId()), change);
+  }
+
+  /**
+   * Logs the users of the configuration, before the first command of a client. So any node can do
+   * that, also a follower. Returns null when they are applied.
+   */
+  @Nullable Outcome initialize(DispatchedClient client, CommandSpec spec) {
+    if (client.lane() != Lane.NONE) {
+      return Outcome.HELD;
+    }
+    EncodedReply result = client.query().end();
+    client.userState().isInitializing = false;
+    if (result != null) {
+      String error = result.error();
+      return error == null ? null : answers.reject(client, spec, error);
+    }
+    Arguments load =
+        UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins.requirepass());
+    Outcome outcome = route.ask(client, table.requireId(UserWrites.LOAD), load);
+    client.userState().isInitializing = client.query().isOpen();
+    return outcome;
+  }
+
+  private Outcome finish(DispatchedClient client, CommandSpec spec, EncodedReply result) {
+    EncodedReply reply = result;
+    if (result.isArray()) {
+      List<EncodedReply> parts = result.elements();
+      reply = parts.get(1);
+      if (!logins.spread().isConfirmed(parts.get(0).integer())) {
+        if (client.userState().waitNanos(clock.nowNanos()) < CONFIRMATION_NANOS) {
+          held.holdForMoment(client, applied.present());
+          return Outcome.HELD;
+        }
+        logger.warn("change of users not confirmed by all nodes in time command={}", spec);
+      }
+    }
+    if (!client.isSilent()) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      reply.writeTo(bytes);
+      answers.send(client, bytes.toByteArray(), bytes.size());
+    }
+    return Outcome.TAKEN;
+  }
+}

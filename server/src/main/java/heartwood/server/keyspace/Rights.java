@@ -1,0 +1,48 @@
+package heartwood.server.keyspace;
+
+import heartwood.resp.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the user of the running command may do. The answers depend only on the replicated state, so
+ * they are the same on every node. The default methods allow everything.
+ */
+public interface Rights {
+  /** For the node's own work, and for users without restrictions. */
+  Rights ALL = new Rights() {};
+
+  /** Where a command is called. {@code ACL LOG} shows the name in lower case. */
+  enum Place {
+    TOPLEVEL,
+    MULTI,
+    LUA
+  }
+
+  /** The error that refuses a request, or null if it may run. A refusal goes into the ACL log. */
+  default @Nullable String refusal(Request request, Place place) {
+    return null;
+  }
+
+  /** Whether a request may run. Nothing is logged. */
+  default boolean allows(Request request) {
+    return true;
+  }
+
+  /** Whether a request may read keys that it does not name. */
+  default boolean mayReadAnyKey(Request request) {
+    return true;
+  }
+
+  /** Whether a request may show a key that it does not name. */
+  default boolean mayRead(Request request, byte[] key) {
+    return true;
+  }
+
+  /**
+   * Called for every key that a command looks up. So a command that finds its keys differently from
+   * its key specs still cannot leave the user's patterns.
+   *
+   * @throws ForbiddenKeyException if no pattern of the user matches the key
+   */
+  default void requireAccess(byte[] key) {}
+}

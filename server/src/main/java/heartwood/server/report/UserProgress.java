@@ -1,0 +1,12 @@
+package heartwood.server.report;
+
+/**
+ * How far a node has come with the changes of the users. Immutable.
+ *
+ * @param revision of the last change that it has applied; 0 if there was none
+ * @param durableRevision the last revision in its checkpoint
+ */
+public record UserProgress(long revision, long durableRevision) {
+  /** A node that has applied no change, or whose release has no users. */
+  public static final UserProgress NONE = new UserProgress(0, 0);
+}

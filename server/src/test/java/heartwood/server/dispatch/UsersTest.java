@@ -1,0 +1,386 @@
+package heartwood.server.dispatch;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.raft.message.LogEntry;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.UserSpread;
+import heartwood.server.command.node.ConnectionFamilies;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.config.PasswordHash;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** ACL users, from a client's command through the log to the checks. */
+class UsersTest {
+  private static final String NO_KEY = "-NOPERM No permissions to access a key";
+  private static final String WRONG_PASSWORD = "-WRONGPASS";
+
+  private final DispatchRig rig = new DispatchRig();
+  private final ScriptedClient admin = rig.proxiedClient();
+  private final Spread spread = new Spread();
+  private PasswordChange requirepass =
+      new PasswordChange(0, 0, 0, PasswordHash.hashed(ConnectionFamilies.PASSWORD));
+
+  /** What the other nodes have reported. */
+  private static final class Spread implements UserSpread {
+    Standing standing = Standing.CURRENT;
+    boolean isConfirmed = true;
+    Map<String, List<String>> configured = Map.of();
+
+    @Override
+    public Standing standing() {
+      return standing;
+    }
+
+    @Override
+    public Map<String, List<String>> configuredUsers() {
+      return configured;
+    }
+
+    @Override
+    public boolean isConfirmed(long revision) {
+      return isConfirmed;
+    }
+  }
+
+  @BeforeEach
+  void lead() {
+    rig.engine
+        .logins()
+        .attachTo(new Logins.Sources(() -> requirepass, () -> "open-sesame", spread));
+    rig.lead().upgrade();
+  }
+
+  private String ask(ScriptedClient client, String command) {
+    client.send(command);
+    rig.settle();
+    assertThat(client.heard).as(command).hasSize(1);
+    return client.heard.remove(0);
+  }
+
+  private void ok(String command) {
+    assertThat(ask(admin, command)).as(command).isEqualTo("+OK");
+  }
+
+  private ScriptedClient alice(String rules) {
+    ok("ACL SETUSER alice on >wonder " + rules);
+    ScriptedClient alice = rig.proxiedClient();
+    assertThat(ask(alice, "AUTH alice wonder")).isEqualTo("+OK");
+    return alice;
+  }
+
+  private String logIn(String nameAndPassword) {
+    return ask(rig.unknownClient(), "AUTH " + nameAndPassword);
+  }
+
+  private void pass(long seconds) {
+    rig.monotonicNanos += seconds * 1_000_000_000;
+    rig.dispatcher.onTick();
+    rig.settle();
+  }
+
+  private String revision() {
+    return "@" + rig.state.applied().present().revision();
+  }
+
+  @Test
+  void userRunsOnlyItsCommandsOnItsKeys() {
+    ScriptedClient alice = alice("~a:* +get +set +acl|whoami");
+
+    assertThat(ask(alice, "SET a:1 v")).isEqualTo("+OK");
+    assertThat(ask(alice, "GET b:1")).isEqualTo(NO_KEY);
+    assertThat(ask(alice, "DEL a:1"))
+        .isEqualTo("-NOPERM User alice has no permissions to run the 'del' command");
+    assertThat(ask(alice, "ACL WHOAMI")).isEqualTo("$5 alice");
+  }
+
+  @Test
+  void loginNeedsAnEnabledUserAndOneOfItsPasswords() {
+    ok("ACL SETUSER alice on >one >two");
+    ok("ACL SETUSER bob >one");
+    ok("ACL SETUSER alice <one");
+
+    assertThat(logIn("alice two")).isEqualTo("+OK");
+    assertThat(logIn("alice one")).startsWith(WRONG_PASSWORD);
+    assertThat(logIn("bob one")).startsWith(WRONG_PASSWORD);
+    assertThat(logIn("carol one")).startsWith(WRONG_PASSWORD);
+  }
+
+  @Test
+  void setUserAppliesAllRulesOrNone() {
+    ok("ACL SETUSER alice on ~* +get");
+    String before = ask(admin, "ACL LIST");
+
+    assertThat(ask(admin, "ACL SETUSER alice off ~more")).contains("'~more': Adding a pattern");
+    assertThat(ask(admin, "ACL SETUSER alice off +nosuch")).contains("'+nosuch': Unknown command");
+    assertThat(ask(admin, "ACL SETUSER alice off <never")).contains("does not exist");
+    assertThat(ask(admin, "ACL SETUSER a~b on")).contains("can't contain '~'");
+    assertThat(ask(admin, "ACL DELUSER alice default")).contains("cannot be removed");
+
+    assertThat(ask(admin, "ACL LIST")).isEqualTo(before);
+  }
+
+  @Test
+  void noPasswordIsLogged() {
+    ok("ACL SETUSER alice on >wonderland");
+    ok("ACL SETUSER alice <wonderland");
+    assertThat(ask(admin, "ACL SETUSER alice (>wonderland)")).doesNotContain("wonderland");
+    assertThat(ask(admin, "ACL SETUSER alice wonderland")).contains("Syntax error");
+
+    StringBuilder logged = new StringBuilder();
+    for (LogEntry entry : rig.log.read(1, rig.node.core().lastIndex(), Integer.MAX_VALUE)) {
+      logged.append(new String(entry.payload(), ISO_8859_1));
+    }
+    assertThat(logged).contains("alice").doesNotContain("wonderland");
+  }
+
+  @Test
+  void followerForwardsOnlyTheHash() {
+    rig.follow();
+
+    admin.send("ACL SETUSER alice on >wonderland");
+    rig.settle();
+
+    assertThat(rig.forwardedRequests).singleElement().asString().contains("alice", "#");
+    assertThat(rig.forwardedRequests.get(0)).doesNotContain("wonderland");
+  }
+
+  @Test
+  void changeIsAnsweredWhenTheNodesConfirmItOrAfterTwoSeconds() {
+    spread.isConfirmed = false;
+    admin.send("ACL SETUSER alice on");
+    rig.settle();
+    pass(1);
+    assertThat(admin.heard).isEmpty();
+    spread.isConfirmed = true;
+    pass(0);
+    assertThat(admin.heard).containsExactly("+OK");
+
+    spread.isConfirmed = false;
+    admin.send("ACL DELUSER alice bob");
+    rig.settle();
+    pass(2);
+    assertThat(admin.heard).containsExactly("+OK", ":1");
+  }
+
+  @Test
+  void writeThatIsLoggedAfterARevocationIsRefused() {
+    ScriptedClient alice = alice("~* +@all");
+
+    admin.send("ACL SETUSER alice resetkeys");
+    alice.send("SET k v");
+    rig.settle();
+
+    assertThat(alice.heard).containsExactly(NO_KEY);
+    admin.heard.clear();
+    assertThat(ask(admin, "EXISTS k")).isEqualTo(":0");
+  }
+
+  @Test
+  void newUserOfTheSameNameGivesNoRightsToOldConnections() {
+    ScriptedClient old = alice("~* +@all");
+    assertThat(ask(admin, "ACL DELUSER alice")).isEqualTo(":1");
+    alice("~* +@all");
+
+    assertThat(ask(old, "GET k")).startsWith("-NOPERM");
+  }
+
+  @Test
+  void scriptHasTheRightsOfItsCaller() {
+    ScriptedClient alice = alice("~a:* +@all -del");
+
+    assertThat(ask(alice, "EVAL return(redis.call('set','b:1','v')) 0"))
+        .startsWith("-ERR ACL failure in script: No permissions to access a key");
+    assertThat(ask(alice, "EVAL_RO return(redis.call('get','b:1')) 0"))
+        .startsWith("-ERR ACL failure in script");
+    assertThat(ask(alice, "EVAL return(redis.call('del','a:1')) 0")).contains("the 'del' command");
+    assertThat(
+            ask(
+                alice,
+                "EVAL return{redis.acl_check_cmd('get','a:1'),redis.acl_check_cmd('get','b:1')} 0"))
+        .isEqualTo("*2 :1 $-1");
+    assertThat(ask(admin, "ACL LOG 1")).contains("command", "lua", "del", "alice");
+  }
+
+  @Test
+  void refusedCommandAbortsItsTransaction() {
+    ScriptedClient alice = alice("~a:* +@all");
+
+    alice.send("MULTI", "SET a:1 v", "SET b:1 v", "EXEC");
+    rig.settle();
+
+    assertThat(alice.heard.get(2)).isEqualTo(NO_KEY);
+    assertThat(alice.heard.get(3)).startsWith("-EXECABORT");
+  }
+
+  @Test
+  void queuedCommandsAreCheckedAgainAtExec() {
+    ScriptedClient alice = alice("~a:* ~b:* +@all");
+    alice.send("MULTI", "SET a:1 v", "SET b:1 v", "ECHO x");
+    alice.heard.clear();
+
+    ok("ACL SETUSER alice resetkeys ~a:* -echo");
+
+    assertThat(ask(alice, "EXEC")).startsWith("*3 +OK -NOPERM").contains("'echo' command");
+    assertThat(ask(admin, "EXISTS b:1")).isEqualTo(":0");
+  }
+
+  @Test
+  void blockedClientGetsNoElementAfterARevocation() {
+    ScriptedClient alice = alice("~jobs +@all");
+    alice.send("BLPOP jobs 0");
+    rig.settle();
+
+    ok("ACL SETUSER alice resetkeys");
+    ask(admin, "LPUSH jobs secret");
+
+    assertThat(alice.heard).containsExactly(NO_KEY);
+    assertThat(ask(admin, "LLEN jobs")).isEqualTo(":1");
+  }
+
+  @Test
+  void readCategoryDoesNotRevealDeletedValues() {
+    ScriptedClient alice = alice("~* +@read +@write +@connection");
+    ok("SET k deleted");
+    String then = revision();
+    ask(admin, "DEL k");
+
+    assertThat(ask(alice, "AT " + then + " GET k")).contains("NOPERM", "'at'");
+    assertThat(ask(alice, "HISTORY k")).contains("NOPERM", "'history'");
+    assertThat(ask(alice, "REWIND k TO " + then)).contains("NOPERM", "'rewind'");
+    assertThat(ask(alice, "CLIENT ASOF " + then)).contains("NOPERM", "'client|asof'");
+    assertThat(ask(alice, "AUTH alice~" + then + " wonder")).isEqualTo("+OK");
+    assertThat(ask(alice, "GET k")).contains("NOPERM", "'at'");
+
+    ok("ACL SETUSER alice +@history");
+    assertThat(ask(alice, "GET k")).isEqualTo("$7 deleted");
+  }
+
+  @Test
+  void historyCategoryAloneAllowsNoWriteAndNoOtherRead() {
+    ScriptedClient alice = alice("~* +@history +get");
+    ok("SET k v");
+
+    assertThat(ask(alice, "AT " + revision() + " GET k")).isEqualTo("$1 v");
+    assertThat(ask(alice, "AT " + revision() + " STRLEN k")).contains("NOPERM", "'strlen'");
+    assertThat(ask(alice, "REWIND k TO ~1")).contains("NOPERM", "'rewind'");
+    assertThat(ask(alice, "TIMELINE PURGE k")).contains("NOPERM");
+    assertThat(ask(alice, "TIMELINE SET history-retention 1s")).contains("NOPERM");
+  }
+
+  @Test
+  void diffOmitsUnreadableKeys() {
+    ScriptedClient alice = alice("~a:* %W~w:* +@all");
+    String before = revision();
+    ok("MSET a:1 v b:1 v w:1 v");
+
+    assertThat(ask(alice, "TIMELINE DIFF " + before + " " + revision()))
+        .contains("a:1")
+        .doesNotContain("b:1", "w:1");
+  }
+
+  @Test
+  void rewindNeedsReadAndWriteAccess() {
+    ScriptedClient alice = alice("~a:* %R~r:* %W~w:* +@all");
+    ok("MSET a:1 old r:1 old w:1 old");
+    String then = revision();
+    ok("MSET a:1 new r:1 new w:1 new");
+
+    assertThat(ask(alice, "REWIND a:1 TO " + then)).contains("restored");
+    assertThat(ask(alice, "REWIND r:1 TO " + then)).isEqualTo(NO_KEY);
+    assertThat(ask(alice, "REWIND w:1 TO " + then)).isEqualTo(NO_KEY);
+    assertThat(ask(alice, "REWIND MATCH a:* TO " + then)).isEqualTo(NO_KEY);
+  }
+
+  @Test
+  void repeatedKeywordDoesNotHideAKey() {
+    ScriptedClient alice = alice("~a:* %R~r:* +@all");
+    ask(admin, "GEOADD a:geo 13 38 here");
+
+    assertThat(ask(alice, "GEORADIUS a:geo 13 38 1 km STORE a:1")).isEqualTo(":1");
+    assertThat(ask(alice, "GEORADIUS a:geo 13 38 1 km STORE a:1 STORE r:1")).isEqualTo(NO_KEY);
+  }
+
+  @Test
+  void rulesReferToTheCommandThatTheClientNamed() {
+    ScriptedClient alice = alice("~a:* +sort_ro +timeline|set");
+
+    assertThat(ask(alice, "SORT a:1")).contains("NOPERM", "'sort'");
+    assertThat(ask(alice, "SORT_RO a:1")).isEqualTo("*0");
+  }
+
+  @Test
+  void laterOfRequirepassAndSetUserDecidesTheDefaultPassword() {
+    ok("ACL SETUSER default >second");
+    assertThat(logIn("secret")).isEqualTo("+OK");
+    assertThat(logIn("second")).isEqualTo("+OK");
+
+    requirepass = new PasswordChange(1, 0, 0, PasswordHash.hashed("third"));
+    assertThat(logIn("second")).startsWith(WRONG_PASSWORD);
+    assertThat(logIn("third")).isEqualTo("+OK");
+
+    ok("ACL SETUSER default <third >fourth");
+    assertThat(logIn("second")).startsWith(WRONG_PASSWORD);
+    assertThat(logIn("third")).startsWith(WRONG_PASSWORD);
+    assertThat(logIn("fourth")).isEqualTo("+OK");
+  }
+
+  @Test
+  void loginWithoutALeaderEndsIfTheNodeLearnsOfAnotherPassword() {
+    ScriptedClient confirmed = alice("~* +@all");
+    spread.standing = UserSpread.Standing.UNKNOWN;
+    ScriptedClient unconfirmed = rig.unknownClient();
+    assertThat(ask(unconfirmed, "AUTH alice wonder")).isEqualTo("+OK");
+
+    ok("ACL SETUSER alice resetpass >other");
+    spread.standing = UserSpread.Standing.CURRENT;
+
+    assertThat(ask(unconfirmed, "GET k")).startsWith("-NOAUTH");
+    assertThat(ask(confirmed, "GET k")).isEqualTo("$-1");
+  }
+
+  @Test
+  void nodeWithOutdatedUsersHoldsALoginAndThenServesNoData() {
+    alice("~* +@all");
+    spread.standing = UserSpread.Standing.BEHIND;
+    rig.leaderWaitMillis = 5000;
+    ScriptedClient client = rig.unknownClient().send("AUTH alice wonder", "PING", "GET k");
+    pass(4);
+    assertThat(client.heard).isEmpty();
+
+    pass(1);
+    pass(5);
+
+    assertThat(client.heard).containsExactly("+OK", "+PONG", "-" + Logins.LOADING);
+  }
+
+  @Test
+  void rescueUserRepairsALockedCluster() {
+    ok("ACL SETUSER default off -@all");
+    ScriptedClient rescuer = rig.unknownClient();
+
+    assertThat(ask(rescuer, "AUTH rescue guess")).startsWith(WRONG_PASSWORD);
+    assertThat(ask(rescuer, "AUTH rescue open-sesame")).isEqualTo("+OK");
+    assertThat(ask(rescuer, "ACL SETUSER default on +@all")).isEqualTo("+OK");
+    assertThat(logIn("secret")).isEqualTo("+OK");
+  }
+
+  @Test
+  void aclLogGroupsEqualDenials() {
+    ScriptedClient alice = alice("~a:* +get");
+    ask(alice, "GET b:1");
+    logIn("alice guess");
+    ask(alice, "GET b:1");
+
+    assertThat(ask(admin, "ACL LOG"))
+        .startsWith("*2 ")
+        .containsSubsequence("count :2", "key", "toplevel", "b:1", "count :1", "auth", "AUTH")
+        .doesNotContain("guess");
+    ok("ACL LOG RESET");
+    assertThat(ask(admin, "ACL LOG")).isEqualTo("*0");
+  }
+}
