@@ -42,6 +42,7 @@
     <logback.version>1.5.21</logback.version>
     <jctools.version>4.0.5</jctools.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <lz4.version>1.14.1</lz4.version>
     <hash4j.version>0.31.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.3.1</jline.version>
@@ -160,6 +161,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <dependency>
         <groupId>com.dynatrace.hash4j</groupId>

@@ -24,7 +24,8 @@ final class Licenses {
       Heartwood is under the MIT licence. It comes with the libraries below, unchanged.
       The other files in this directory have the texts of their licences, and their notices.
 
-      Some jars hold other works: native has LMDB (LMDB.txt), jffi has libffi (libffi.txt), and
+      Some jars hold other works: native has LMDB (LMDB.txt), jffi has libffi (libffi.txt),
+      lz4-java has LZ4 and xxHash as native code that is never loaded (LZ4.txt), and
       the JavaScript in simulator has parts of TeaVM's class library (Apache-2.0.txt).
 
       """;

@@ -182,6 +182,14 @@ final class Metrics {
         statistics.limitCounts().loginDisconnections());
     text.counter("net_input_bytes_total", "Bytes received from clients", traffic.netInputBytes());
     text.counter("net_output_bytes_total", "Bytes sent to clients", traffic.netOutputBytes());
+    text.counter(
+        "replication_output_bytes_total",
+        "Bytes of entries and snapshots sent to peers",
+        statistics.replicationBytes().sent());
+    text.counter(
+        "replication_uncompressed_bytes_total",
+        "Bytes of entries and snapshots for peers, before compression",
+        statistics.replicationBytes().plain());
     text.counter("keyspace_hits_total", "Reads of existing keys", traffic.keyspaceHits());
     text.counter("keyspace_misses_total", "Reads of missing keys", traffic.keyspaceMisses());
     text.counter("expired_keys_total", "Expired keys", traffic.expiredKeys());

@@ -682,6 +682,7 @@ public final class Directives {
 
   static {
     LimitDirectives.ALL.forEach(each -> ALL.put(each.name(), each));
+    ALL.put(CompressionDirectives.PEER_COMPRESSION.name(), CompressionDirectives.PEER_COMPRESSION);
   }
 
   // Redis directives that clients and tools read. Each has only one value here.

@@ -12,6 +12,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.config.BindAddress;
+import heartwood.server.config.CompressionDirectives;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
@@ -22,6 +23,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.PendingBytes;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.net.peer.FrameCompressor;
 import heartwood.server.net.peer.NettyTransport;
 import heartwood.server.net.peer.PeerFaults;
 import heartwood.server.net.peer.PeerGossip;
@@ -75,6 +77,7 @@ public final class NodeNetwork {
   private final EventLoopGroup clientLoops;
   private final Executor apply;
   private final LiveConfig config;
+  private final FrameCompressor compressor;
   private final TrafficCounters traffic = new TrafficCounters();
   private final PeerFaults faults = new PeerFaults();
   private final IdentityHashMap<EventExecutor, LoopContext> contexts = new IdentityHashMap<>();
@@ -119,6 +122,14 @@ public final class NodeNetwork {
     this.raftLoop = raftLoops.next();
     this.clientLoops = clientLoops;
     this.apply = apply;
+    this.compressor =
+        new FrameCompressor(
+            identity,
+            () ->
+                config
+                    .get(CompressionDirectives.PEER_COMPRESSION)
+                    .equals(CompressionDirectives.LZ4),
+            clusterVersion);
     this.config = config;
     this.clients = null;
     this.sentinelClients = null;
@@ -133,7 +144,12 @@ public final class NodeNetwork {
   public NettyTransport transport(Consumer<NodeId> onUnreachable, Supplier<PeerGossip> gossip) {
     NettyTransport made =
         new NettyTransport(
-            peers, raftLoop, onUnreachable, gossip, new PubSubRequestLinks(raftLoop, apply));
+            peers,
+            raftLoop,
+            onUnreachable,
+            gossip,
+            new PubSubRequestLinks(raftLoop, apply),
+            compressor);
     transport = made;
     return made;
   }
@@ -373,6 +389,10 @@ public final class NodeNetwork {
 
   public int peerPort() {
     return peerPort;
+  }
+
+  public FrameCompressor compressor() {
+    return compressor;
   }
 
   public TrafficCounters traffic() {

@@ -30,6 +30,8 @@ public interface NodeStatistics {
 
   LimitCounts limitCounts();
 
+  ReplicationBytes replicationBytes();
+
   Scrub scrub();
 
   Cpu cpu();
@@ -151,6 +153,9 @@ public interface NodeStatistics {
    *     login-buffer-limit}
    */
   record LimitCounts(long dataBytes, long loginDisconnections) {}
+
+  /** The entries and snapshots that this node has sent to peers, before and after compression. */
+  record ReplicationBytes(long plain, long sent) {}
 
   /**
    * The history on this node. The counts differ between nodes, the horizon does not.

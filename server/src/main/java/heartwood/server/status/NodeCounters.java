@@ -201,6 +201,12 @@ public final class NodeCounters implements NodeStatistics {
   }
 
   @Override
+  public ReplicationBytes replicationBytes() {
+    return new ReplicationBytes(
+        network.compressor().plainBytes(), network.compressor().sentBytes());
+  }
+
+  @Override
   public LimitCounts limitCounts() {
     return new LimitCounts(dataBytes.getAsLong(), traffic.disconnectionsBeforeLogin());
   }

@@ -151,6 +151,8 @@ final class StatisticsSections {
     lines.put("instantaneous_ops_per_sec", traffic.commandsPerSecond());
     lines.put("total_net_input_bytes", traffic.netInputBytes());
     lines.put("total_net_output_bytes", traffic.netOutputBytes());
+    lines.put("total_net_repl_output_bytes", statistics.replicationBytes().sent());
+    lines.put("total_net_repl_uncompressed_bytes", statistics.replicationBytes().plain());
     lines.put("instantaneous_input_kbps", RedisText.fixed(traffic.netInputKilobytesPerSecond()));
     lines.put("instantaneous_output_kbps", RedisText.fixed(traffic.netOutputKilobytesPerSecond()));
     lines.put("rejected_connections", traffic.rejectedConnections());

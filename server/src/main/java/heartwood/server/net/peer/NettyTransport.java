@@ -12,6 +12,7 @@ import heartwood.raft.message.Message.RequestVoteReply;
 import heartwood.raft.message.Message.TimeoutNow;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.Transport;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,7 @@ public final class NettyTransport implements Transport {
   private final Consumer<NodeId> onUnreachable;
   private final Supplier<PeerGossip> gossip;
   private final PubSubRequestLinks questions;
+  private final FrameCompressor compressor;
   private final Map<NodeId, Peer> peers = new HashMap<>();
   private final List<PeerLink> unflushed = new ArrayList<>();
   private Configuration configuration = Configuration.NONE;
@@ -96,11 +98,13 @@ public final class NettyTransport implements Transport {
       EventLoop raftLoop,
       Consumer<NodeId> onUnreachable,
       Supplier<PeerGossip> gossip,
-      PubSubRequestLinks questions) {
+      PubSubRequestLinks questions,
+      FrameCompressor compressor) {
     this.network = network;
     this.raftLoop = raftLoop;
     this.onUnreachable = onUnreachable;
     this.gossip = gossip;
+    this.compressor = compressor;
     this.questions = questions;
   }
 
@@ -196,6 +200,10 @@ public final class NettyTransport implements Transport {
     return new PeerLink(network, raftLoop, member, purpose) {
       @Override
       protected void onReady() {
+        Channel connection = speaks(PeerFrames.COMPRESSED_PROTOCOL) ? ready() : null;
+        if (purpose == PeerFrames.Purpose.ENTRIES && connection != null) {
+          compressor.addTo(connection);
+        }
         if (purpose == PeerFrames.Purpose.CONTROL) {
           tell(
               gossip

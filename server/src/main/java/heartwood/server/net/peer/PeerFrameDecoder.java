@@ -111,6 +111,9 @@ public abstract class PeerFrameDecoder extends ByteToMessageDecoder {
         boolean isProbe = Frame.kindOf(available) == PeerFrames.PROBE;
         Frame frame = Frame.open(available, isProbe ? PeerFrames.NO_CLUSTER : clusterId);
         in.skipBytes(frameBytes);
+        if (frame.kind() == PeerFrames.COMPRESSED) {
+          frame = CompressedFrames.expand(frame);
+        }
         if (frame.kind() == PeerFrames.FRAGMENT) {
           addFragment(ctx, frame);
         } else {

@@ -30,6 +30,7 @@ import java.util.List;
  *   QUESTION, ANSWER                                       see {@link PubSubRequestFormat}; on a control
  *                                                          connection, from protocol 2 on
  *   PROBE    a probe or its answer, see {@code ProbeFormat} the only frame of a connection of its own
+ *   COMPRESSED a MESSAGE or FRAGMENT                      see {@link CompressedFrames}; from protocol 4 on
  * </pre>
  */
 public final class PeerFrames {
@@ -44,6 +45,7 @@ public final class PeerFrames {
   public static final byte QUESTION = 9;
   public static final byte ANSWER = 10;
   public static final byte PROBE = 11;
+  static final byte COMPRESSED = 15;
 
   /** The cluster in the header of a probe, whose sender belongs to none yet. */
   public static final long NO_CLUSTER = 0;
@@ -53,6 +55,9 @@ public final class PeerFrames {
 
   /** Peers with an older protocol close the connection when they get a question. */
   static final int QUESTION_PROTOCOL = 2;
+
+  /** Peers with an older protocol close the connection when they get a compressed frame. */
+  static final int COMPRESSED_PROTOCOL = 4;
 
   private static final int FRAGMENT_HEAD_BYTES = 2;
 
@@ -187,8 +192,7 @@ public final class PeerFrames {
     return seal(frame, self, FRAGMENT);
   }
 
-  private static ByteBuf frame(
-      ByteBufAllocator alloc, NodeIdentity self, byte kind, ByteBuffer body) {
+  static ByteBuf frame(ByteBufAllocator alloc, NodeIdentity self, byte kind, ByteBuffer body) {
     ByteBuf frame = alloc.directBuffer(Frame.HEADER_BYTES + body.remaining());
     frame.writerIndex(Frame.HEADER_BYTES).writeBytes(body);
     return seal(frame, self, kind);

@@ -312,6 +312,11 @@ public final class FakeNode
   }
 
   @Override
+  public ReplicationBytes replicationBytes() {
+    return new ReplicationBytes(900, 300);
+  }
+
+  @Override
   public LimitCounts limitCounts() {
     return new LimitCounts(1 << 19, 3);
   }
