@@ -11,6 +11,7 @@ import heartwood.tools.cluster.StatusCommand;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Subcommand;
+import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.ServerCommand;
 import heartwood.tools.node.VerifyCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       StatusCommand.class,
       WatchCommand.class,
       BenchCommand.class,
+      ImportCommand.class,
       RecoverCommand.class
     },
     footer = {

@@ -1,5 +1,6 @@
 package heartwood.tools.client;
 
+import heartwood.tools.console.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,6 +26,17 @@ public final class ConnectOptions {
     return ClientOptions.of(host, port)
         .withLogin(user, password.isEmpty() ? ClientOptions.environmentPassword() : password)
         .withTls(tls());
+  }
+
+  /** The options for an address of {@code -p}: a port of this machine, or {@code HOST:PORT}. */
+  public ClientOptions to(String address) {
+    int colon = address.lastIndexOf(':');
+    String host = colon < 0 ? "127.0.0.1" : address.substring(0, colon);
+    String port = address.substring(colon + 1);
+    if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > ClientOptions.MAX_PORT) {
+      throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
+    }
+    return to(host, Integer.parseInt(port));
   }
 
   /** Empty for the default user. */

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A redirect to another node: {@code MOVED slot host:port}, or ASK. Immutable. */
-record Redirect(boolean isAsk, int slot, String host, int port) {
+public record Redirect(boolean isAsk, int slot, String host, int port) {
   private static final Pattern FORM = Pattern.compile("(MOVED|ASK) (\\d{1,5}) (.*):(\\d{1,5})");
 
   /**
@@ -14,7 +14,7 @@ record Redirect(boolean isAsk, int slot, String host, int port) {
    *
    * @param asked the host that replied; an empty host in the redirect means the same one
    */
-  static @Nullable Redirect of(Reply reply, String asked) {
+  public static @Nullable Redirect of(Reply reply, String asked) {
     if (!(reply instanceof Reply.SimpleError error)) {
       return null;
     }

@@ -58,6 +58,11 @@ public final class RedisClient implements AutoCloseable {
     ready();
   }
 
+  /** The connection after the login, for pipelines. It connects if there is none. */
+  public RespConnection connection() throws IOException {
+    return ready();
+  }
+
   /** Sends a command and waits for its reply. */
   public Reply call(String... words) throws IOException {
     return call(Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toList());

@@ -5,9 +5,12 @@ import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -87,6 +90,11 @@ public final class RespConnection implements AutoCloseable {
   /** Closes the sending side. Replies can still arrive. */
   public void endOutput() throws IOException {
     socket.shutdownOutput();
+  }
+
+  /** The bytes after the last reply, for a transfer that is not RESP. No reply can be read then. */
+  public InputStream rawInput() throws IOException {
+    return new SequenceInputStream(new ByteBufInputStream(arrived), socket.getInputStream());
   }
 
   /** Waits for the next reply, or push. */

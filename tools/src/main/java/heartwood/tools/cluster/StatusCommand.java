@@ -130,16 +130,6 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private List<ClientOptions> targets() {
-    List<ClientOptions> targets = new ArrayList<>();
-    for (String address : addresses) {
-      int colon = address.lastIndexOf(':');
-      String host = colon < 0 ? "127.0.0.1" : address.substring(0, colon);
-      String port = address.substring(colon + 1);
-      if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > ClientOptions.MAX_PORT) {
-        throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
-      }
-      targets.add(connect.to(host, Integer.parseInt(port)));
-    }
-    return targets;
+    return addresses.stream().map(connect::to).toList();
   }
 }

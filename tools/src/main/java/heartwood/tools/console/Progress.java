@@ -3,6 +3,7 @@ package heartwood.tools.console;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,6 +31,7 @@ public final class Progress implements AutoCloseable {
   private final long beganNanos;
   private long shownNanos;
   private long doneBytes;
+  private LongFunction<String> amountText = Progress::bytesText;
 
   Progress(String label, long totalBytes, PrintStream out, boolean isTerminal, LongSupplier nanos) {
     this.label = label;
@@ -50,7 +52,14 @@ public final class Progress implements AutoCloseable {
     return new Progress(label, totalBytes, System.err, Terminals.isOutput(), System::nanoTime);
   }
 
-  /** Counts bytes that are done. */
+  /** Like {@link #begin}, for work that is counted in keys. */
+  public static Progress beginKeys(String label, long totalKeys) {
+    Progress progress = begin(label, totalKeys);
+    progress.amountText = keys -> String.format(Locale.ROOT, "%,d keys", keys);
+    return progress;
+  }
+
+  /** Counts bytes or keys that are done. */
   public void add(long bytes) {
     doneBytes += bytes;
     long now = nanos.getAsLong();
@@ -64,16 +73,16 @@ public final class Progress implements AutoCloseable {
 
   private String line(double seconds) {
     double rate = doneBytes / seconds;
-    String speed = bytesText((long) rate) + "/s";
+    String speed = amountText.apply((long) rate) + "/s";
     if (doneBytes == 0 || doneBytes > totalBytes) {
-      return label + ": " + bytesText(doneBytes) + ", " + speed;
+      return label + ": " + amountText.apply(doneBytes) + ", " + speed;
     }
     return String.format(
         Locale.ROOT,
         "%s: %s of %s (%d%%), %s, %s left",
         label,
-        bytesText(doneBytes),
-        bytesText(totalBytes),
+        amountText.apply(doneBytes),
+        amountText.apply(totalBytes),
         doneBytes * 100 / totalBytes,
         speed,
         timeText((long) Math.ceil((totalBytes - doneBytes) / rate)));

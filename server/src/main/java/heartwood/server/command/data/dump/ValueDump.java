@@ -28,12 +28,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Writes a value as a payload, in the oldest format that can express it. Stateless. */
-final class ValueDump {
+public final class ValueDump {
   private static final int STRING_PART_BYTES = 256 << 10;
 
   private ValueDump() {}
 
-  static byte[] payloadOf(Keyspace keyspace, KeyEntry entry) {
+  public static byte[] payloadOf(Keyspace keyspace, KeyEntry entry) {
     KeyType type = requireNonNull(entry.type());
     boolean hasExpiries = entry.mayElementsExpire() && hasExpiries(keyspace.hash(entry));
     FoundBytes found = new FoundBytes(keyspace);

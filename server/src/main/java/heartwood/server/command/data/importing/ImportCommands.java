@@ -37,6 +37,7 @@ public final class ImportCommands {
     table.write("import|apply", (args, keyspace, reply) -> apply(table, args, keyspace, reply));
     table.write("import|end", ImportCommands::end);
     table.read("import|status", ImportCommands::status);
+    table.read("import|read", ImportRead::run);
     StreamParts.register(table);
   }
 

@@ -1,0 +1,171 @@
+package heartwood.tests.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.storage.Directories;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class LiveImportTest extends MigrationRig {
+  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+
+  @Override
+  LocalCluster cluster() {
+    return CLUSTER;
+  }
+
+  @Test
+  void itFollowsTheSourceUntilTheSwitch() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.run("SET counter 1", "RPUSH jobs a b c");
+      try (ToolRun follower = importing(redis.url(), "--follow")) {
+        follower.awaitOutput("Caught up");
+        redis.client.writeEveryType();
+        redis.client.run("MULTI", "INCR counter", "LPOP jobs", "EXEC", "PFCOUNT visitors");
+        redis.client.run("CLIENT KILL TYPE replica", "INCR counter", "SELECT 4", "SET last 1");
+
+        awaitImporter(redis, follower);
+        assertSameAs(redis);
+        assertThat(RawConnection.errorOf(heartwood.tryCall("DEL", "jobs"))).startsWith("READONLY");
+      }
+      redis.client.run("SELECT 4", "INCR last");
+
+      assertThat(importing(redis.url()).expect(0)).contains("Resuming", "Compared 16 keys");
+
+      assertThat(redis.client.info("stats")).contains("sync_full:1\r");
+      assertSameAs(redis);
+      assertNoImportIsRunning();
+      assertThat(directory.resolve("spool")).doesNotExist();
+    }
+  }
+
+  @Test
+  void itResumesWithoutItsSpoolAndStartsAgainAfterAGap() throws IOException {
+    try (Redis redis =
+        new Redis(directory, "--repl-diskless-sync", "no", "--repl-backlog-size", "1")) {
+      redis.client.run("SET deleted 1", "SET n 1");
+      followAndStop(redis);
+      Directories.delete(directory.resolve("spool"));
+      redis.client.run("INCR n");
+      followAndStop(redis);
+      assertThat(redis.client.info("stats")).contains("sync_full:1\r");
+
+      Await.until(
+          "the backlog has moved on",
+          Client.BOUND,
+          () -> {
+            redis.client.run("DEL deleted", "SET pad " + "x".repeat(100_000));
+            String info = redis.client.info("replication");
+            return info.matches("(?s).*repl_backlog_first_byte_offset:\\d{6}.*");
+          });
+
+      assertThat(importing(redis.url()).expect(0)).contains("Starting again with a new snapshot");
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
+  void itUsesScanWherePsyncIsForbidden() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.writeEveryType();
+      redis.client.writeLargeKeys();
+      redis.client.run("ACL SETUSER guest on >p@ss ~* +@all -psync -sync -replconf");
+      String url = redis.url().replace("//", "//guest:p%40ss@");
+
+      assertThat(importing(url.replace("ss@", "@")).expect(1)).contains("WRONGPASS");
+      assertThat(importing(url, "--check").expect(0)).contains("Checked 18 keys");
+      assertThat(importing(url, "--follow").expect(1)).contains("refuses PSYNC");
+      assertNoImportIsRunning();
+      assertThat(importing(url).expect(0))
+          .contains("Using SCAN and DUMP", "Compared 18 keys")
+          .doesNotContain("guest");
+
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
+  void theComparisonFindsEachKindOfDifference() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.run("RPUSH order a b", "SET ttl 1 PXAT 4000000000000", "SET lost 1", "SET ok 1");
+      followAndStop(redis);
+      String at = Replied.text(heartwood.call("IMPORT", "STATUS"));
+      List<String> damage = new ArrayList<>(List.of("IMPORT", "APPLY", at, at));
+      String commands = "3 RPOPLPUSH order order 2 PERSIST ttl 3 RENAME lost extra";
+      damage.addAll(List.of(commands.split(" ", -1)));
+      heartwood.call(damage.toArray(String[]::new));
+
+      assertThat(importing(redis.url()).expect(1))
+          .contains(
+              "4 keys differ",
+              "\"order\" in database 0: the value differs",
+              "\"ttl\" in database 0: the expiry differs",
+              "\"lost\" in database 0: missing",
+              "\"extra\" in database 0: only in the cluster");
+
+      importing(redis.url(), "--restart").expect(0);
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aChangeOfLeaderAppliesNoWriteTwice() throws IOException {
+    try (LocalCluster three = LocalCluster.of(3);
+        Redis redis = new Redis(directory)) {
+      three.awaitVersion();
+      int leader = three.awaitLeader();
+      int survivor = three.follower();
+      Path spool = directory.resolve("spool");
+      Object[] words = {
+        "import",
+        redis.url(),
+        "-p",
+        three.address(leader).proxyPort(),
+        "--follow",
+        "--spool",
+        spool,
+        "--batch-bytes",
+        1
+      };
+      try (ToolRun follower = new ToolRun(words)) {
+        follower.awaitOutput("Caught up");
+        redis.client.callAll(Collections.nCopies(300, new String[] {"INCR", "n"}));
+        Await.until(
+            "a write arrives", Client.BOUND, () -> three.integer(leader, "EXISTS", "n") == 1);
+
+        three.stop(leader);
+        redis.client.run("INCR n");
+
+        awaitImporter(redis, follower);
+        assertThat(Replied.text(three.call(survivor, "GET", "n"))).isEqualTo("301");
+      }
+    }
+  }
+
+  private void followAndStop(Redis redis) {
+    try (ToolRun follower = importing(redis.url(), "--follow")) {
+      follower.awaitOutput("Caught up");
+      awaitImporter(redis, follower);
+    }
+  }
+
+  /** The importer acknowledges a write when the cluster has it. */
+  private static void awaitImporter(Redis redis, ToolRun follower) {
+    follower.await(
+        "the importer has all writes",
+        () -> redis.client.call("WAIT", "1", "1000").equals(new Reply.IntegerReply(1)));
+  }
+}

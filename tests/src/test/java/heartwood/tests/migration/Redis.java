@@ -1,0 +1,46 @@
+package heartwood.tests.migration;
+
+import heartwood.tests.process.Await;
+import heartwood.tests.process.FreePorts;
+import heartwood.tests.process.RawConnection;
+import heartwood.testsupport.RedisProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A real Redis on a free port of the loopback address, with a client. Confined to one thread. */
+final class Redis implements AutoCloseable {
+  final Client client;
+  private final RedisProcess process;
+
+  /** Returns when it has loaded the directory's data. */
+  Redis(Path directory, String... moreFlags) throws IOException {
+    int port = FreePorts.find(1).get(0);
+    List<String> flags = new ArrayList<>(List.of("--port", "" + port, "--dir", "" + directory));
+    flags.addAll(List.of("--repl-diskless-sync-delay", "0"));
+    flags.addAll(List.of(moreFlags));
+    process = RedisProcess.start(flags.toArray(String[]::new));
+    try {
+      client = new Client(port);
+      Await.until(
+          "Redis has loaded",
+          Client.BOUND,
+          () ->
+              !String.valueOf(RawConnection.errorOf(client.tryCall("PING"))).startsWith("LOADING"));
+    } catch (IOException | RuntimeException | Error e) {
+      process.close();
+      throw e;
+    }
+  }
+
+  String url() {
+    return "redis://127.0.0.1:" + client.port;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    process.close();
+  }
+}

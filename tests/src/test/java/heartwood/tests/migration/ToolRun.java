@@ -1,0 +1,61 @@
+package heartwood.tests.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.process.Await;
+import heartwood.tools.Main;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** A run of the {@code heartwood} command, on a thread of this JVM. Thread-safe. */
+final class ToolRun implements AutoCloseable {
+  private final StringWriter output = new StringWriter();
+  private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+  private final Thread thread;
+
+  ToolRun(Object... arguments) {
+    String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
+    PrintWriter out = new PrintWriter(output, true);
+    thread =
+        new Thread(
+            () ->
+                exitCode.complete(
+                    Main.commandLine(List.of()).setOut(out).setErr(out).execute(words)));
+    thread.setUncaughtExceptionHandler((failed, cause) -> exitCode.completeExceptionally(cause));
+    thread.start();
+  }
+
+  /** Waits for the end, and returns what it has printed. */
+  String expect(int wantedExitCode) {
+    assertThat(awaitExitCode()).as(output.toString()).isEqualTo(wantedExitCode);
+    return output.toString();
+  }
+
+  int awaitExitCode() {
+    Await.until(() -> "the end of:\n" + output, Client.BOUND, exitCode::isDone);
+    return exitCode.join();
+  }
+
+  void awaitOutput(String text) {
+    await(text, () -> output.toString().contains(text));
+  }
+
+  /** Waits for a condition, and fails if the run ends before. */
+  void await(String what, BooleanSupplier condition) {
+    Supplier<String> description = () -> what + ", after:\n" + output;
+    Await.until(description, Client.BOUND, () -> exitCode.isDone() || condition.getAsBoolean());
+    assertThat(exitCode).as(description).isNotDone();
+  }
+
+  /** Stops it without ending its import, as Ctrl-C does. */
+  @Override
+  public void close() {
+    thread.interrupt();
+    Await.until("the tool stops", Client.BOUND, exitCode::isDone);
+  }
+}

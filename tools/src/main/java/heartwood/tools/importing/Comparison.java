@@ -1,0 +1,171 @@
+package heartwood.tools.importing;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.rdb.FileVisitor;
+import heartwood.rdb.KeyText;
+import heartwood.rdb.ValueVisitor;
+import heartwood.tools.console.Failure;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the keys that it visits with those of the cluster, by their digests. Confined to one
+ * thread.
+ */
+final class Comparison implements FileVisitor {
+  private static final int KEYS_AT_ONCE = 2000;
+  private static final int KEY_BYTES_AT_ONCE = 1 << 20;
+  private static final int MAX_LISTED = 20;
+
+  /** Fields that expire within this time are not compared. */
+  private static final long FIELD_MARGIN_MILLIS = 60_000;
+
+  /** How much the clocks of the source, the cluster and this tool may differ. */
+  private static final long CLOCK_MARGIN_MILLIS = 5_000;
+
+  private final Server cluster;
+  private final Settings settings;
+  private final List<byte[]> keys = new ArrayList<>();
+  private final IdentityHashMap<byte[], ValueDigest> expected = new IdentityHashMap<>();
+  private long keyBytes;
+  private int database;
+  private boolean areExpiriesExact = true;
+  private List<ChangedKeys> changes = List.of();
+
+  private long equalCount;
+  private long changedCount;
+  private long differenceCount;
+  private final List<String> differences = new ArrayList<>();
+
+  Comparison(Server cluster, Settings settings) {
+    this.cluster = cluster;
+    this.settings = settings;
+  }
+
+  /**
+   * Prepares for the keys of a running server.
+   *
+   * @param areExact false if it reports only remaining times. Then only the presence of an expiry
+   *     is compared
+   * @param ofServers the keys that have changed since the copy, as far as they are known
+   */
+  void beginServer(boolean areExact, List<ChangedKeys> ofServers) {
+    flush();
+    areExpiriesExact = areExact;
+    changes = ofServers;
+  }
+
+  @Override
+  public ValueVisitor key(int keyDatabase, byte[] key, long expiry) {
+    if (keyDatabase != database || keys.size() == KEYS_AT_ONCE || keyBytes > KEY_BYTES_AT_ONCE) {
+      flush();
+      database = keyDatabase;
+    }
+    ValueDigest digest = new ValueDigest(expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
+    keys.add(key);
+    keyBytes += key.length;
+    expected.put(key, digest);
+    return digest;
+  }
+
+  /** The import has reported it. */
+  @Override
+  public void unsupported(String what, byte @Nullable [] key, long offset) {}
+
+  /** Compares the keys that were visited. */
+  void flush() {
+    IdentityHashMap<byte[], ValueDigest> actual = new IdentityHashMap<>();
+    RemoteValues.readFromCluster(
+        cluster,
+        database,
+        keys,
+        new FileVisitor() {
+          @Override
+          public ValueVisitor key(int keyDatabase, byte[] key, long expiry) {
+            long ignoredUntil = requireNonNull(expected.get(key)).ignoredUntilMillis();
+            ValueDigest digest = new ValueDigest(expiry, ignoredUntil);
+            actual.put(key, digest);
+            return digest;
+          }
+
+          @Override
+          public void unsupported(String what, byte @Nullable [] key, long offset) {
+            throw new IllegalStateException("the cluster has " + what);
+          }
+        });
+    boolean knowsChanges = false;
+    ValueDigest absent = new ValueDigest(ValueVisitor.NO_EXPIRY, 0);
+    for (byte[] key : keys) {
+      ValueDigest wanted = requireNonNull(expected.get(key));
+      ValueDigest found = actual.getOrDefault(key, absent);
+      String difference = difference(wanted, found);
+      if (difference == null) {
+        equalCount++;
+      } else if (!isGone(wanted) || !isGone(found)) {
+        if (!knowsChanges) {
+          changes.forEach(ChangedKeys::catchUp);
+          knowsChanges = true;
+        }
+        onDifference(key, difference);
+      }
+    }
+    keys.clear();
+    expected.clear();
+    keyBytes = 0;
+  }
+
+  private @Nullable String difference(ValueDigest wanted, ValueDigest found) {
+    if (!wanted.hasContents() || !found.hasContents()) {
+      return found.hasContents() ? "only in the cluster" : "missing";
+    }
+    if (!wanted.hasSameValue(found)) {
+      return "the value differs";
+    }
+    boolean isSameExpiry =
+        areExpiriesExact
+            ? wanted.expiry() == found.expiry()
+            : Long.signum(wanted.expiry()) == Long.signum(found.expiry());
+    return isSameExpiry ? null : "the expiry differs";
+  }
+
+  /** Whether a key is absent, or may have expired while it was read. */
+  private static boolean isGone(ValueDigest digest) {
+    return !digest.hasContents()
+        || (digest.expiry() != ValueVisitor.NO_EXPIRY
+            && digest.expiry() <= System.currentTimeMillis() + CLOCK_MARGIN_MILLIS);
+  }
+
+  private void onDifference(byte[] key, String difference) {
+    if (changes.stream().anyMatch(each -> each.mayContain(key))) {
+      changedCount++;
+    } else if (++differenceCount <= MAX_LISTED) {
+      differences.add("key " + KeyText.quote(key) + " in database " + database + ": " + difference);
+    }
+  }
+
+  long equalCount() {
+    return equalCount;
+  }
+
+  /** Fails if a key differs. */
+  void report() {
+    if (differenceCount > 0) {
+      throw Failure.failed(
+          RdbLoad.count(differenceCount, "key differs", "keys differ")
+              + " from the source:\n  "
+              + String.join("\n  ", differences)
+              + (differenceCount > MAX_LISTED ? "\n  …" : "")
+              + "\nUse --restart to copy everything again, or --no-compare to accept the copy.");
+    }
+    settings.report(
+        "Compared %s: values and expiries are equal.", RdbLoad.count(equalCount, "key", "keys"));
+    if (changedCount > 0) {
+      settings.report(
+          "Could not compare %s that changed at the source meanwhile.",
+          RdbLoad.count(changedCount, "key", "keys"));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package heartwood.tools.importing;
+
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An RDB file, an append-only file, or the files of a manifest. Confined to one thread. */
+final class FileSource implements Source {
+  private final Path path;
+  private final List<SourceFile> files;
+  private final Server cluster;
+  private final Settings settings;
+
+  /** Set by the check. */
+  private boolean hasCommands;
+
+  /** The offset of the open MULTI during the check, or -1. */
+  private long transactionOffset = -1;
+
+  private long commandOffset;
+
+  FileSource(Path path, Server cluster, Settings settings) throws IOException {
+    this.path = path;
+    this.files = SourceFile.allOf(path);
+    this.cluster = cluster;
+    this.settings = settings;
+  }
+
+  @Override
+  public String name() {
+    return path.toAbsolutePath().normalize().toString();
+  }
+
+  @Override
+  public int shardCount() {
+    return 1;
+  }
+
+  @Override
+  public boolean isCheckedFirst() {
+    return true;
+  }
+
+  @Override
+  public void check(SourceCheck check) throws IOException {
+    try (Progress progress = Progress.begin("checking", totalBytes(0))) {
+      for (SourceFile file : files) {
+        commandOffset = file.readSnapshot(check, progress::add);
+        file.readCommands(
+            commandOffset,
+            0,
+            (database, command, end) -> check(check, database, command, end),
+            progress::add);
+        if (transactionOffset >= 0) {
+          throw Failure.failed(
+              file.path()
+                  + ": truncated: the input ends inside the transaction at offset "
+                  + transactionOffset
+                  + ". redis-check-aof --fix removes that transaction.");
+        }
+      }
+    }
+  }
+
+  private void check(SourceCheck check, int database, List<byte[]> command, long end) {
+    String name = Words.name(command);
+    if (name.equals("multi") || name.equals("exec")) {
+      transactionOffset = name.equals("multi") ? commandOffset : -1;
+    }
+    commandOffset = end;
+    if (!CommandReplay.isIgnored(name)) {
+      hasCommands = true;
+      check.command(database, command);
+    }
+  }
+
+  @Override
+  public void copy(BatchWriter writer, Unsupported unsupported) throws IOException {
+    String origin = origin();
+    if (writer.mark(0).equals(Mark.START)) {
+      writer.setMark(0, Mark.startOf(origin, 0));
+    } else if (!writer.mark(0).origin().equals(origin)) {
+      throw Failure.failed(path + " has changed since the import began. Use --restart.");
+    }
+    try (Progress progress = Progress.begin("importing", totalBytes(writer.mark(0).part()))) {
+      for (int part = writer.mark(0).part(); part < files.size(); part++) {
+        copy(files.get(part), writer, unsupported, progress);
+        writer.setMark(0, Mark.startOf(origin, part + 1));
+      }
+      writer.flush();
+    }
+    if (hasCommands) {
+      settings.report("The result of commands cannot be compared with a file.");
+    } else if (settings.compares()) {
+      compare();
+    }
+  }
+
+  private void copy(SourceFile file, BatchWriter writer, Unsupported unsupported, Progress progress)
+      throws IOException {
+    long offset = writer.mark(0).offset();
+    List<String> done = new ArrayList<>();
+    if (offset == 0) {
+      RdbLoad load =
+          new RdbLoad(writer, 0, unsupported, hasCommands ? 0 : System.currentTimeMillis());
+      offset = file.readSnapshot(load, progress::add);
+      if (offset > 0) {
+        done.add(load.summary());
+      }
+    } else {
+      progress.add(offset);
+    }
+    CommandReplay replay = new CommandReplay(writer, 0, unsupported);
+    file.readCommands(offset, writer.mark(0).database(), replay, progress::add);
+    writer.flush();
+    if (done.isEmpty() || replay.commandCount() > 0) {
+      done.add(RdbLoad.count(replay.commandCount(), "command", "commands"));
+    }
+    progress.close();
+    settings.report("Imported %s from %s.", String.join(" and ", done), file.path());
+  }
+
+  private void compare() throws IOException {
+    Comparison comparison = new Comparison(cluster, settings);
+    try (Progress progress = Progress.begin("comparing", totalBytes(0))) {
+      for (SourceFile file : files) {
+        file.readSnapshot(comparison, progress::add);
+      }
+      comparison.flush();
+    }
+    comparison.report();
+  }
+
+  private long totalBytes(int firstPart) {
+    return files.stream().skip(firstPart).mapToLong(SourceFile::size).sum();
+  }
+
+  /** Changes if a file does. */
+  private String origin() throws IOException {
+    List<Long> facts = new ArrayList<>();
+    for (SourceFile file : files) {
+      facts.add(file.size());
+      facts.add(Files.getLastModifiedTime(file.path()).toMillis());
+    }
+    return facts.toString();
+  }
+}

@@ -1,0 +1,207 @@
+package heartwood.tools.importing;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.storage.FileFault;
+import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code heartwood import}. Confined to the main thread. */
+@Command(
+    name = "import",
+    description = {
+      "Copies an RDB file, an append-only file or a running Redis into a cluster.",
+      "Clients cannot write until it ends. After a crash, run the same command to resume."
+    },
+    mixinStandardHelpOptions = true)
+public final class ImportCommand implements Callable<Integer> {
+  private static final int MAX_BATCH_BYTES = 512 << 10;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "SOURCE",
+      description =
+          "An RDB file; an append-only file, its manifest or its directory; or"
+              + " redis://[[USER]:PASSWORD@]HOST[:PORT], with rediss:// for TLS. The password may"
+              + " also be in the environment variable "
+              + SourceUrl.PASSWORD_VARIABLE
+              + ".")
+  private String source = "";
+
+  @Option(
+      names = {"-p", "--ports"},
+      split = ",",
+      required = true,
+      paramLabel = "[HOST:]PORT",
+      description = "Addresses of one or more members, which report the others.")
+  private List<String> addresses = List.of();
+
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
+  @Option(names = "--check", description = "Only list what cannot be imported. Write nothing.")
+  private boolean onlyChecks;
+
+  @Option(
+      names = "--follow",
+      description = "Keep applying the source's writes. To finish, run again without this option.")
+  private boolean follows;
+
+  @Option(
+      names = "--replace",
+      description = "Import into a cluster that has data, and replace keys of the same name.")
+  private boolean replaces;
+
+  @Option(
+      names = "--skip-unsupported",
+      description = "Leave out the data and commands of modules, and list them.")
+  private boolean skipsUnsupported;
+
+  @Option(names = "--scan", description = "Use SCAN and DUMP, not PSYNC. Stop the writers first.")
+  private boolean scans;
+
+  @Option(names = "--no-compare", description = "Do not compare the copy with the source.")
+  private boolean skipsComparison;
+
+  @Option(names = "--restart", description = "Start an unfinished import again, and do not resume.")
+  private boolean restarts;
+
+  @Option(names = "--abort", description = "End an unfinished import, and keep what it has copied.")
+  private boolean aborts;
+
+  @Option(
+      names = "--spool",
+      paramLabel = "DIR",
+      description = "Where a server's snapshot and writes wait. Default: ${DEFAULT-VALUE}.")
+  private Path spool = Path.of("heartwood-import");
+
+  @Option(
+      names = "--source-cacert",
+      paramLabel = "FILE",
+      description = "The CA certificates for a rediss:// source. Default: those of the system.")
+  private String sourceCaFile = "";
+
+  @Option(
+      names = "--batch-bytes",
+      paramLabel = "N",
+      description = "The size of one write to the cluster. Default: ${DEFAULT-VALUE}.")
+  private int batchBytes = 256 << 10;
+
+  @Override
+  public Integer call() throws IOException {
+    requireValidOptions();
+    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    Settings settings =
+        new Settings(
+            replaces,
+            restarts,
+            skipsUnsupported,
+            follows,
+            scans,
+            !skipsComparison,
+            batchBytes,
+            spool,
+            out);
+    try (Server cluster = Server.connectToCluster(addresses.stream().map(connect::to).toList())) {
+      if (aborts) {
+        abort(cluster, settings);
+        return ExitCode.OK;
+      }
+      try (Source opened =
+          SourceUrl.isUrl(source)
+              ? new LiveSource(SourceUrl.parse(source, sourceCaFile), cluster, settings)
+              : new FileSource(Path.of(source), cluster, settings)) {
+        run(opened, cluster, settings);
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private void requireValidOptions() {
+    if (source.isEmpty() != aborts) {
+      throw Failure.usage(aborts ? "--abort takes no source" : "name a file or a redis:// URL");
+    }
+    if ((follows || scans) && !SourceUrl.isUrl(source)) {
+      throw Failure.usage("--follow and --scan need a redis:// URL");
+    }
+    if (follows && scans) {
+      throw Failure.usage("--follow needs PSYNC, so it excludes --scan");
+    }
+    if (aborts && onlyChecks) {
+      throw Failure.usage("--abort excludes --check");
+    }
+    if (batchBytes < 1 || batchBytes > MAX_BATCH_BYTES) {
+      throw Failure.usage(
+          "--batch-bytes " + batchBytes + " (expected: 1 to " + MAX_BATCH_BYTES + ")");
+    }
+  }
+
+  private void run(Source opened, Server cluster, Settings settings) throws IOException {
+    if (onlyChecks || opened.isCheckedFirst()) {
+      SourceCheck check = new SourceCheck(settings, cluster);
+      opened.check(check);
+      check.requireImportable();
+      if (onlyChecks) {
+        check.report();
+        return;
+      }
+    }
+    BatchWriter writer = BatchWriter.open(cluster, settings, opened.name(), opened.shardCount());
+    Unsupported unsupported = new Unsupported(settings);
+    try {
+      opened.copy(writer, unsupported);
+      writer.end();
+    } catch (Failure e) {
+      throw stop(e, writer, opened);
+    } catch (IOException | UncheckedIOException e) {
+      throw stop(Failure.failed(FileFault.told(e)), writer, opened);
+    }
+    opened.onEnded();
+    unsupported.reportCount();
+    settings.report("The import is complete. Clients can write now.");
+  }
+
+  /** Ends an import that has written nothing. Any other stays open, so that it can resume. */
+  private static Failure stop(Failure failure, BatchWriter writer, Source opened)
+      throws IOException {
+    if (writer.isTakenOver()) {
+      return failure;
+    }
+    if (failure.exitCode() != ExitCode.UNHEALTHY && writer.tryEndUnused()) {
+      opened.onEnded();
+      return failure;
+    }
+    String message =
+        failure.getMessage()
+            + "\nThe import is unfinished, so clients cannot write. Run the command again to"
+            + " resume it, or end it with heartwood import --abort.";
+    return failure.exitCode() == ExitCode.UNHEALTHY
+        ? Failure.unhealthy(message)
+        : Failure.failed(message);
+  }
+
+  private static void abort(Server cluster, Settings settings) {
+    if (BatchWriter.storedPosition(cluster) == null) {
+      settings.report("No import is running.");
+      return;
+    }
+    BatchWriter.abort(cluster);
+    settings.report(
+        "The import has ended. The keys that it has copied stay; FLUSHALL removes them.");
+  }
+}

@@ -1,0 +1,234 @@
+package heartwood.tools.importing;
+
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/** A running Redis or Valkey, or all shards of a Redis Cluster. Confined to the main thread. */
+final class LiveSource implements Source {
+  private static final int MAX_RESTARTS = 3;
+
+  private final Shards shards;
+  private final Server cluster;
+  private final Settings settings;
+  private final List<Replica> replicas = new ArrayList<>();
+
+  LiveSource(ClientOptions options, Server cluster, Settings settings) {
+    this.shards = Shards.connect(options);
+    this.cluster = cluster;
+    this.settings = settings;
+  }
+
+  @Override
+  public String name() {
+    return shards.name();
+  }
+
+  @Override
+  public int shardCount() {
+    return shards.servers().size();
+  }
+
+  @Override
+  public boolean isCheckedFirst() {
+    return false;
+  }
+
+  /** It scans, because a snapshot would cost the server a fork, and this machine its size. */
+  @Override
+  public void check(SourceCheck check) {
+    shards.requireSameSlots();
+    for (Server server : shards.servers()) {
+      long total = RemoteValues.keyCount(server);
+      try (Progress progress = Progress.beginKeys("checking", total)) {
+        new RemoteValues(server).readAll(check, progress::add);
+      }
+    }
+  }
+
+  @Override
+  public void copy(BatchWriter writer, Unsupported unsupported) throws IOException {
+    shards.requireSameSlots();
+    boolean isAtStart = isAtStart(writer);
+    if (writer.mark(0).origin().equals(ScanCopy.ORIGIN) || (settings.scans() && isAtStart)) {
+      scan(writer, unsupported);
+      return;
+    }
+    try {
+      replicateUntilDone(writer, unsupported);
+    } catch (ReplicationLink.Refused e) {
+      if (settings.follows() || !isAtStart(writer)) {
+        throw Failure.failed(
+            "the source refuses PSYNC: "
+                + String.valueOf(e.getMessage()).strip()
+                + ". Allow it, or stop the writers and import with --scan, without --follow.");
+      }
+      settings.report(
+          "The source refuses PSYNC. Using SCAN and DUMP: its writers must be stopped.");
+      onEnded();
+      scan(writer, unsupported);
+    }
+  }
+
+  private boolean isAtStart(BatchWriter writer) {
+    return IntStream.range(0, shardCount()).allMatch(i -> writer.mark(i).equals(Mark.START));
+  }
+
+  private void scan(BatchWriter writer, Unsupported unsupported) {
+    if (settings.follows()) {
+      throw Failure.failed("this import uses SCAN, so it cannot follow. Leave out --follow.");
+    }
+    for (int i = 0; i < shardCount(); i++) {
+      Server server = shards.servers().get(i);
+      settings.report("Imported %s from %s.", ScanCopy.run(server, i, writer, unsupported), server);
+    }
+    compare(writer, List.of());
+    shards.requireSameSlots();
+  }
+
+  private void replicateUntilDone(BatchWriter writer, Unsupported unsupported) throws IOException {
+    for (Server server : shards.servers()) {
+      replicas.add(new Replica(server, replicas.size(), settings.spool()));
+    }
+    for (int restarts = 0; ; restarts++) {
+      try {
+        replicate(writer, unsupported);
+        return;
+      } catch (ReplicationLink.Gap e) {
+        String gap = "the source no longer has the writes that follow the import's position";
+        if (!writer.confirmed().wasEmpty()) {
+          throw Failure.failed(
+              gap + ". --restart copies everything again, but keeps the keys that it has deleted.");
+        } else if (restarts == MAX_RESTARTS) {
+          throw Failure.failed(
+              gap + ". Raise its repl-backlog-size and client-output-buffer-limit.");
+        }
+        settings.report("Starting again with a new snapshot: %s.", gap);
+        writer.restart(shardCount());
+      }
+    }
+  }
+
+  private void replicate(BatchWriter writer, Unsupported unsupported) throws IOException {
+    for (int i = 0; i < replicas.size(); i++) {
+      replicas.get(i).connect(writer.mark(i));
+    }
+    if (isAtStart(writer)) {
+      settings.report("Waiting for a snapshot of %s.", name());
+    }
+    replicas.forEach(Replica::awaitStream);
+    copySnapshots(writer, unsupported);
+    replicas.forEach(replica -> replica.beginCommands(writer, unsupported));
+    LagReport lag = new LagReport(settings);
+    while (settings.follows()) {
+      advance(writer, lag);
+    }
+    catchUp(writer, lag);
+    long clientWrites = clientWriteCount();
+    compare(
+        writer,
+        IntStream.range(0, replicas.size())
+            .mapToObj(i -> new ChangedKeys(replicas.get(i), writer.mark(i)))
+            .toList());
+    catchUp(writer, lag);
+    shards.requireSameSlots();
+    if (clientWriteCount() > clientWrites) {
+      onLateWrites(writer);
+    }
+  }
+
+  private void copySnapshots(BatchWriter writer, Unsupported unsupported) throws IOException {
+    SourceCheck check = new SourceCheck(settings, cluster);
+    Map<Integer, Integer> streamDatabases = new TreeMap<>();
+    for (int i = 0; i < replicas.size(); i++) {
+      if (writer.mark(i).part() == Mark.SNAPSHOT) {
+        streamDatabases.put(i, replicas.get(i).checkSnapshot(check));
+      }
+    }
+    check.requireImportable();
+    for (Map.Entry<Integer, Integer> each : streamDatabases.entrySet()) {
+      String summary =
+          replicas.get(each.getKey()).copySnapshot(writer, unsupported, each.getValue());
+      settings.report("Imported %s from %s.", summary, shards.servers().get(each.getKey()));
+    }
+  }
+
+  /** Applies the commands that the source has run until now. */
+  private void catchUp(BatchWriter writer, LagReport lag) throws IOException {
+    List<Long> offsets = replicas.stream().map(Replica::serverOffset).toList();
+    while (IntStream.range(0, offsets.size())
+        .anyMatch(i -> writer.mark(i).offset() < offsets.get(i))) {
+      advance(writer, lag);
+    }
+    writer.flush();
+  }
+
+  private void advance(BatchWriter writer, LagReport lag) throws IOException {
+    boolean hasAdvanced = false;
+    for (Replica replica : replicas) {
+      hasAdvanced |= replica.tryAdvance(writer);
+    }
+    if (!hasAdvanced || lag.isDue()) {
+      writer.flush();
+      for (int i = 0; i < replicas.size(); i++) {
+        replicas.get(i).onConfirmed(writer.mark(i));
+      }
+    }
+    if (lag.isDue()) {
+      shards.requireSameSlots();
+      lag.sample(
+          replicas.stream().mapToLong(Replica::serverOffset).sum(),
+          writer.confirmed().marks().stream().mapToLong(Mark::offset).sum(),
+          replicas.stream().mapToLong(replica -> replica.replay().commandCount()).sum());
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedIOException("interrupted");
+    }
+    if (!hasAdvanced) {
+      LockSupport.parkNanos(Replica.POLL_NANOS);
+    }
+  }
+
+  private void compare(BatchWriter writer, List<ChangedKeys> changes) {
+    if (settings.compares()) {
+      new ServerComparison(shards.servers(), changes, cluster, settings)
+          .run(writer.confirmed().wasEmpty());
+    }
+  }
+
+  private long clientWriteCount() {
+    return replicas.stream().mapToLong(replica -> replica.replay().clientWriteCount()).sum();
+  }
+
+  private void onLateWrites(BatchWriter writer) {
+    if (writer.confirmed().followed()) {
+      throw Failure.failed("clients still write to the source. Stop them before the switch.");
+    }
+    settings.report("Clients still write to the source. Their later writes are not imported.");
+  }
+
+  @Override
+  public void onEnded() throws IOException {
+    for (Replica replica : replicas) {
+      replica.remove();
+      replica.close();
+    }
+    replicas.clear();
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Replica replica : replicas) {
+      replica.close();
+    }
+    shards.close();
+  }
+}

@@ -1,0 +1,50 @@
+package heartwood.tools.importing;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import heartwood.tools.console.Failure;
+import java.util.List;
+
+/**
+ * What the cluster stores about a running import, as JSON. Immutable.
+ *
+ * @param source names the file or the server, without a password
+ * @param run identifies the importer's process, so that another one's batches are refused
+ * @param batches how many batches have been applied
+ * @param wasEmpty whether the cluster was empty, so that all of its data is the importer's
+ * @param followed whether a run had {@code --follow}, so that no write of the source may be lost
+ * @param marks one for each shard of the source
+ */
+record Position(
+    String source, String run, long batches, boolean wasEmpty, boolean followed, List<Mark> marks) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  static Position parse(String text) {
+    try {
+      Position position = JSON.readValue(text, Position.class);
+      if (position != null) {
+        return position;
+      }
+    } catch (JsonProcessingException e) {
+      throw foreign();
+    }
+    throw foreign();
+  }
+
+  private static Failure foreign() {
+    return Failure.failed(
+        "another program or version has begun an import. End it with heartwood import --abort.");
+  }
+
+  Position next(List<Mark> newMarks) {
+    return new Position(source, run, batches + 1, wasEmpty, followed, List.copyOf(newMarks));
+  }
+
+  String text() {
+    try {
+      return JSON.writeValueAsString(this);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package heartwood.tools.importing;
+
+import heartwood.rdb.DumpPayload;
+import heartwood.rdb.FileVisitor;
+import heartwood.rdb.KeyText;
+import heartwood.rdb.MemoryLimit;
+import heartwood.rdb.RdbException;
+import heartwood.rdb.ValueVisitor;
+import heartwood.resp.Reply;
+import heartwood.tools.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
+/**
+ * Reads keys from a running server into a visitor: small values with DUMP, large ones in pages. The
+ * visitor gets the caller's arrays as keys, and hears nothing of absent keys. Confined to one
+ * thread.
+ */
+final class RemoteValues {
+  private static final long MAX_DUMP_BYTES = 1 << 20;
+  private static final long BYTES_AT_ONCE = 4 << 20;
+  private static final int KEYS_A_PAGE = 1000;
+
+  private final Server server;
+  private final boolean hasExpireTime;
+
+  RemoteValues(Server server) {
+    this.server = server;
+    String error = Words.error(server.call("PEXPIRETIME", "k"));
+    hasExpireTime = error == null || error.startsWith("MOVED");
+  }
+
+  /** Redis before 7.0 reports only remaining times. */
+  boolean hasExactExpiries() {
+    return hasExpireTime;
+  }
+
+  /** The number of keys in each database that has any. */
+  static Map<Integer, Long> keyCounts(Server server) {
+    Map<Integer, Long> counts = new TreeMap<>();
+    server
+        .info("keyspace")
+        .forEach(
+            (name, value) ->
+                counts.put(
+                    Integer.parseInt(name.substring("db".length())),
+                    Long.parseLong(value.replaceFirst("keys=(\\d+).*", "$1"))));
+    return counts;
+  }
+
+  static long keyCount(Server server) {
+    return keyCounts(server).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Adds a page of SCAN to a list, and returns the next cursor. */
+  static long scan(Server server, int database, long cursor, List<byte[]> keys) {
+    List<Reply> page =
+        Words.list(
+            server.callIn(database, "SCAN", Long.toUnsignedString(cursor), "COUNT", KEYS_A_PAGE));
+    Words.list(page.get(1)).forEach(key -> keys.add(Words.bytes(key)));
+    return Long.parseUnsignedLong(Words.text(page.get(0)));
+  }
+
+  /** Reads all keys of all databases. */
+  void readAll(FileVisitor visitor, LongConsumer onKeys) {
+    for (int database : keyCounts(server).keySet()) {
+      long cursor = 0;
+      do {
+        List<byte[]> keys = new ArrayList<>();
+        cursor = scan(server, database, cursor, keys);
+        read(database, keys, visitor);
+        onKeys.accept(keys.size());
+      } while (cursor != 0);
+    }
+  }
+
+  void read(int database, List<byte[]> keys, FileVisitor visitor) {
+    List<Reply> sizes =
+        server.callAll(
+            database, keys.stream().map(key -> Words.of("MEMORY", "USAGE", key)).toList());
+    List<byte[]> small = new ArrayList<>();
+    long smallBytes = 0;
+    for (int i = 0; i < keys.size(); i++) {
+      // Without MEMORY USAGE, a key may have any size.
+      long bytes = sizes.get(i) instanceof Reply.IntegerReply size ? size.value() : Long.MAX_VALUE;
+      if (bytes <= MAX_DUMP_BYTES) {
+        small.add(keys.get(i));
+        smallBytes += bytes;
+      } else if (!(sizes.get(i) instanceof Reply.Null)) {
+        readInPages(database, keys.get(i), visitor);
+      }
+      if (smallBytes >= BYTES_AT_ONCE || i == keys.size() - 1) {
+        dump(database, small, visitor);
+        small.clear();
+        smallBytes = 0;
+      }
+    }
+  }
+
+  private void dump(int database, List<byte[]> keys, FileVisitor visitor) {
+    List<List<byte[]>> commands = new ArrayList<>();
+    for (byte[] key : keys) {
+      commands.add(Words.of("DUMP", key));
+      commands.add(expiryCommand(key));
+    }
+    List<Reply> replies = server.callAll(database, commands);
+    for (int i = 0; i < keys.size(); i++) {
+      Reply payload = replies.get(2 * i);
+      long expiry = expiry(replies.get(2 * i + 1));
+      if (expiry >= 0
+          && !(payload instanceof Reply.Null)
+          && !tryDecode(payload, database, keys.get(i), expiry, visitor)) {
+        new ValuePages(server, database, keys.get(i)).read(expiry, visitor);
+      }
+    }
+  }
+
+  private void readInPages(int database, byte[] key, FileVisitor visitor) {
+    long expiry = expiry(server.callAll(database, List.of(expiryCommand(key))).get(0));
+    if (expiry >= 0) {
+      new ValuePages(server, database, key).read(expiry, visitor);
+    }
+  }
+
+  private List<byte[]> expiryCommand(byte[] key) {
+    return Words.of(hasExpireTime ? "PEXPIRETIME" : "PTTL", key);
+  }
+
+  /** Negative if the key is absent. */
+  private long expiry(Reply reply) {
+    long millis = Words.number(reply);
+    if (millis == -1) {
+      return ValueVisitor.NO_EXPIRY;
+    }
+    return hasExpireTime || millis < 0 ? millis : System.currentTimeMillis() + millis;
+  }
+
+  /** Like {@link #read}, with IMPORT READ: one command for many keys. */
+  static void readFromCluster(
+      Server cluster, int database, List<byte[]> keys, FileVisitor visitor) {
+    for (int done = 0; done < keys.size(); ) {
+      List<byte[]> command = Words.of("IMPORT", "READ");
+      command.addAll(keys.subList(done, keys.size()));
+      List<Reply> found = Words.list(cluster.callAll(database, List.of(command)).get(0));
+      for (int i = 0; i < found.size(); i += 2) {
+        byte[] key = keys.get(done++);
+        long expiry = Words.number(found.get(i));
+        if (expiry >= 0 && !tryDecode(found.get(i + 1), database, key, expiry, visitor)) {
+          new ValuePages(cluster, database, key).read(expiry, visitor);
+        }
+      }
+    }
+  }
+
+  /** False if the reply is no payload, or has a version or a type that cannot be read. */
+  private static boolean tryDecode(
+      Reply reply, int database, byte[] key, long expiry, FileVisitor visitor) {
+    if (!(reply instanceof Reply.BulkString)) {
+      return false;
+    }
+    byte[] bytes = Words.bytes(reply);
+    try {
+      DumpPayload payload = DumpPayload.of(bytes, 0, bytes.length);
+      payload.type();
+      payload.read(MemoryLimit.NONE, visitor.key(database, key, expiry));
+      return true;
+    } catch (RdbException e) {
+      if (e.kind() == RdbException.Kind.VERSION || e.kind() == RdbException.Kind.UNSUPPORTED) {
+        return false;
+      }
+      throw Failure.failed("the DUMP of key " + KeyText.quote(key) + ": " + e.getMessage() + ".");
+    }
+  }
+}

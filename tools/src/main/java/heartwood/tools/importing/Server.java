@@ -1,0 +1,232 @@
+package heartwood.tools.importing;
+
+import heartwood.resp.Reply;
+import heartwood.storage.FileFault;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.Redirect;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RespConnection;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The source or the cluster, for commands that may be repeated. It repeats them after a lost
+ * connection or a passing error, at the next address that it knows. Confined to one thread.
+ */
+final class Server implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  /** How long a server may be unavailable before the import stops. */
+  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** Requests of this size fit into the socket's buffers, even if the server stops reading. */
+  private static final int PIPELINE_BYTES = 32 << 10;
+
+  private static final Set<String> PASSING_ERRORS =
+      Set.of("BUSY", "CLUSTERDOWN", "LOADING", "MASTERDOWN", "OOM", "TRYAGAIN", "UNCERTAIN");
+
+  private final List<ClientOptions> addresses = new ArrayList<>();
+  private int current;
+  private @Nullable RedisClient client;
+  private int selectedDatabase;
+  private boolean isCluster;
+  private boolean isFailing;
+  private long failingSinceNanos;
+
+  private Server(List<ClientOptions> given) {
+    addresses.addAll(given);
+  }
+
+  /** Connects to the first address that answers. */
+  static Server connect(List<ClientOptions> addresses) {
+    Server server = new Server(addresses);
+    for (; ; server.current++) {
+      try {
+        server.connection();
+        return server;
+      } catch (IOException e) {
+        if (server.current == addresses.size() - 1) {
+          throw Failure.failed("cannot connect to " + server + ": " + FileFault.told(e));
+        }
+      }
+    }
+  }
+
+  /** Connects to a Heartwood node, and learns the addresses of the other members. */
+  static Server connectToCluster(List<ClientOptions> addresses) {
+    Server server = connect(addresses);
+    try {
+      server.learnMembers();
+      return server;
+    } catch (Failure e) {
+      server.close();
+      throw e;
+    }
+  }
+
+  private void learnMembers() {
+    Reply members = call("RAFT", "MEMBERS");
+    String error = Words.error(members);
+    if (error != null) {
+      boolean isOther = error.startsWith("ERR unknown command");
+      throw Failure.failed(this + (isOther ? " is not a Heartwood node." : " replies: " + error));
+    }
+    isCluster = true;
+    for (Reply member : Words.list(members)) {
+      long proxyPort = Words.number(Words.field(member, "proxy-port"));
+      long port = proxyPort > 0 ? proxyPort : Words.number(Words.field(member, "redirect-port"));
+      addresses.add(options().at(Words.text(Words.field(member, "host")), (int) port));
+    }
+  }
+
+  /** A client that has logged in. */
+  static RedisClient logIn(ClientOptions options) throws IOException {
+    List<String> refusals = new ArrayList<>();
+    RedisClient fresh = new RedisClient(options.withTimeout(TIMEOUT), refusals::add, push -> {});
+    fresh.connect();
+    if (!refusals.isEmpty()) {
+      fresh.close();
+      throw Failure.failed(options.address() + ": " + refusals.get(0));
+    }
+    return fresh;
+  }
+
+  ClientOptions options() {
+    return addresses.get(current);
+  }
+
+  /** A connection for the caller's own pipeline, which must end before the next call here. */
+  RespConnection connection() throws IOException {
+    if (client == null) {
+      client = logIn(options());
+      selectedDatabase = 0;
+    }
+    return client.connection();
+  }
+
+  Reply call(Object... words) {
+    return callIn(selectedDatabase, words);
+  }
+
+  Reply callIn(int database, Object... words) {
+    return callAll(database, List.of(Words.of(words))).get(0);
+  }
+
+  /** The fields of a section of INFO. */
+  Map<String, String> info(String section) {
+    Reply reply = call("INFO", section);
+    if (Words.error(reply) != null) {
+      throw Failure.failed(this + " refuses INFO: " + Words.error(reply));
+    }
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (String line : Words.text(reply).lines().toList()) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        fields.put(line.substring(0, colon), line.substring(colon + 1));
+      }
+    }
+    return fields;
+  }
+
+  List<Reply> callAll(int database, List<List<byte[]>> commands) {
+    List<Reply> replies = new ArrayList<>(commands.size());
+    while (replies.size() < commands.size()) {
+      int end = replies.size();
+      for (long bytes = 0; end < commands.size() && bytes < PIPELINE_BYTES; end++) {
+        for (byte[] word : commands.get(end)) {
+          bytes += 8L + word.length;
+        }
+      }
+      try {
+        replies.addAll(exchange(database, commands.subList(replies.size(), end)));
+      } catch (IOException e) {
+        onTrouble(FileFault.told(e));
+      }
+    }
+    return replies;
+  }
+
+  private List<Reply> exchange(int database, List<List<byte[]>> commands) throws IOException {
+    RespConnection connection = connection();
+    if (database != selectedDatabase) {
+      connection.send(Words.of("SELECT", database));
+      String error = Words.error(connection.read());
+      if (error != null) {
+        throw Failure.failed(this + " refuses SELECT " + database + ": " + error);
+      }
+      selectedDatabase = database;
+    }
+    connection.sendAll(commands);
+    List<Reply> replies = new ArrayList<>(commands.size());
+    for (int i = 0; i < commands.size(); i++) {
+      Reply reply = connection.read();
+      String error = Words.error(reply);
+      if (error != null && isPassing(error)) {
+        throw new IOException(error);
+      }
+      Redirect redirect = isCluster && error != null ? Redirect.of(reply, options().host()) : null;
+      if (redirect != null) {
+        tryNext(options().at(redirect.host(), redirect.port()));
+        throw new IOException(error);
+      }
+      replies.add(reply);
+    }
+    isFailing = false;
+    return replies;
+  }
+
+  private void tryNext(ClientOptions next) {
+    if (!addresses.contains(next)) {
+      addresses.add(next);
+    }
+    current = Math.floorMod(addresses.indexOf(next) - 1, addresses.size());
+  }
+
+  /** Whether a command may succeed if it is sent again. */
+  static boolean isPassing(String error) {
+    return PASSING_ERRORS.contains(error.split(" ", 2)[0]);
+  }
+
+  /** Drops the connection and waits a little. Fails once the trouble has lasted too long. */
+  void onTrouble(String cause) {
+    close();
+    if (!isFailing) {
+      isFailing = true;
+      failingSinceNanos = System.nanoTime();
+    }
+    requirePatience(failingSinceNanos, cause);
+    current = (current + 1) % addresses.size();
+    LockSupport.parkNanos(RETRY_NANOS);
+  }
+
+  void requirePatience(long sinceNanos, String cause) {
+    if (System.nanoTime() - sinceNanos > PATIENCE_NANOS) {
+      String message = (isCluster ? "the cluster" : this) + " has failed for two minutes: " + cause;
+      throw isCluster ? Failure.unhealthy(message) : Failure.failed(message);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return options().address();
+  }
+
+  @Override
+  public void close() {
+    if (client != null) {
+      client.close();
+      client = null;
+    }
+  }
+}

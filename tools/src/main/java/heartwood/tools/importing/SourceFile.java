@@ -1,0 +1,151 @@
+package heartwood.tools.importing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.rdb.FileVisitor;
+import heartwood.rdb.RdbException;
+import heartwood.rdb.RdbFile;
+import heartwood.storage.Directories;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A file with RDB data, with commands, or with both: Redis begins an append-only file with a
+ * snapshot. Immutable.
+ *
+ * @param size the bytes that count. The file may grow meanwhile
+ */
+record SourceFile(Path path, long size) {
+  private static final int CHUNK_BYTES = 64 << 10;
+
+  /** Redis quotes a name that has spaces. */
+  private static final Pattern MANIFEST_LINE =
+      Pattern.compile("file (?:\"([^\"\\\\]+)\"|(\\S+)) seq \\d+ type ([bhi])\\b.*");
+
+  private static final int MAX_MANIFEST_BYTES = 1 << 20;
+
+  static SourceFile of(Path path) throws IOException {
+    if (!Files.isRegularFile(path)) {
+      throw Failure.failed(
+          path + (Files.exists(path) ? " is not a regular file." : " does not exist."));
+    }
+    return new SourceFile(path, Files.size(path));
+  }
+
+  /** The files that a path stands for, in their order: itself, or those of a manifest. */
+  static List<SourceFile> allOf(Path path) throws IOException {
+    if (Files.isDirectory(path)) {
+      List<Path> manifests =
+          Directories.list(path).stream().filter(SourceFile::isManifest).toList();
+      if (manifests.size() != 1) {
+        throw Failure.failed(
+            path
+                + " has "
+                + manifests.size()
+                + " manifests (expected: 1). Name the file to import.");
+      }
+      return allOf(manifests.get(0));
+    }
+    SourceFile file = of(path);
+    return isManifest(path) && file.size <= MAX_MANIFEST_BYTES ? listedIn(path) : List.of(file);
+  }
+
+  private static boolean isManifest(Path path) {
+    return path.toString().endsWith(".manifest");
+  }
+
+  private static List<SourceFile> listedIn(Path manifest) throws IOException {
+    List<SourceFile> files = new ArrayList<>();
+    List<String> lines = new String(Files.readAllBytes(manifest), UTF_8).lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      Matcher line = MANIFEST_LINE.matcher(lines.get(i));
+      if (line.matches()) {
+        Path path =
+            manifest.resolveSibling(Objects.requireNonNullElse(line.group(1), line.group(2)));
+        if (!line.group(3).equals("h")) { // History files are contained in the base.
+          files.add(line.group(3).equals("b") ? 0 : files.size(), of(path));
+        }
+      } else if (!lines.get(i).isBlank() && !lines.get(i).startsWith("#")) {
+        throw Failure.failed(manifest + ": damaged: line " + (i + 1) + " names no file.");
+      }
+    }
+    if (files.isEmpty()) {
+      throw Failure.failed(manifest + " lists no files.");
+    }
+    return files;
+  }
+
+  /**
+   * Reads the RDB data at the start, if there is any. Returns the offset after it.
+   *
+   * @param onRead receives the number of bytes whenever some were read
+   */
+  long readSnapshot(FileVisitor visitor, LongConsumer onRead) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(path))) {
+      in.mark(1);
+      int first = in.read();
+      in.reset();
+      boolean isEmptyLog = first < 0 && path.toString().endsWith(".aof");
+      if (first == '*' || first == '#' || isEmptyLog) {
+        return 0;
+      }
+      return RdbFile.read(reporting(in, onRead), size, this::requireFree, visitor);
+    } catch (RdbException e) {
+      throw Failure.failed(path + ": " + e.getMessage() + ".");
+    }
+  }
+
+  private void requireFree(long bytes) {
+    if (bytes > Runtime.getRuntime().maxMemory() / 4) {
+      throw Failure.failed(
+          path
+              + ": an element of "
+              + Progress.bytesText(bytes)
+              + " is damaged, or too large for this tool's heap. HEARTWOOD_OPTS=-Xmx… sets it.");
+    }
+  }
+
+  private static InputStream reporting(InputStream stream, LongConsumer onRead) {
+    return new FilterInputStream(stream) {
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = super.read(target, offset, length);
+        onRead.accept(Math.max(0, count));
+        return count;
+      }
+    };
+  }
+
+  /** Reads the commands from an offset to the end. */
+  void readCommands(long offset, int database, CommandStream.Visitor visitor, LongConsumer onRead)
+      throws IOException {
+    if (offset == size) {
+      return;
+    }
+    CommandStream commands = new CommandStream(path.toString(), offset, database, visitor);
+    try (InputStream in = Files.newInputStream(path)) {
+      in.skipNBytes(offset);
+      while (commands.fedOffset() < size) {
+        byte[] chunk = in.readNBytes((int) Math.min(CHUNK_BYTES, size - commands.fedOffset()));
+        if (chunk.length == 0) {
+          throw Failure.failed(path + " has shrunk while it was read.");
+        }
+        commands.feed(chunk, chunk.length);
+        onRead.accept(chunk.length);
+      }
+    }
+    commands.requireWhole();
+  }
+}

@@ -1,0 +1,75 @@
+package heartwood.tools.importing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.server.net.tls.Authorities;
+import heartwood.server.net.tls.UnusableTlsException;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.console.Failure;
+import java.net.URLDecoder;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the URL of a source: {@code redis://[[user]:password@]host[:port]}. Stateless. */
+final class SourceUrl {
+  static final String PASSWORD_VARIABLE = "HEARTWOOD_SOURCE_AUTH";
+
+  private static final int DEFAULT_PORT = 6379;
+  private static final Pattern URL =
+      Pattern.compile(
+          "(?:redis|valkey)(s?)://(?:(.*)@)?(?:\\[([^\\]]+)]|([^:/@]+))(?::(\\d{1,5}))?/?");
+
+  private SourceUrl() {}
+
+  static boolean isUrl(String text) {
+    return text.matches("\\w+://.*");
+  }
+
+  /**
+   * @param caFile the CA certificates for {@code rediss://}; empty for those of the system
+   */
+  static ClientOptions parse(String text, String caFile) {
+    Matcher url = URL.matcher(text);
+    if (!url.matches() || port(url) > ClientOptions.MAX_PORT) {
+      throw Failure.usage( // The text is not shown, because it may have a password.
+          "the source's URL must be redis://[[USER]:PASSWORD@]HOST[:PORT], or rediss:// for TLS."
+              + " It names no database: all are imported.");
+    }
+    String login = Objects.requireNonNullElse(url.group(2), "");
+    String fallback = Objects.requireNonNullElse(System.getenv(PASSWORD_VARIABLE), "");
+    int colon = login.indexOf(':');
+    ClientOptions options =
+        ClientOptions.of(Objects.requireNonNullElse(url.group(3), url.group(4)), port(url))
+            .withTls(url.group(1).isEmpty() ? null : tls(caFile));
+    if (colon >= 0) {
+      return options.withLogin(
+          decode(login.substring(0, colon)), decode(login.substring(colon + 1)));
+    }
+    // As in redis-cli, a single word is the password, unless that is given elsewhere.
+    return fallback.isEmpty()
+        ? options.withLogin("", decode(login))
+        : options.withLogin(decode(login), fallback);
+  }
+
+  private static int port(Matcher url) {
+    return url.group(5) == null ? DEFAULT_PORT : Integer.parseInt(url.group(5));
+  }
+
+  private static ClientTls tls(String caFile) {
+    try {
+      return new ClientTls(Authorities.read(caFile, ""), null, "");
+    } catch (UnusableTlsException e) {
+      throw Failure.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static String decode(String text) {
+    try {
+      return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw Failure.usage("write a % in the source's user or password as %25");
+    }
+  }
+}

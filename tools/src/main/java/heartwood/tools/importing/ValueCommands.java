@@ -1,0 +1,216 @@
+package heartwood.tools.importing;
+
+import heartwood.rdb.EntryId;
+import heartwood.rdb.KeyText;
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.server.command.data.importing.ImportCommands;
+import heartwood.tools.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns one value into the commands that create it, in the order of its elements. Confined to one
+ * thread.
+ *
+ * <p>A value that is too large for one batch is built under another name, and renamed when it is
+ * whole. So no client sees a part of it, and an import that resumes simply begins it again.
+ */
+final class ValueCommands implements ValueVisitor {
+  private static final int PART_BYTES = 256 << 10;
+  private static final byte[] PARTIAL_KEY = Words.word(ImportCommands.PARTIAL_KEY);
+  private static final byte[] SET = Words.word("SET");
+
+  private final BatchWriter writer;
+  private final int database;
+  private final byte[] key;
+  private final long expiry;
+  private final Runnable onEnd;
+
+  /** The commands that are not written yet. The second word of each is a key. */
+  private final List<List<byte[]>> commands = new ArrayList<>();
+
+  /** The command that takes the next element; null if a new one must begin. */
+  private @Nullable List<byte[]> open;
+
+  private long heldBytes;
+  private boolean isLarge;
+  private boolean hasStringPart;
+  private ValueType type = ValueType.STRING;
+
+  private final PendingEntries pending = new PendingEntries();
+  private byte[] group = {};
+  private Object[] consumer = {};
+
+  /**
+   * @param onEnd called when all commands are with the writer
+   */
+  ValueCommands(BatchWriter writer, int database, byte[] key, long expiry, Runnable onEnd) {
+    this.writer = writer;
+    this.database = database;
+    this.key = key;
+    this.expiry = expiry;
+    this.onEnd = onEnd;
+  }
+
+  @Override
+  public void begin(ValueType valueType) {
+    type = valueType;
+    if (type != ValueType.STRING) {
+      command("DEL", key);
+    }
+  }
+
+  @Override
+  public void stringPart(byte[] part) {
+    maybeWritePart();
+    command(hasStringPart ? "APPEND" : SET, key, part);
+    hasStringPart = true;
+  }
+
+  @Override
+  public void element(byte[] element) {
+    append(open(type == ValueType.LIST ? "RPUSH" : "SADD"), element);
+  }
+
+  @Override
+  public void member(byte[] member, double score) {
+    String infinity = score > 0 ? "inf" : "-inf";
+    append(open("ZADD"), Words.word(Double.isInfinite(score) ? infinity : score), member);
+  }
+
+  @Override
+  public void field(byte[] field, byte[] value, long fieldExpiry) {
+    append(open("HSET"), field, value);
+    if (fieldExpiry != NO_EXPIRY) {
+      command("HPEXPIREAT", key, fieldExpiry, "FIELDS", 1, field);
+    }
+  }
+
+  @Override
+  public void entry(EntryId id, List<byte[]> parts) {
+    maybeWritePart();
+    append(command("XADD", key, id), parts.toArray(byte[][]::new));
+  }
+
+  @Override
+  public void streamState(EntryId lastId, long entriesAdded, EntryId highestDeletedId) {
+    List<byte[]> state = command("XRESTORE", key, "STATE", lastId.millis(), lastId.sequence());
+    state.addAll(Words.of(entriesAdded, highestDeletedId.millis(), highestDeletedId.sequence()));
+  }
+
+  @Override
+  public void group(byte[] name, EntryId lastDelivered, long entriesRead) {
+    maybeWritePart();
+    pending.close();
+    group = name;
+    command(
+        "XRESTORE",
+        key,
+        "GROUP",
+        name,
+        lastDelivered.millis(),
+        lastDelivered.sequence(),
+        entriesRead);
+  }
+
+  @Override
+  public void pending(EntryId id, long deliveredMillis, long deliveryCount) {
+    pending.add(new PendingEntries.Entry(id, deliveredMillis, deliveryCount));
+  }
+
+  @Override
+  public void consumer(byte[] name, long seenMillis, long activeMillis) {
+    maybeWritePart();
+    consumer = new Object[] {"XRESTORE", key, "CONSUMER", group, name, seenMillis, activeMillis};
+    open = command(consumer);
+  }
+
+  @Override
+  public void owned(EntryId id) {
+    maybeWritePart();
+    if (open == null) {
+      open = command(consumer);
+    }
+    appendPending(open, id);
+  }
+
+  @Override
+  public void released(EntryId id) {
+    maybeWritePart();
+    appendPending(command("XRESTORE", key, "RELEASED", group), id);
+  }
+
+  private void appendPending(List<byte[]> command, EntryId id) {
+    PendingEntries.Entry entry = pending.find(id);
+    if (entry == null) {
+      throw Failure.failed(
+          "key " + KeyText.quote(key) + " is damaged: the entry " + id + " is not pending.");
+    }
+    List<byte[]> words =
+        Words.of(id.millis(), id.sequence(), entry.deliveredMillis(), entry.deliveryCount());
+    append(command, words.toArray(byte[][]::new));
+  }
+
+  @Override
+  public void end() {
+    pending.close();
+    if (expiry != NO_EXPIRY && type == ValueType.STRING && !isLarge && commands.size() == 1) {
+      commands.get(0).addAll(Words.of("PXAT", expiry));
+    } else if (expiry != NO_EXPIRY) {
+      command("PEXPIREAT", key, expiry);
+    }
+    write();
+    if (isLarge) {
+      writer.add(database, Words.of("RENAME", PARTIAL_KEY, key));
+    }
+    onEnd.run();
+  }
+
+  /** The command for the next element. */
+  private List<byte[]> open(String name) {
+    maybeWritePart();
+    if (open == null) {
+      open = command(name, key);
+    }
+    return open;
+  }
+
+  private List<byte[]> command(Object... words) {
+    List<byte[]> command = Words.of(words);
+    commands.add(command);
+    for (byte[] word : command) {
+      heldBytes += BatchWriter.WORD_BYTES + (long) word.length;
+    }
+    return command;
+  }
+
+  private void append(List<byte[]> command, byte[]... words) {
+    for (byte[] word : words) {
+      command.add(word);
+      heldBytes += BatchWriter.WORD_BYTES + (long) word.length;
+    }
+  }
+
+  /** Called before an element. A part has at least one, so the key to rename will exist. */
+  private void maybeWritePart() {
+    if (heldBytes >= PART_BYTES && (isLarge || hasStringPart || commands.size() > 1)) {
+      isLarge = true;
+      write();
+      writer.boundary();
+    }
+  }
+
+  private void write() {
+    for (List<byte[]> command : commands) {
+      if (isLarge) {
+        command.set(1, PARTIAL_KEY);
+      }
+      writer.add(database, command);
+    }
+    commands.clear();
+    open = null;
+    heldBytes = 0;
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * {@code heartwood import}: copies an RDB file, an append-only file or a running Redis into a
+ * cluster. It is a client: it knows nothing about how the cluster stores data.
+ *
+ * <pre>
+ *   RDB file, snapshot, SCAN and DUMP ─► RdbLoad ─► ValueCommands ─┐
+ *                                                                  ├─► BatchWriter ─► IMPORT APPLY
+ *   append-only file, replication stream ─► CommandReplay ─────────┘
+ * </pre>
+ *
+ * <p>The cluster stores the {@code Position} with each batch, so an import resumes exactly where it
+ * stopped. The main thread does all the work, except that a {@code ReplicationLink} receives its
+ * source's bytes into a {@code Spool}. Begin with {@code ImportCommand}.
+ */
+@NullMarked
+package heartwood.tools.importing;
+
+import org.jspecify.annotations.NullMarked;
