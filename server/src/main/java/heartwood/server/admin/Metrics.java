@@ -180,6 +180,10 @@ final class Metrics {
         "login_limit_disconnections_total",
         "Clients that exceeded login-timeout or login-buffer-limit",
         statistics.limitCounts().loginDisconnections());
+    text.counter(
+        "rate_limited_commands_total",
+        "Commands that waited because of user-rate-limit",
+        statistics.limitCounts().delayedCommands());
     text.counter("net_input_bytes_total", "Bytes received from clients", traffic.netInputBytes());
     text.counter("net_output_bytes_total", "Bytes sent to clients", traffic.netOutputBytes());
     text.counter(

@@ -24,8 +24,17 @@ public final class LimitDirectives {
           NODE,
           "Maximum bytes of an incomplete request, or of unread replies, for a client that has not"
               + " logged in; 0: the usual limits.");
+  public static final Directive<RateLimits> USER_RATE_LIMIT =
+      new Directive<>(
+          "user-rate-limit",
+          RateLimits.TYPE,
+          "",
+          LIVE,
+          NODE,
+          "Commands and bytes a second that a user gets on this node; further commands wait. The"
+              + " user * stands for each other user; 0: no limit.");
 
-  static final List<Directive<?>> ALL = List.of(LOGIN_TIMEOUT, LOGIN_BUFFER_LIMIT);
+  static final List<Directive<?>> ALL = List.of(LOGIN_TIMEOUT, LOGIN_BUFFER_LIMIT, USER_RATE_LIMIT);
 
   private LimitDirectives() {}
 }

@@ -22,7 +22,7 @@ abstract class ValueType<T> {
 
   private final String placeholder;
 
-  private ValueType(String placeholder) {
+  ValueType(String placeholder) {
     this.placeholder = placeholder;
   }
 

@@ -37,6 +37,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   private final LoopContext context;
   private final PortKind portKind;
   private final RespDecoder decoder;
+  private final ClientPace pace;
   private @Nullable SocketClient client;
   private @Nullable ChannelHandlerContext handlerContext;
   private @Nullable ByteBuf unread;
@@ -53,6 +54,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     this.server = server;
     this.context = context;
     this.portKind = portKind;
+    this.pace = new ClientPace(server, context.loop(), portKind, this::resume);
     this.decoder = new RespDecoder(limits, false);
   }
 
@@ -176,6 +178,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     return server.outputLimit(clientClass);
   }
 
+  ClientPace pace() {
+    return pace;
+  }
+
   boolean isOverLoginLimit(long bufferBytes) {
     return server.isOverLoginLimit(bufferBytes);
   }
@@ -205,9 +211,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (!decoder.decode(in)) {
           break;
         }
-        if (!take(ctx, from, decoder.request())) {
+        if (pace.mustWait(from.state(), in.readerIndex() - mark)
+            || !take(ctx, from, decoder.request())) {
           in.readerIndex(mark);
           isHeld = true;
+        } else {
+          pace.onTaken();
         }
       }
     } catch (ProtocolException e) {

@@ -59,6 +59,7 @@ final class ClientServer implements ClientRegistry {
   private final Set<SocketClient> leaving = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isRefusingHandshakes;
+  private volatile UserRates rates;
 
   /**
    * @param contexts finds the context of a channel's event loop
@@ -86,6 +87,16 @@ final class ClientServer implements ClientRegistry {
     this.statistics = statistics;
     this.slowReaders = new SlowReaders(room);
     this.lastClientId = lastClientId;
+    rates = new UserRates(config.get(LimitDirectives.USER_RATE_LIMIT));
+    config.onChange(changed -> followRates());
+  }
+
+  private synchronized void followRates() {
+    rates = rates.following(config.get(LimitDirectives.USER_RATE_LIMIT));
+  }
+
+  UserRates rates() {
+    return rates;
   }
 
   /** Ends all waits for elements, because the node is stopping. */
@@ -220,6 +231,7 @@ final class ClientServer implements ClientRegistry {
       client.context().loop().execute(() -> client.lookWhileLeaving(nowMillis));
     }
     long idleMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.TIMEOUT));
+    rates.dropIdle(System.nanoTime());
     long loginMillis = TimeUnit.SECONDS.toMillis(config.get(LimitDirectives.LOGIN_TIMEOUT));
     for (SocketClient client : clients.values()) {
       if (loginMillis > 0 && nowMillis - client.createdMillis() > loginMillis) {

@@ -268,6 +268,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   @Override
   void send(byte[] bytes, int offset, int length, int count) {
     statistics.onWritten(length, count);
+    handler.pace().onSent(state, length);
     if (!isFlushListed) {
       isFlushListed = true;
       context.flushLater(this);

@@ -8,6 +8,7 @@ public final class TrafficCounters {
   private final LongAdder rejectedConnections = new LongAdder();
   private final LongAdder disconnectionsByOutputLimit = new LongAdder();
   private final LongAdder disconnectionsBeforeLogin = new LongAdder();
+  private final LongAdder delayedCommands = new LongAdder();
   private final LongAdder readBytes = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
   private final LongAdder commands = new LongAdder();
@@ -26,6 +27,10 @@ public final class TrafficCounters {
 
   void onLoginLimit() {
     disconnectionsBeforeLogin.increment();
+  }
+
+  void onDelayed() {
+    delayedCommands.increment();
   }
 
   void onRead(int bytes) {
@@ -55,6 +60,11 @@ public final class TrafficCounters {
     return disconnectionsBeforeLogin.sum();
   }
 
+  /** How many commands had to wait for the rate of their user. */
+  public long delayedCommands() {
+    return delayedCommands.sum();
+  }
+
   public long readBytes() {
     return readBytes.sum();
   }
@@ -73,6 +83,7 @@ public final class TrafficCounters {
     rejectedConnections.reset();
     disconnectionsByOutputLimit.reset();
     disconnectionsBeforeLogin.reset();
+    delayedCommands.reset();
     readBytes.reset();
     writtenBytes.reset();
     commands.reset();

@@ -151,8 +151,9 @@ public interface NodeStatistics {
    * @param dataBytes the size that {@code max-data-bytes} limits, as of the last check
    * @param loginDisconnections clients that exceeded {@code login-timeout} or {@code
    *     login-buffer-limit}
+   * @param delayedCommands commands that waited because of {@code user-rate-limit}
    */
-  record LimitCounts(long dataBytes, long loginDisconnections) {}
+  record LimitCounts(long dataBytes, long loginDisconnections, long delayedCommands) {}
 
   /** The entries and snapshots that this node has sent to peers, before and after compression. */
   record ReplicationBytes(long plain, long sent) {}

@@ -208,7 +208,8 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public LimitCounts limitCounts() {
-    return new LimitCounts(dataBytes.getAsLong(), traffic.disconnectionsBeforeLogin());
+    return new LimitCounts(
+        dataBytes.getAsLong(), traffic.disconnectionsBeforeLogin(), traffic.delayedCommands());
   }
 
   @Override

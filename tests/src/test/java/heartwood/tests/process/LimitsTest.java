@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +82,44 @@ class LimitsTest {
     assertThat(Replied.number(admin.call("DEL", "large"))).isEqualTo(1);
     Await.until("writes work again", BOUND, () -> ask("SET", "k", "v").equals(OK));
     assertThat(info("max_data_bytes")).isEqualTo(2 << 20);
+  }
+
+  private RawConnection logIn(String user) throws IOException {
+    admin.call("ACL", "SETUSER", user, "on", "nopass", "~*", "+@all");
+    RawConnection connection = cluster.connect(1);
+    assertThat(connection.call("AUTH", user, "any")).isEqualTo(OK);
+    return connection;
+  }
+
+  @Test
+  void aLargeReplyDelaysAllConnectionsOfItsUserUntilTheLimitIsLifted() throws IOException {
+    admin.call("SET", "large", "x".repeat(100_000));
+    try (RawConnection first = logIn("reports");
+        RawConnection second = logIn("reports");
+        RawConnection other = logIn("shop")) {
+      set("user-rate-limit", "reports 0 30"); // The reply takes almost an hour to pay for.
+      assertThat(Replied.text(first.call("GET", "large"))).hasSize(100_000);
+
+      second.send("INCR", "n");
+      second.flush();
+      Await.until("the command waits", BOUND, () -> info("rate_limited_commands") == 1);
+
+      assertThat(Replied.number(other.call("INCR", "n"))).isEqualTo(1);
+      set("user-rate-limit", "");
+      assertThat(Replied.number(second.receive())).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aDelayedPipelineRunsEachCommandOnceAndInOrder() throws IOException {
+    set("user-rate-limit", "shop 500 0");
+    try (RawConnection client = logIn("shop")) {
+      List<Reply> replies =
+          Replied.pipelined(client, Collections.nCopies(600, new String[] {"INCR", "n"}));
+
+      assertThat(replies.stream().map(Replied::number))
+          .containsExactlyElementsOf(LongStream.rangeClosed(1, 600).boxed().toList());
+    }
   }
 
   @Test

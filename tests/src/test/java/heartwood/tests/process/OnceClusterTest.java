@@ -77,6 +77,23 @@ class OnceClusterTest {
   }
 
   @Test
+  void eachUserHasItsOwnTokensAndItsOwnRights() throws IOException {
+    int follower = cluster.follower();
+    String token = token("user");
+    cluster.call(follower, "ACL", "SETUSER", "shop", "on", "nopass", "~shop:*", "+@write");
+    cluster.call(follower, "ONCE", token, "INCR", "shop:n");
+    try (RawConnection shop = cluster.connect(follower)) {
+      shop.call("AUTH", "shop", "any");
+
+      assertThat(RawConnection.errorOf(shop.call("ONCE", token, "INCR", "n"))).startsWith("NOPERM");
+      assertThat(RawConnection.errorOf(shop.call("ONCE", token, "EVAL", "return 1", "0")))
+          .startsWith("NOPERM");
+      assertThat(Replied.number(shop.call("ONCE", token, "INCR", "shop:n"))).isEqualTo(2);
+      assertThat(Replied.number(shop.call("ONCE", token, "INCR", "shop:n"))).isEqualTo(2);
+    }
+  }
+
+  @Test
   void clientsFindTheKeysAndTheSettings() {
     int leader = cluster.awaitLeader();
 

@@ -157,6 +157,7 @@ final class StatisticsSections {
     lines.put("instantaneous_output_kbps", RedisText.fixed(traffic.netOutputKilobytesPerSecond()));
     lines.put("rejected_connections", traffic.rejectedConnections());
     lines.put("login_limit_disconnections", statistics.limitCounts().loginDisconnections());
+    lines.put("rate_limited_commands", statistics.limitCounts().delayedCommands());
     lines.put("sync_full", 0);
     lines.put("sync_partial_ok", 0);
     lines.put("sync_partial_err", 0);

@@ -318,7 +318,7 @@ public final class FakeNode
 
   @Override
   public LimitCounts limitCounts() {
-    return new LimitCounts(1 << 19, 3);
+    return new LimitCounts(1 << 19, 3, 4);
   }
 
   @Override
