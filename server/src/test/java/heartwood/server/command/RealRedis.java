@@ -35,6 +35,11 @@ public final class RealRedis implements Server {
     }
   }
 
+  /** Opens another connection, which the caller must close. */
+  public SocketChannel connect() throws IOException {
+    return process.connect();
+  }
+
   @Override
   public Object call(byte[]... command) {
     List<String> words = new ArrayList<>();

@@ -28,10 +28,16 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A round begins with empty databases, and sends one family in pipelines to one port. It ends at
- * its first difference, which is printed. The exit code is 1 if there was any.
+ * its first difference, which is printed. After each pass over the families, {@link PushComparison}
+ * has a round. The exit code is 1 if there was any.
  */
 final class DifferentialRun {
   private static final int ROUND_COMMANDS = 4_000;
+  private static final int PUSH_ROUND_COMMANDS = 500;
+
+  /** One pass in so many has mistakes in all families. */
+  private static final int MISTAKES_EVERY = Integer.getInteger("mistakes.every", 3);
+
   private static final int PIPELINE_COMMANDS = 200;
   private static final int SHOWN_COMMANDS = 8;
   private static final int SHOWN_CHARS = 400;
@@ -40,8 +46,20 @@ final class DifferentialRun {
     Supplier<byte[][]> of(RandomCommands commands, long seed, Predicate<String> features);
   }
 
+  /** The replies of this family are not sorted before they are compared. */
+  private static final Family ORDERED =
+      (commands, seed, features) -> new RandomOrderedCollections(commands, features)::next;
+
+  /**
+   * This family makes its own mistakes. Others would break its setup, and ids would show a clock.
+   */
+  private static final Family QUEUES =
+      (commands, seed, features) -> new RandomQueueCommands(commands, features)::next;
+
   private static final List<Family> FAMILIES =
       List.of(
+          ORDERED,
+          (commands, seed, features) -> new RandomCallers(commands, features)::next,
           (commands, seed, features) -> commands::timeless,
           (commands, seed, features) -> new RandomLists(seed)::next,
           (commands, seed, features) ->
@@ -59,15 +77,22 @@ final class DifferentialRun {
               amongOthers(commands, new RandomConditionalWrites(commands, features)::next),
           (commands, seed, features) ->
               amongOthers(commands, new RandomNewerOptions(commands, features)::next),
-          (commands, seed, features) -> new RandomQueueCommands(commands, features)::next);
+          QUEUES);
 
   private final RealRedis theirs;
+
+  /** A second real server, which shows whether a command is refused without running it there. */
+  private final RealRedis probe;
+
   private final KnownDifferences known;
   private long comparedCount;
   private long errorCount;
   private long differenceCount;
+  private long pushFrameCount;
+  private boolean isOrdered;
 
-  private DifferentialRun(RealRedis theirs) {
+  private DifferentialRun(RealRedis theirs, RealRedis probe) {
+    this.probe = probe;
     this.theirs = theirs;
     this.known = new KnownDifferences(theirs);
   }
@@ -77,17 +102,25 @@ final class DifferentialRun {
     long seed = Long.parseLong(args[1]);
     List<Integer> ports = Arrays.stream(args).skip(2).map(Integer::valueOf).toList();
     DifferentialRun run;
-    try (RealRedis theirs = RealRedis.start()) {
-      run = new DifferentialRun(theirs);
+    try (RealRedis theirs = RealRedis.start();
+        RealRedis probe = RealRedis.start()) {
+      run = new DifferentialRun(theirs, probe);
       for (int round = 0; run.comparedCount < count; round++) {
         int pass = round / FAMILIES.size();
         int port = ports.get(pass / 2 % ports.size());
-        run.round(FAMILIES.get(round % FAMILIES.size()), seed + round, port, 2 + pass % 2);
+        Family family = FAMILIES.get(round % FAMILIES.size());
+        boolean withMistakes =
+            (pass + 1) % MISTAKES_EVERY == 0 && family != ORDERED && family != QUEUES;
+        run.round(family, seed + round, port, 2 + pass % 2, withMistakes);
+        theirs.send("DISCARD"); // A round may end inside a transaction.
+        if ((round + 1) % FAMILIES.size() == 0) {
+          run.pushRound(seed + round, port, ports.get((pass / 2 + 1) % ports.size()), 2 + pass % 2);
+        }
       }
     }
     System.out.printf(
-        "compared=%d errorReplies=%d differences=%d%n",
-        run.comparedCount, run.errorCount, run.differenceCount);
+        "compared=%d errorReplies=%d framesInPushRounds=%d differences=%d%n",
+        run.comparedCount, run.errorCount, run.pushFrameCount, run.differenceCount);
     System.exit(run.differenceCount == 0 ? 0 : 1);
   }
 
@@ -97,10 +130,32 @@ final class DifferentialRun {
     return () -> commands.random.nextInt(5) == 0 ? commands.timeless() : family.get();
   }
 
+  /** Some families make mistakes of their own. This adds some to the commands of any family. */
+  private Supplier<byte[][]> withMistakes(RandomCommands random, Supplier<byte[][]> family) {
+    RandomMistakes mistakes = new RandomMistakes(random);
+    return () -> {
+      byte[][] right = family.get();
+      if (words(right).stream().anyMatch(word -> word.startsWith("IFD") || word.contains("\0"))) {
+        // Redis 8.8 sends two replies to a malformed digest with GET, and ends a quoted word at
+        // NUL.
+        return right;
+      }
+      String[] wrong = mistakes.sometimes(words(right).toArray(String[]::new));
+      boolean isComparable =
+          !KnownDifferences.needsCarefulArguments(wrong[0])
+              || probe.send(wrong).matches("(?s)-ERR (?!no such key).*");
+      return isComparable ? RandomCommands.bytes(wrong) : right;
+    };
+  }
+
   private record Exchange(byte[][] command, String theirReply) {}
 
-  private void round(Family family, long seed, int port, int protocol) throws IOException {
-    Supplier<byte[][]> commands = family.of(new RandomCommands(seed), seed, theirs::has);
+  private void round(Family family, long seed, int port, int protocol, boolean withMistakes)
+      throws IOException {
+    RandomCommands random = new RandomCommands(seed);
+    Supplier<byte[][]> right = family.of(random, seed, theirs::has);
+    Supplier<byte[][]> commands = withMistakes ? withMistakes(random, right) : right;
+    isOrdered = family == ORDERED;
     try (SocketChannel channel =
         SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
       RespChannel ours = new RespChannel(channel);
@@ -112,12 +167,26 @@ final class DifferentialRun {
       for (int i = 0; i < ROUND_COMMANDS; i += PIPELINE_COMMANDS) {
         String difference = firstDifference(askTheirs(commands), ours);
         if (difference != null) {
-          differenceCount++;
-          System.out.printf("seed=%d port=%d RESP%d%n%s%n%n", seed, port, protocol, difference);
+          report(seed, port, protocol, difference);
           return;
         }
       }
     }
+  }
+
+  private void pushRound(long seed, int port, int otherPort, int protocol) throws IOException {
+    try (PushComparison pushes = new PushComparison(theirs, port, otherPort, seed)) {
+      String difference = pushes.run(PUSH_ROUND_COMMANDS, protocol);
+      pushFrameCount += pushes.frameCount();
+      if (difference != null) {
+        report(seed, port, protocol, difference);
+      }
+    }
+  }
+
+  private void report(long seed, int port, int protocol, String difference) {
+    differenceCount++;
+    System.out.printf("seed=%d port=%d RESP%d%n%s%n%n", seed, port, protocol, difference);
   }
 
   private List<Exchange> askTheirs(Supplier<byte[][]> commands) {
@@ -166,7 +235,8 @@ final class DifferentialRun {
   }
 
   private String comparable(byte[][] command, String reply) {
-    return known.comparable(command, RespTree.parse(reply)) + " types " + RespTree.types(reply);
+    Object tree = RespTree.parse(reply);
+    return (isOrdered ? tree : known.comparable(command, tree)) + " types " + RespTree.types(reply);
   }
 
   private static String describe(List<Exchange> last, String expected, String actual) {
