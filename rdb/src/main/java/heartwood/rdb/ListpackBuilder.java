@@ -35,9 +35,6 @@ final class ListpackBuilder {
 
   void add(ByteBuffer bytes) {
     int length = bytes.remaining();
-    if (isAmbiguous(length)) {
-      throw new IllegalArgumentException("no listpack is portable with " + length + " bytes");
-    }
     int start = reserve(length);
     if (length < 1 << 6) {
       last.put((byte) (0x80 | length));
@@ -72,7 +69,8 @@ final class ListpackBuilder {
   /**
    * Whether servers disagree on how to store a string of this length. If an element has 2^14 - 1,
    * 2^21 - 1 or 2^28 - 1 bytes, Redis 7.0 expects one more byte for its trailing length than Redis
-   * 8.8 and Valkey 9.1 do. A server can crash on the other form (redis#15151, valkey#3601).
+   * 8.8 and Valkey 9.1 do. A server can crash on the other form (redis#15151, valkey#3601). This
+   * class writes the newer form.
    */
   static boolean isAmbiguous(int stringLength) {
     int length = stringLength + 5;

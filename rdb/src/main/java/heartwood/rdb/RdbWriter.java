@@ -26,10 +26,14 @@ import org.jspecify.annotations.Nullable;
  * change.
  */
 public final class RdbWriter {
+  /** The version of Redis 8.8. Every Redis that accepts it reads the newer form of listpacks. */
+  private static final int NEWER_LISTPACKS_VERSION = 14;
+
   private final RdbOutput output;
   private final RdbFormat format;
   private final boolean isFile;
   private final Countdown expected = new Countdown();
+  private int payloadVersion;
   private int database = -1;
   private boolean hasFieldExpiries;
 
@@ -40,6 +44,7 @@ public final class RdbWriter {
     this.output = new RdbOutput(stream);
     this.format = format;
     this.isFile = isFile;
+    this.payloadVersion = format.version;
   }
 
   public static RdbWriter ofFile(OutputStream stream, RdbFormat format) {
@@ -150,7 +155,14 @@ public final class RdbWriter {
   public StreamWriter beginStream(long length) {
     int code = format == RdbFormat.PORTABLE ? Codes.STREAM_LISTPACKS_2 : Codes.STREAM_LISTPACKS_3;
     beginValue(code);
-    return new StreamWriter(output, expected, code, length);
+    return new StreamWriter(output, expected, code, length, this::requireNewerListpacks);
+  }
+
+  private void requireNewerListpacks() {
+    if (isFile) { // Its version is already written.
+      throw new IllegalArgumentException("a stream's field or value has no portable form");
+    }
+    payloadVersion = Math.max(payloadVersion, NEWER_LISTPACKS_VERSION);
   }
 
   /** Writes the footer. It neither flushes nor closes the stream. */
@@ -159,7 +171,7 @@ public final class RdbWriter {
     if (isFile) {
       output.oneByte(Codes.EOF);
     } else {
-      output.littleEndian(format.version, 2);
+      output.littleEndian(payloadVersion, 2);
     }
     output.finish();
   }

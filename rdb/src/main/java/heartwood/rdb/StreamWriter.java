@@ -20,13 +20,18 @@ public final class StreamWriter {
   private final Countdown expected;
   private final int code;
   private final long length;
+  private final Runnable onUnportable;
   private final List<ByteBuffer> masterFields = new ArrayList<>();
   private ListpackBuilder node = new ListpackBuilder();
   private EntryId master = EntryId.ZERO;
   private EntryId first = EntryId.ZERO;
   private long written;
 
-  StreamWriter(RdbOutput output, Countdown expected, int code, long length) {
+  /**
+   * @param onUnportable called before a part is written that fails {@link #canWrite}
+   */
+  StreamWriter(RdbOutput output, Countdown expected, int code, long length, Runnable onUnportable) {
+    this.onUnportable = onUnportable;
     this.output = output;
     this.expected = expected;
     this.code = code;
@@ -41,11 +46,15 @@ public final class StreamWriter {
   }
 
   /**
-   * Writes an entry. Ids must ascend, and each part must pass {@link #canWrite}.
+   * Writes an entry. Ids must ascend. In a file, each part must pass {@link #canWrite}. A payload
+   * with another part gets a version that older servers refuse.
    *
    * @param parts a field, its value, the next field, and so on
    */
   public void entry(EntryId id, List<ByteBuffer> parts) {
+    if (!parts.stream().allMatch(StreamWriter::canWrite)) {
+      onUnportable.run();
+    }
     expected.take(1);
     if (written % NODE_ENTRIES == 0) {
       beginNode(id, parts);

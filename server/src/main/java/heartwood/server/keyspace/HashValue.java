@@ -32,6 +32,9 @@ public final class HashValue implements Value {
   /** What {@link #expiry} returns for a field that does not exist. */
   public static final long NO_FIELD = -1;
 
+  /** The latest expiry of a field. Redis stores it in 48 bits and reserves two of them. */
+  public static final long MAX_EXPIRY = (1L << 46) - 1;
+
   private static final int FORMAT = 1 << 4;
   private static final int HAS_EXPIRY = 1;
   private static final int HAS_FULL_FIELD = 2;

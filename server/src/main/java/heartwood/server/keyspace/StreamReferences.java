@@ -69,7 +69,8 @@ public final class StreamReferences {
 
   /**
    * Like {@link StreamValue#trim}, for DELREF and ACKED. With ACKED, entries that are needed stay,
-   * and later ones go in their place.
+   * and later ones go in their place. As in Redis, trimming ends with the first block that may not
+   * go as a whole, even if more than {@code maxSize} entries remain.
    *
    * @param limit 0, or stops before a block that could take the number removed above this
    */
@@ -99,6 +100,7 @@ public final class StreamReferences {
     private final long limit;
     private final boolean skipsNeeded;
     private @Nullable StreamEntry previous;
+    private boolean isInLastBlock;
 
     long count;
     StreamId last = StreamId.ZERO;
@@ -115,6 +117,12 @@ public final class StreamReferences {
       boolean isOld = stream.size() - count > maxSize || minId.isAfter(entry.id());
       if (!isOld || (limit > 0 && stream.beginsBlockOfMore(previous, entry, limit - count))) {
         return false;
+      }
+      if (skipsNeeded && maxSize < stream.size() && stream.beginsBlockOfMore(previous, entry, 0)) {
+        if (isInLastBlock) {
+          return false;
+        }
+        isInLastBlock = stream.beginsBlockOfMore(previous, entry, stream.size() - count - maxSize);
       }
       previous = entry;
       if (skipsNeeded && isNeeded(entry.id())) {

@@ -2,8 +2,12 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.rdb.RdbFormat;
+import heartwood.rdb.RdbWriter;
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.TreeSink;
 import heartwood.storage.version.VersionedStore;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -45,6 +49,23 @@ class DumpCommandsTest extends SteppedServer {
       assertThat(at(restored - 1, "GET k")).isEqualTo("\"newer\"");
       assertThat(call("HISTORY k")).contains("restore");
     }
+  }
+
+  @Test
+  void aFieldExpiryAboveTheLimitOfHexpireIsRefused() {
+    long limit = (1L << 46) - 1;
+
+    assertThat(restoreFieldThatExpires(limit + 1)).startsWith("-ERR Bad data format");
+    assertThat(restoreFieldThatExpires(limit)).isEqualTo("OK");
+  }
+
+  private String restoreFieldThatExpires(long expiry) {
+    ByteArrayOutputStream payload = new ByteArrayOutputStream();
+    RdbWriter writer = RdbWriter.ofPayload(payload, RdbFormat.REDIS);
+    writer.beginHash(1, true);
+    writer.field(new byte[] {'f'}, ByteBuffer.allocate(1), expiry);
+    writer.finish();
+    return call("RESTORE k 0 " + TreeSink.quoted(payload.toByteArray()));
   }
 
   @Test

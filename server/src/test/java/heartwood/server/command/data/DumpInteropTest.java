@@ -161,13 +161,20 @@ class DumpInteropTest extends SteppedServer {
   }
 
   @Test
-  void anEntryOnWhoseFormatServersDisagreeIsRestoredButNotDumped() {
+  void anEntryOnWhoseFormatServersDisagreeGoesOnlyToServersThatReadIt() {
     build("XADD k 1-1 f " + "x".repeat(16_378));
 
     move(redis, "k", server, "k");
 
     assertThat(contents(server, "k")).isEqualTo(contents(redis, "k"));
-    assertThat(call("DUMP k")).startsWith("-ERR cannot dump the entry 1-1");
+    move(server, "k", server, "copy");
+    assertThat(contents(server, "copy")).isEqualTo(contents(redis, "k"));
+    if (redis.has("XNACK")) { // Redis 8.8
+      move(server, "k", redis, "back");
+      assertThat(contents(redis, "back")).isEqualTo(contents(redis, "k"));
+    } else {
+      assertThat(restore(server, "k", redis, "back")).contains("payload version");
+    }
   }
 
   private static void build(String commands) {

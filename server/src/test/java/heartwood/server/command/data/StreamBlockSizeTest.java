@@ -26,6 +26,20 @@ class StreamBlockSizeTest {
   }
 
   @Test
+  void trimmingOfAcknowledgedEntriesEndsWithTheBlockThatHoldsTheThreshold() { // As in Redis 8.8.
+    set("10");
+    for (int id = 1; id <= 25; id++) {
+      call("XADD s " + id + " f v");
+    }
+    call("XGROUP CREATE s g 0");
+    call("XREADGROUP GROUP g c COUNT 8 STREAMS s >");
+    call("XREADGROUP GROUP g c NOACK STREAMS s >");
+
+    assertThat(call("XTRIM s MAXLEN 20 ACKED")).isEqualTo("2");
+    assertThat(call("XTRIM s MAXLEN 15 ACKED")).isEqualTo("8");
+  }
+
+  @Test
   void mustNotBeNegative() {
     assertThat(set("-1")).contains("must be between 0 and");
   }

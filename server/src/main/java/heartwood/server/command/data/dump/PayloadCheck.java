@@ -9,6 +9,7 @@ import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
+import heartwood.server.keyspace.HashValue;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StringValue;
 import java.util.HashSet;
@@ -102,6 +103,9 @@ final class PayloadCheck implements ValueVisitor {
 
   @Override
   public void field(byte[] field, byte[] value, long expiry) {
+    if (expiry != NO_EXPIRY && expiry > HashValue.MAX_EXPIRY) {
+      throw new CommandException(BAD_FORMAT + ": a field expires later than HEXPIRE allows");
+    }
     hasElements = true;
     hasLiveElements |= ValueRestore.isLive(expiry, keyspace);
     requireNew(names, field);

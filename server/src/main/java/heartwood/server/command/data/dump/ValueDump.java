@@ -6,7 +6,6 @@ import heartwood.rdb.EntryId;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
 import heartwood.rdb.StreamWriter;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.HashValue;
 import heartwood.server.keyspace.KeyEntry;
@@ -16,7 +15,6 @@ import heartwood.server.keyspace.ListValue;
 import heartwood.server.keyspace.SetValue;
 import heartwood.server.keyspace.SortedSetValue;
 import heartwood.server.keyspace.StreamConsumer;
-import heartwood.server.keyspace.StreamEntry;
 import heartwood.server.keyspace.StreamGroup;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamValue;
@@ -100,7 +98,7 @@ public final class ValueDump {
         false,
         entry -> {
           chunks.willBuffer(entry.byteCount());
-          out.entry(idOf(entry.id()), requirePortable(entry));
+          out.entry(idOf(entry.id()), entry.parts());
           return true;
         });
     List<StreamGroup> groups = stream.groups();
@@ -110,21 +108,6 @@ public final class ValueDump {
         idOf(stream.highestDeletedId()),
         groups.size());
     groups.forEach(group -> write(group, out));
-  }
-
-  private static List<ByteBuffer> requirePortable(StreamEntry entry) {
-    List<ByteBuffer> parts = entry.parts();
-    for (ByteBuffer part : parts) {
-      if (!StreamWriter.canWrite(part)) {
-        throw new CommandException(
-            "ERR cannot dump the entry "
-                + entry.id()
-                + ": Redis versions disagree on the format of a field or value of exactly "
-                + part.remaining()
-                + " bytes");
-      }
-    }
-    return parts;
   }
 
   private static void write(StreamGroup group, StreamWriter out) {

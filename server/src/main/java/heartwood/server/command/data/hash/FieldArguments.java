@@ -4,6 +4,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.HashValue;
 
 /**
  * Reads the arguments that the commands on field expiries share: times, and {@code FIELDS count
@@ -18,9 +19,6 @@ final class FieldArguments {
   static final String FIELD_COUNT_DIFFERS =
       "ERR The `numfields` parameter must match the number of arguments";
   static final String NEGATIVE_TIME = "ERR invalid expire time, must be >= 0";
-
-  /** The latest expiry of a field. Redis stores it in 48 bits and reserves two of them. */
-  static final long MAX_EXPIRY = (1L << 46) - 1;
 
   private FieldArguments() {}
 
@@ -73,7 +71,8 @@ final class FieldArguments {
       throw new CommandException(NEGATIVE_TIME);
     }
     long millisPerUnit = inSeconds ? 1000 : 1;
-    if (time > MAX_EXPIRY / millisPerUnit || time * millisPerUnit > MAX_EXPIRY - fromMillis) {
+    if (time > HashValue.MAX_EXPIRY / millisPerUnit
+        || time * millisPerUnit > HashValue.MAX_EXPIRY - fromMillis) {
       throw Errors.invalidExpireTime(command);
     }
     return time * millisPerUnit + fromMillis;
