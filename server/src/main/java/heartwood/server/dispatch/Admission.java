@@ -14,6 +14,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.ScriptExemptions.Verdict;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +123,8 @@ public final class Admission {
    * Whether CLIENT PAUSE makes an admitted command wait. A node that has lost its leadership lets
    * forwarded commands pass, so that they return to their node and go to the new leader.
    */
-  boolean isPaused(DispatchedClient client, CommandSpec spec) {
+  boolean isPaused(
+      DispatchedClient client, CommandSpec spec, Request request, ScriptExemptions exemptions) {
     ClientPause.Mode mode = pause.mode();
     if (mode == ClientPause.Mode.NONE
         || client.commands(table) != table
@@ -132,7 +134,7 @@ public final class Admission {
     }
     boolean isExec = spec.action() instanceof InTransaction action && action.step() == Step.EXEC;
     return mode == ClientPause.Mode.ALL
-        || mayWrite(spec)
+        || (mayWrite(spec) && exemptions.fromPause(client, spec, request) != Verdict.EXEMPT)
         || (isExec
             && client.transaction().commands().stream().anyMatch(each -> mayWrite(each.spec())));
   }

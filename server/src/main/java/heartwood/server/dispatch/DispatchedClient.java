@@ -27,6 +27,9 @@ public abstract class DispatchedClient implements Client {
   private final Transaction transaction = new Transaction();
   private final UserState userState = new UserState();
 
+  /** The flags of the script that the held command calls; null if they were not needed. */
+  ScriptExemptions.@Nullable Lookup scriptLookup;
+
   // ---- What the transport supplies ----
 
   /** Unique on its node. */

@@ -26,6 +26,7 @@ import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
+import heartwood.server.dispatch.ScriptExemptions.Verdict;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandObserver;
 import java.util.List;
@@ -69,6 +70,7 @@ public final class LoopDispatcher {
   private final UserChangePath userChanges;
   private final Logins logins;
   private final Admission admission;
+  private final ScriptExemptions exemptions;
 
   /** How many clients have commands that came back and must be sent again. */
   private int returningCount;
@@ -98,6 +100,7 @@ public final class LoopDispatcher {
     local = new LocalCommands(engine, slots, answers, held, past);
     transactions =
         new TransactionPath(engine, slots, answers, local, tracking, backlog, this::route);
+    exemptions = new ScriptExemptions(engine.state(), threads.apply());
     userChanges = new UserChangePath(engine, answers, held, this::route);
     logins = engine.logins();
     AccessCheck access = new AccessCheck(engine, held, answers, transactions, userChanges);
@@ -121,6 +124,7 @@ public final class LoopDispatcher {
     if (client.unansweredCount() > unanswered) {
       client.inFlight().onTaken();
     }
+    client.scriptLookup = null;
     client.onCommandEnded();
     return Outcome.TAKEN;
   }
@@ -145,7 +149,7 @@ public final class LoopDispatcher {
       return takeOnce(client, request);
     }
     client.onCommand(spec);
-    if (admission.isPaused(client, spec)) {
+    if (admission.isPaused(client, spec, request, exemptions)) {
       if (!client.isGone()) {
         held.holdForRetry(client);
       }
@@ -290,7 +294,10 @@ public final class LoopDispatcher {
   private Outcome write(DispatchedClient client, CommandSpec spec, Request request) {
     String refusal = routes.writes().refusal(spec);
     if (refusal != null) {
-      return reject(client, spec, refusal);
+      Verdict verdict = exemptions.fromFullDisk(client, spec, request);
+      if (verdict != Verdict.EXEMPT) {
+        return verdict == Verdict.PENDING ? Outcome.HELD : reject(client, spec, refusal);
+      }
     }
     if (spec.mayWait(request)) {
       return blocking.take(client, spec, request, true);

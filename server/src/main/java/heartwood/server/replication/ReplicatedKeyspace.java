@@ -17,6 +17,7 @@ import heartwood.server.command.SilentSink;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.once.OnceExecutor;
+import heartwood.server.command.script.ScriptFlags;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
@@ -474,6 +475,11 @@ public final class ReplicatedKeyspace implements StateMachine {
       }
     }
     replies.flush();
+  }
+
+  /** See {@link ScriptFlags#find}. */
+  public ScriptFlags scriptFlags(CommandSpec command, byte[] subject) {
+    return ScriptFlags.find(command, subject, state.reading());
   }
 
   /** Whether reads wait for an entry that moves the log's time forward. Any thread. */

@@ -63,6 +63,13 @@ final class ScriptedClient extends DispatchedClient {
     return this;
   }
 
+  /** Sends one command whose arguments may contain spaces. */
+  ScriptedClient sendWords(String... words) {
+    unread.addLast(Arguments.of(words));
+    resume();
+    return this;
+  }
+
   /** Whether it is not read from, for it has sent what cannot be taken yet. */
   boolean isHeld() {
     return !unread.isEmpty();

@@ -80,7 +80,7 @@ final class FunctionCommands {
   }
 
   /** An argument as a name. One that no library or function can have becomes the empty name. */
-  private static String nameAt(Arguments args, int position) {
+  static String nameAt(Arguments args, int position) {
     boolean fits = args.length(position) <= FunctionLibraries.MAX_NAME_BYTES;
     String name = fits ? new String(args.bytes(position), UTF_8) : "";
     return LibraryHeader.faultOf(name) == null ? name : "";

@@ -27,13 +27,14 @@ record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean
   private static final String NO_WRITES = "no-writes";
 
   /**
-   * The accepted flags. Only {@code no-writes} has an effect: the others concern memory, stale
-   * replicas and slots. A function's flags are stored as bits in this order, so it never changes.
+   * The accepted flags. Only those of {@link ScriptFlags} have an effect. A function's flags are
+   * stored as bits in this order, so it never changes.
    */
   static final List<String> FLAGS =
       List.of(NO_WRITES, "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
   static final int NO_WRITES_BIT = 1 << FLAGS.indexOf(NO_WRITES);
+  static final int ALLOW_OOM_BIT = 1 << FLAGS.indexOf("allow-oom");
 
   /**
    * Compiles a text.
@@ -46,7 +47,7 @@ record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean
     if (hasFlags && begin == text.length) {
       throw new CommandException("ERR Invalid script shebang");
     }
-    boolean isReadOnly = hasFlags && readFlags(new String(text, 0, begin, StandardCharsets.UTF_8));
+    boolean isReadOnly = hasFlags && (flagsOf(text) & NO_WRITES_BIT) != 0;
     Prototype body = compile(NAME, text, begin, "script (new function)");
     return new Script(text, body, text.length + Reachable.bytesOf(body), hasFlags, isReadOnly);
   }
@@ -81,13 +82,14 @@ record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean
     return end;
   }
 
-  /** Returns whether the flags have {@code no-writes}. */
-  private static boolean readFlags(String line) {
+  /** Reads the flags of a text with a shebang, as bits. */
+  static int flagsOf(byte[] text) {
+    String line = new String(text, 0, endOfFirstLine(text), StandardCharsets.UTF_8);
     String[] words = line.strip().split("\\s+", -1);
     if (!words[0].equals("#!lua")) {
       throw new CommandException("ERR Unexpected engine in script shebang: " + words[0]);
     }
-    boolean isReadOnly = false;
+    int bits = 0;
     for (int i = 1; i < words.length; i++) {
       if (!words[i].startsWith("flags=")) {
         throw new CommandException("ERR Unknown lua shebang option: " + words[i]);
@@ -96,10 +98,10 @@ record Script(byte[] text, Prototype body, long bytes, boolean hasFlags, boolean
         if (!FLAGS.contains(flag)) {
           throw new CommandException("ERR Unexpected flag in script shebang: " + flag);
         }
-        isReadOnly |= flag.equals(NO_WRITES);
+        bits |= 1 << FLAGS.indexOf(flag);
       }
     }
-    return isReadOnly;
+    return bits;
   }
 
   boolean hasText(ByteBuffer other) {

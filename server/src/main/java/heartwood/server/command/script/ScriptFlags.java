@@ -1,0 +1,63 @@
+package heartwood.server.command.script;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.keyspace.FunctionLibraries;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.ScriptBodies;
+import java.nio.ByteBuffer;
+
+/**
+ * The flags of a script or function that decide whether it is admitted. Immutable.
+ *
+ * @param isReadOnly whether it has {@code no-writes}
+ * @param allowsOom whether it has {@code allow-oom}
+ */
+public record ScriptFlags(boolean isReadOnly, boolean allowsOom) {
+  private static final ScriptFlags NONE = new ScriptFlags(false, false);
+
+  /**
+   * The flags of what EVAL, EVALSHA or FCALL would run; none if that is unknown or invalid.
+   *
+   * @param subject the command's first argument: a script, its SHA-1, or the name of a function
+   */
+  public static ScriptFlags find(CommandSpec command, byte[] subject, Keyspace keyspace) {
+    return switch (command.name()) {
+      case "eval" -> ofScript(subject);
+      case "evalsha" -> {
+        byte[] sha1 = Sha1.parse(subject, 0, subject.length);
+        ByteBuffer text = sha1 == null ? null : new ScriptBodies(keyspace).find(sha1);
+        yield text == null ? NONE : ofScript(CompiledScripts.copyOf(text));
+      }
+      case "fcall" -> ofFunction(FunctionCommands.nameAt(Arguments.of(subject), 0), keyspace);
+      default -> NONE;
+    };
+  }
+
+  private static ScriptFlags ofScript(byte[] text) {
+    try {
+      return Script.hasShebang(text) ? ofBits(Script.flagsOf(text)) : NONE;
+    } catch (CommandException invalid) {
+      return NONE;
+    }
+  }
+
+  private static ScriptFlags ofFunction(String name, Keyspace keyspace) {
+    FunctionLibraries libraries = new FunctionLibraries(keyspace);
+    String library = libraries.libraryOf(name);
+    return library == null
+        ? NONE
+        : requireNonNull(libraries.find(library)).functions().stream()
+            .filter(each -> each.name().equalsIgnoreCase(name))
+            .map(each -> ofBits(each.flags()))
+            .findAny()
+            .orElse(NONE);
+  }
+
+  private static ScriptFlags ofBits(int bits) {
+    return new ScriptFlags((bits & Script.NO_WRITES_BIT) != 0, (bits & Script.ALLOW_OOM_BIT) != 0);
+  }
+}

@@ -1,0 +1,89 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.script.ScriptFlags;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.replication.ReplicatedKeyspace;
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a script's flags let it run while writes are refused or paused. Confined to an
+ * event loop.
+ *
+ * <p>Scripts and functions are part of the state, so the apply thread looks their flags up while
+ * the client is held. That happens only during such a refusal or pause.
+ */
+final class ScriptExemptions {
+  /** Whether a command may run. */
+  enum Verdict {
+    EXEMPT,
+    NOT_EXEMPT,
+    /** The client is resumed when the flags are known. */
+    PENDING
+  }
+
+  /** The lookup for a client's held command. */
+  static final class Lookup {
+    private final CommandSpec spec;
+    private final byte[] subject;
+    private @Nullable ScriptFlags flags;
+
+    private Lookup(CommandSpec spec, byte[] subject) {
+      this.spec = spec;
+      this.subject = subject;
+    }
+  }
+
+  private final ReplicatedKeyspace state;
+  private final Executor apply;
+
+  ScriptExemptions(ReplicatedKeyspace state, Executor apply) {
+    this.state = state;
+    this.apply = apply;
+  }
+
+  Verdict fromPause(DispatchedClient client, CommandSpec spec, Request request) {
+    return verdict(client, spec, request, ScriptFlags::isReadOnly);
+  }
+
+  Verdict fromFullDisk(DispatchedClient client, CommandSpec spec, Request request) {
+    return verdict(client, spec, request, flags -> flags.isReadOnly() || flags.allowsOom());
+  }
+
+  private Verdict verdict(
+      DispatchedClient client, CommandSpec spec, Request request, Predicate<ScriptFlags> exempts) {
+    if (!spec.has(CommandTrait.RUNS_SCRIPT)) {
+      return Verdict.NOT_EXEMPT;
+    }
+    byte[] subject = new byte[request.length(1)];
+    request.copyTo(1, subject, 0);
+    Lookup lookup = client.scriptLookup;
+    if (lookup == null || lookup.spec != spec || !Arrays.equals(lookup.subject, subject)) {
+      lookup = new Lookup(spec, subject);
+      client.scriptLookup = lookup;
+      begin(client, lookup);
+    }
+    if (lookup.flags == null) {
+      return Verdict.PENDING;
+    }
+    return exempts.test(lookup.flags) ? Verdict.EXEMPT : Verdict.NOT_EXEMPT;
+  }
+
+  private void begin(DispatchedClient client, Lookup lookup) {
+    apply.execute(
+        () -> {
+          ScriptFlags found = state.scriptFlags(lookup.spec, lookup.subject);
+          client
+              .loop()
+              .execute(
+                  () -> {
+                    lookup.flags = found;
+                    client.inFlight().goOn();
+                  });
+        });
+  }
+}
