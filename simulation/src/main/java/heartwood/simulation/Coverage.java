@@ -60,6 +60,8 @@ public final class Coverage {
           "checkpoint slice",
           "clock set",
           "command called by a script",
+          "forward: answered without the leader",
+          "forward: connection replaced",
           "history merged",
           "read: by a lease",
           "snapshot installed",

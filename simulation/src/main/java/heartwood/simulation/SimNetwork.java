@@ -65,6 +65,11 @@ final class SimNetwork {
     }
   }
 
+  boolean isBlocked(NodeId from, NodeId to) {
+    return isCut[from.number()][to.number()]
+        || cloggedUntilMicros[from.number()][to.number()] > events.nowMicros();
+  }
+
   /** The message as it arrives, decoded from its bytes. */
   private static Message throughTheWire(Message message) {
     ByteBuffer bytes = ByteBuffer.allocate((int) MessageCodec.encodedBytes(message));

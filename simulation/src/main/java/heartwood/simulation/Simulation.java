@@ -475,6 +475,11 @@ public final class Simulation implements SeededRun {
     return isCalm;
   }
 
+  /** Whether a link is cut or holds back its messages now. */
+  public boolean isBlocked(NodeId from, NodeId to) {
+    return network.isBlocked(from, to);
+  }
+
   boolean isDeadForGood(SimNode node) {
     return deadForGood.contains(node);
   }

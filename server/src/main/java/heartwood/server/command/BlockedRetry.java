@@ -26,7 +26,8 @@ import java.util.EnumSet;
  * {@code client} is the client's number within the entry. {@code first} is 1 if the client has just
  * sent the command, see {@link BlockingRequest.Readiness}. {@code ticket} lets the node that
  * forwarded the command recognize its attempt; it is 0 if the command was not forwarded. A ticket
- * alone is a fence: it does nothing, and no attempt with that ticket follows it.
+ * alone is a fence: it does nothing, and no command with that ticket or an earlier one of the same
+ * event loop follows it.
  */
 public final class BlockedRetry {
   private static final int ID = 640;
@@ -74,7 +75,10 @@ public final class BlockedRetry {
     return Arguments.of(NAME, target);
   }
 
-  /** Builds a fence request. No attempt with this ticket follows the fence in the log. */
+  /**
+   * Builds a fence request. No command with this ticket, or an earlier one of its event loop,
+   * follows the fence in the log.
+   */
   public static Arguments fence(long ticket) {
     return Arguments.of(NAME, ByteBuffer.allocate(Long.BYTES).putLong(ticket).array());
   }

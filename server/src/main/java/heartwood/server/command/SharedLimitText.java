@@ -5,6 +5,7 @@ import heartwood.resp.Request;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandFlag;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.SharedLimit;
 import java.util.Arrays;
@@ -27,7 +28,13 @@ public final class SharedLimitText {
 
   public static void register(CommandTable table) {
     EnumSet<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.ADMIN);
-    table.internal(SET, 3, "config|set", flags, new Write(SharedLimitText::set));
+    table.internal(
+        SET,
+        3,
+        "config|set",
+        flags,
+        EnumSet.of(CommandTrait.TAKES_EFFECT_LOCALLY),
+        new Write(SharedLimitText::set));
   }
 
   /** The limit that a CONFIG SET request names first; null if it names another setting. */

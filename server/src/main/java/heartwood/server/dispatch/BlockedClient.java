@@ -6,7 +6,7 @@ import heartwood.server.command.BlockingRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.ScheduledRetry;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
 import java.nio.ByteBuffer;
 
 /**
@@ -21,7 +21,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
   private final CommandBatch batch;
   private final ByteBuffer group;
   private final boolean isTimed;
-  private final WaitTicket ticket;
+  private final Ticket ticket;
 
   /** Whether the command was never tried. Such a client gets errors about keys of other types. */
   boolean isFirst = true;
@@ -35,7 +35,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
       BlockedClients owner,
       CommandBatch batch,
       BlockingRequest asked,
-      WaitTicket ticket,
+      Ticket ticket,
       long untilNanos) {
     super(batch, asked, untilNanos);
     this.ticket = ticket;

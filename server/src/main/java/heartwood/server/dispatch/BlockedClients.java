@@ -10,7 +10,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal.Tries;
 import heartwood.server.replication.ReplicatedKeyspace;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       it; and again when it comes back from an entry. When a client was served, or leaves an
  *       element behind, the next one for the same key is checked.
  *   <li>No entry tries a client that is known to have disconnected, and only entries of one term
- *       try a client. The client's node relies on both: see {@code WaitOutcomes}.
+ *       try a client. The client's node relies on both: see {@code ForwardOutcomes}.
  * </ol>
  */
 final class BlockedClients extends Waiters<BlockedClient> {
@@ -120,7 +120,7 @@ final class BlockedClients extends Waiters<BlockedClient> {
    * @param batch has only the client's command
    * @param beginNanos when the wait began, by the monotonic clock
    */
-  void add(CommandBatch batch, BlockingRequest asked, WaitTicket ticket, long beginNanos) {
+  void add(CommandBatch batch, BlockingRequest asked, Ticket ticket, long beginNanos) {
     long untilNanos =
         asked.timeoutMillis() == 0
             ? Waiter.FOR_EVER

@@ -11,7 +11,7 @@ import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.dispatch.Waiter.Ending;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
 import heartwood.server.report.CommandObserver;
 
 /**
@@ -59,10 +59,7 @@ final class BlockingPath {
     if (client.lane() != Lane.NONE || held.tryHoldForFirstEntry(client, leadership.present())) {
       return Outcome.HELD;
     }
-    WaitTicket ticket = client.ticket();
-    if (!ticket.isValidIn(client.inFlight().term())) {
-      return answers.reject(client, spec, ErrorReplies.NOT_EXECUTED);
-    }
+    Ticket ticket = client.ticket();
     Arguments arguments = Arguments.from(request);
     BlockingRequest asked;
     try {

@@ -163,7 +163,7 @@ public final class CommandEngine {
   private void maybeForgetCopies() {
     boolean isKnown = leadership.present().isKnown();
     if (wasLeaderKnown && !isKnown) {
-      threads.apply().execute(copies::onAllChanged); // Slow if many keys are tracked.
+      threads.apply().execute(copies::onOutOfTouch);
     }
     wasLeaderKnown = isKnown;
   }
@@ -226,7 +226,7 @@ public final class CommandEngine {
   public void afterCatchUp(Runnable action) {
     Runnable giveUp =
         () -> {
-          copies.onAllChanged();
+          copies.onOutOfTouch();
           action.run();
         };
     threads.raftLoop().execute(() -> routes.reads().catchUp(action, giveUp));
@@ -428,11 +428,11 @@ public final class CommandEngine {
     return routes.staleReads().refusedCount();
   }
 
-  CommandTable table() {
+  public CommandTable table() {
     return table;
   }
 
-  CommandObserver observer() {
+  public CommandObserver observer() {
     return observer;
   }
 
@@ -444,7 +444,7 @@ public final class CommandEngine {
     return jobLimits;
   }
 
-  LeaderWait leaderWait() {
+  public LeaderWait leaderWait() {
     return leaderWait;
   }
 

@@ -10,7 +10,6 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.Client;
-import heartwood.server.replication.WaitTicket;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -50,11 +49,6 @@ public abstract class DispatchedClient implements Client {
   /** Whether another node has forwarded this client's commands. They are never forwarded twice. */
   public boolean isForwarded() {
     return false;
-  }
-
-  /** The ticket with which another node has forwarded the next command. */
-  protected WaitTicket ticket() {
-    return WaitTicket.NONE;
   }
 
   /** The commands that the client can call. By default these are the data commands. */

@@ -15,7 +15,7 @@ public final class ErrorReplies {
   static final String NO_LEADER = "CLUSTERDOWN No leader elected yet, the command was not executed";
   public static final String NOT_EXECUTED =
       "CLUSTERDOWN The leader changed, the command was not executed";
-  static final String INTERRUPTED =
+  public static final String INTERRUPTED =
       "ERR REWIND was interrupted because the leader changed, and changed nothing";
   static final String TOO_STALE =
       "MASTERDOWN Link with MASTER is down and this node's data may be older than"

@@ -8,6 +8,11 @@ public interface Forwarding {
   /** Sends a command to the leader. The client gets the reply in its turn. */
   void forward(DispatchedClient client, CommandSpec spec, Request request);
 
+  /** Whether a command must wait until the client's earlier forwarded commands are answered. */
+  default boolean mustHold(DispatchedClient client, CommandSpec spec) {
+    return false;
+  }
+
   /** Ends a client's wait at the leader, with an error or as if it had timed out. */
   default void unblock(DispatchedClient client, boolean withError) {}
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** The limit on how long a command may wait for a leader. Thread-safe. */
-final class LeaderWait {
+public final class LeaderWait {
   private final NodeClock clock;
   private final LongSupplier maxMillis;
 
@@ -15,12 +15,12 @@ final class LeaderWait {
   }
 
   /** The present time, for {@link #isOver} later. */
-  long nowNanos() {
+  public long nowNanos() {
     return clock.monotonicNanos();
   }
 
   /** Whether a command that has waited since this time must fail. */
-  boolean isOver(long sinceNanos) {
+  public boolean isOver(long sinceNanos) {
     long maxNanos = TimeUnit.MILLISECONDS.toNanos(maxMillis.getAsLong());
     return clock.monotonicNanos() - sinceNanos >= maxNanos;
   }

@@ -149,6 +149,10 @@ public final class LoopDispatcher {
       return takeOnce(client, request);
     }
     client.onCommand(spec);
+    if (!client.ticket().isValidIn(client.inFlight().term()) || client.isFenced()) {
+      // The client's node may already have concluded from its log that the command never runs.
+      return reject(client, spec, ErrorReplies.NOT_EXECUTED);
+    }
     if (admission.isPaused(client, spec, request, exemptions)) {
       if (!client.isGone()) {
         held.holdForRetry(client);
@@ -252,7 +256,7 @@ public final class LoopDispatcher {
     if (mayReadHere(client, spec) || tracking.mustReadHere(client, spec)) {
       return read(client, spec, request);
     }
-    if (!enterPaced(client, Lane.FORWARD, spec, request)) {
+    if (forwarding.mustHold(client, spec) || !enterPaced(client, Lane.FORWARD, spec, request)) {
       return Outcome.HELD;
     }
     if (spec.action() instanceof AwaitNodes) {

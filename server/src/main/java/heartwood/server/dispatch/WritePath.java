@@ -104,6 +104,10 @@ final class WritePath {
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
   void submit(CommandBatch batch) {
+    if (batch.sliced() != null && batch.client(0).isFenced()) {
+      giveBack(batch); // A step may arrive after the fence, since it does not pass the dispatcher.
+      return;
+    }
     EntryProposal last = proposed.peekLast();
     // A committed entry can still be in the list behind an orphan, but its batches are being
     // applied.

@@ -29,7 +29,8 @@
  *       reads that wait for log time ({@code WaitingReads}).
  *   <li>A read that runs on another thread keeps its place among the replies: {@code
  *       Replies.defer}.
- *   <li>One link at a time answers the commands that a client had forwarded: {@code Forwarder}.
+ *   <li>One link at a time answers the commands that a client had forwarded: {@code Forwarder}. If
+ *       its replies are lost, this node's log answers them: {@code ForwardOutcomes}.
  *   <li>Commands that a leader did not execute are always the last ones that their client has
  *       unanswered. They come back after all answers, and go to the next leader before anything
  *       newer: {@code ReturnedCommands}.

@@ -71,7 +71,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
       gone.leaveModes();
       gone.state().tracking().receiver(late -> {}); // Its tracked keys may long outlive it.
       server.forget(gone);
-      context.forwarder().forget(gone);
+      if (gone.hasForwarded) {
+        context.forwarder().forget(gone);
+      }
       gone.onLeft();
     }
     ByteBuf rest = unread;

@@ -3,17 +3,17 @@ package heartwood.server.net;
 import heartwood.raft.message.MalformedException;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
+import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.peer.FragmentWriter;
 import heartwood.server.net.peer.PeerFrames;
 import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.replication.CommandHeader;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
 import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ForwardServer {
   private static final Logger logger = LoggerFactory.getLogger(ForwardServer.class);
-
-  private static final int MIN_COMMAND_BYTES = 8 + 1;
 
   /** From this size on, replies are sent before the loop's turn is over. */
   private static final int MAX_GATHERED_BYTES = 1 << 20;
@@ -55,32 +53,10 @@ final class ForwardServer {
   }
 
   void onCommands(ByteBuffer body) {
-    try {
-      while (body.hasRemaining()) {
-        int length = body.getInt();
-        if (length < MIN_COMMAND_BYTES || length > body.remaining()) {
-          throw new MalformedException("forwarded command length: " + length);
-        }
-        int end = body.position() + length;
-        long clientId = body.getLong();
-        int flags = body.get();
-        WaitTicket ticket =
-            (flags & ForwardFormat.WITH_TICKET) == 0
-                ? WaitTicket.NONE
-                : new WaitTicket(body.getLong(), body.getLong());
-        if (body.position() > end) {
-          throw new MalformedException("forwarded command length with a ticket: " + length);
-        }
-        byte[] command = new byte[end - body.position()];
-        body.get(command);
-        onCommand(clientId, flags, ticket, command);
-      }
-    } catch (BufferUnderflowException e) {
-      throw new MalformedException("forwarded commands are too short");
-    }
+    ForwardFormat.readRecords(body, this::onCommand);
   }
 
-  private void onCommand(long clientId, int flags, WaitTicket ticket, byte[] command) {
+  private void onCommand(long clientId, int flags, Ticket ticket, byte[] command) {
     if ((flags & ForwardFormat.GONE) != 0) {
       ForwardedClient gone = clients.remove(clientId);
       if (gone != null) {
@@ -158,10 +134,7 @@ final class ForwardServer {
   }
 
   private void write(ForwardedClient client, int count, byte[] bytes, int offset, int length) {
-    replies
-        .writeInt(length + ForwardFormat.REPLY_HEAD_BYTES - 4)
-        .writeLong(client.id())
-        .writeInt(count);
+    ForwardFormat.writeReplyHead(replies, client.id(), count, length);
     if (length > SpareOutboxes.MAX_BYTES) {
       flush(ByteBuffer.wrap(bytes, offset, length)); // A copy might not fit into memory.
       return;

@@ -8,9 +8,10 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -38,10 +39,10 @@ final class ForwardedClient extends NettyClient {
   /** The forwarding node's span for the next command; null if that is not traced. */
   private @Nullable SpanIds forwardSpan;
 
-  private WaitTicket ticket = WaitTicket.NONE;
+  private Ticket ticket = Ticket.NONE;
   private volatile boolean isGone;
 
-  private record Held(int flags, WaitTicket ticket, byte[] command) {}
+  private record Held(int flags, Ticket ticket, byte[] command) {}
 
   ForwardedClient(long id, ForwardServer server, LoopContext context) {
     this.id = id;
@@ -50,7 +51,7 @@ final class ForwardedClient extends NettyClient {
   }
 
   /** Takes the next command, in {@link EntryFormat}. */
-  void receive(int flags, WaitTicket ticket, byte[] command) {
+  void receive(int flags, Ticket ticket, byte[] command) {
     if (!held.isEmpty() || !dispatch(flags, ticket, command)) {
       held.addLast(new Held(flags, ticket, command));
     }
@@ -62,13 +63,13 @@ final class ForwardedClient extends NettyClient {
    */
   void unblock(int flags) {
     if (isBlocked() || held.isEmpty()) {
-      dispatch(flags, WaitTicket.NONE, NO_COMMAND);
+      dispatch(flags, Ticket.NONE, NO_COMMAND);
     } else {
-      held.addLast(new Held(flags, WaitTicket.NONE, NO_COMMAND));
+      held.addLast(new Held(flags, Ticket.NONE, NO_COMMAND));
     }
   }
 
-  private boolean dispatch(int flags, WaitTicket ticket, byte[] command) {
+  private boolean dispatch(int flags, Ticket ticket, byte[] command) {
     if ((flags & ForwardFormat.UNBLOCK) != 0) {
       context.dispatcher().tryUnblock(this, (flags & ForwardFormat.WITH_ERROR) != 0);
       return true;
@@ -107,8 +108,13 @@ final class ForwardedClient extends NettyClient {
   }
 
   @Override
-  protected WaitTicket ticket() {
+  public Ticket ticket() {
     return ticket;
+  }
+
+  @Override
+  public boolean isFenced() {
+    return !server.isOpen();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package heartwood.server.net;
 
 import heartwood.server.dispatch.LoopDispatcher;
+import heartwood.server.net.forward.Forwarder;
 import heartwood.server.trace.Tracer;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;

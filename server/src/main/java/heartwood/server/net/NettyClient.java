@@ -4,6 +4,7 @@ import heartwood.resp.EncodedReply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.trace.SpanIds;
 import heartwood.server.trace.Tracer;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A client that gets replies, directly or through a peer. Confined to its event loop, except for
  * {@link #deferred}.
  */
-abstract class NettyClient extends DispatchedClient {
+abstract class NettyClient extends DispatchedClient implements ReplyReceiver {
   private static final byte[] UNBLOCKED =
       ("-" + ErrorReplies.UNBLOCKED + "\r\n").getBytes(StandardCharsets.UTF_8);
 
@@ -65,8 +66,13 @@ abstract class NettyClient extends DispatchedClient {
     isWaitStopped = isWaitingForElements() && context().dispatcher().tryUnblock(this, true);
   }
 
-  /** Delivers the replies to the next {@code count} unanswered operations. */
-  final void deliver(byte[] bytes, int offset, int length, int count) {
+  @Override
+  public final void onForwarded() {
+    hasForwarded = true;
+  }
+
+  @Override
+  public final void deliver(byte[] bytes, int offset, int length, int count) {
     onAnswered(count, length);
     if (isAsking()) {
       onTaken(length);
@@ -131,8 +137,8 @@ abstract class NettyClient extends DispatchedClient {
     return madeBytes - takenBytes;
   }
 
-  /** Counts reply bytes that the apply thread has not made, such as those of the leader. */
-  final void onArrived(int bytes) {
+  @Override
+  public final void onArrived(int bytes) {
     long before = takenBytes;
     takenBytes = before - bytes;
     context().room().onArrived(bytes);

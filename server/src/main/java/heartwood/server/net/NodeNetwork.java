@@ -6,7 +6,6 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
@@ -23,6 +22,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.PendingBytes;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.net.forward.Forwarder;
 import heartwood.server.net.peer.FrameCompressor;
 import heartwood.server.net.peer.NettyTransport;
 import heartwood.server.net.peer.PeerFaults;
@@ -31,6 +31,7 @@ import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestLinks;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.socket.UnixSocketFile;
+import heartwood.server.replication.Origin;
 import heartwood.server.trace.Tracer;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;
@@ -40,6 +41,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -201,20 +203,17 @@ public final class NodeNetwork {
     }
     for (EventExecutor executor : loops) {
       EventLoop loop = (EventLoop) executor;
-      Forwarder forwarder =
-          new Forwarder(
-              peers,
-              loop,
-              contexts.size(),
-              engine.leadership(),
-              engine::leaderWaitMillis,
-              engine.state().waitOutcomes(),
-              engine::afterCatchUp,
-              BlockedRetry.of(table));
+      ForwardLinks forwardLinks =
+          new ForwardLinks(peers, loop, contexts.size(), () -> contextOf(loop).flushAll(), tracer);
+      Origin origin =
+          engine
+              .state()
+              .forwardOutcomes()
+              .newOrigin(new SecureRandom().nextLong(), new BoundedCapture());
+      Forwarder forwarder = new Forwarder(engine, loop, origin, forwardLinks);
       PendingBytes backlog = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
       LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new ReplyBuffer(), backlog);
       LoopContext context = new LoopContext(loop, dispatcher, forwarder, replies.room(), tracer);
-      forwarder.attachTo(context);
       contexts.put(loop, context);
     }
     AtomicLong lastClientId = new AtomicLong();

@@ -12,6 +12,7 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.keyspace.LongReadException;
+import heartwood.server.keyspace.Rights;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -281,11 +282,41 @@ final class BatchReads {
     if (batch.isPastRead(operation) && !beginPastRead(batch, operation, reply)) {
       return false;
     }
-    requireFewArguments(batch.spec(operation));
+    Rights rights = state.rightsOf(batch, operation);
+    readCurrent(batch.spec(operation), bytes, offset, toldFromMillis, rights, reply);
+    return true;
+  }
+
+  /**
+   * Runs a read that is in no batch, and does not count it. Returns false if it would visit too
+   * many rows for the apply thread.
+   *
+   * @param command in the format of a log entry
+   */
+  boolean tryReadNow(CommandSpec spec, byte[] command, ReplySink reply) {
+    arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
+    try {
+      Rights rights = state.users().rightsOf(CommandHeader.user(command, 0), null);
+      readCurrent(spec, command, 0, state.stampMillis(), rights, reply);
+      return true;
+    } catch (LongReadException e) {
+      return false;
+    }
+  }
+
+  /** Runs the command at {@code offset}, whose arguments are decoded, on the current state. */
+  private void readCurrent(
+      CommandSpec spec,
+      byte[] bytes,
+      int offset,
+      long toldFromMillis,
+      Rights rights,
+      ReplySink reply) {
+    requireFewArguments(spec);
     state
         .executor()
         .read(
-            batch.spec(operation).keyspaceCommand(),
+            spec.keyspaceCommand(),
             arguments,
             CommandHeader.database(bytes, offset),
             state.store().read(),
@@ -294,9 +325,8 @@ final class BatchReads {
                 readSeeds.nextLong(),
                 state.revision(),
                 toldFromMillis,
-                state.rightsOf(batch, operation)),
+                rights),
             reply);
-    return true;
   }
 
   /**

@@ -21,6 +21,19 @@ public interface Client extends Caller {
   /** Whether the next command gets no reply (CLIENT REPLY OFF and SKIP). */
   boolean isSilent();
 
+  /** The ticket with which another node has forwarded the next command. */
+  default Ticket ticket() {
+    return Ticket.NONE;
+  }
+
+  /**
+   * Whether the client's commands came over a link from another node, and that link is closed. The
+   * node may log a fence then, so no further command of the client may be proposed. Any thread.
+   */
+  default boolean isFenced() {
+    return false;
+  }
+
   /** The span of the client's next write on this node; null if that write is not traced. */
   default @Nullable SpanIds nextTrace() {
     return null;

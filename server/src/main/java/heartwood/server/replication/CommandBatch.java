@@ -119,7 +119,12 @@ public final class CommandBatch {
   /** Adds a write for the client's current database and protocol. */
   public void addWrite(Client client, CommandSpec spec, Request request) {
     int user = client.userNumber();
-    long bytes = CommandHeader.bytes(user) + tokenBytes(request) + Arguments.encodedBytes(request);
+    long ticket = client.ticket().number();
+    long bytes =
+        CommandHeader.bytes(user)
+            + CommandHeader.originBytes(ticket)
+            + tokenBytes(request)
+            + Arguments.encodedBytes(request);
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
     SpanIds trace = client.nextTrace();
     if (trace != null) {
@@ -129,7 +134,7 @@ public final class CommandBatch {
       traces.put(count, trace);
     }
     add(client, WRITE, spec, writeEnd);
-    writeEnd = encode(spec, client.database(), user, request, writeBytes, writeEnd);
+    writeEnd = encode(spec, client.database(), user, ticket, request, writeBytes, writeEnd);
     writeCount++;
   }
 
@@ -166,9 +171,11 @@ public final class CommandBatch {
     CommandBatch step = withOnly(spec);
     step.sliced = write;
     step.offsets[0] = FIRST_WRITE;
-    step.writeBytes = withRoom(step.writeBytes, FIRST_WRITE, commandBytes(request));
+    long ticket = CommandHeader.origin(writeBytes, offsets[0]);
+    long bytes = commandBytes(request) + CommandHeader.originBytes(ticket);
+    step.writeBytes = withRoom(step.writeBytes, FIRST_WRITE, bytes);
     int database = CommandHeader.database(writeBytes, offsets[0]);
-    step.writeEnd = encode(spec, database, user(0), request, step.writeBytes, FIRST_WRITE);
+    step.writeEnd = encode(spec, database, user(0), ticket, request, step.writeBytes, FIRST_WRITE);
     step.writeCount = 1;
     return step;
   }
@@ -247,7 +254,19 @@ public final class CommandBatch {
 
   public static int encode(
       CommandSpec spec, int database, int user, Request request, byte[] target, int offset) {
-    int position = CommandHeader.put(target, offset, spec.id(), database, user);
+    return encode(spec, database, user, 0, request, target, offset);
+  }
+
+  private static int encode(
+      CommandSpec spec,
+      int database,
+      int user,
+      long ticket,
+      Request request,
+      byte[] target,
+      int offset) {
+    CommandHeader.put(target, offset, spec.id(), database, user);
+    int position = CommandHeader.putOrigin(target, offset, ticket);
     if (request instanceof OnceRequest once) {
       position = CommandHeader.putToken(target, offset, once.token());
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   id(2) flags(1) database(2) [user] [origin] [token]
  *
+ *   origin = ticket(8)                                 flag 4; the {@link Ticket} of a forwarded write
  *   token = time(8) fingerprint(8) length(1) text      flag 8; with flag 1, its client uses RESP3
  * </pre>
  *
@@ -30,7 +31,9 @@ public final class CommandHeader {
   private static final int DATABASE_OFFSET = 3;
 
   private static final int RESP3 = 1;
+  private static final int ORIGIN = 4;
   private static final int TOKEN = 8;
+  private static final int ORIGIN_BYTES = 8;
   private static final int TOKEN_HEAD_BYTES = 8 + 8 + 1;
 
   private CommandHeader() {}
@@ -60,13 +63,41 @@ public final class CommandHeader {
 
   /** The number of the command's user. */
   public static int user(byte[] source, int offset) {
-    return hasUser(source, offset)
+    return has(source, offset, USER)
         ? Bytes.getInt(source, offset + MIN_BYTES)
         : Login.DEFAULT_NUMBER;
   }
 
-  private static boolean hasUser(byte[] source, int offset) {
-    return (source[offset + FLAGS_OFFSET] & USER) != 0;
+  /**
+   * Adds the origin to the header at {@code offset}, which has no later field yet. Returns the
+   * offset of the arguments.
+   *
+   * @param ticket 0 for a write that was not forwarded
+   */
+  static int putOrigin(byte[] target, int offset, long ticket) {
+    if (ticket != 0) {
+      target[offset + FLAGS_OFFSET] |= ORIGIN;
+      Bytes.putLong(target, originOffset(target, offset), ticket);
+    }
+    return argumentsOffset(target, offset);
+  }
+
+  /** How many bytes {@link #putOrigin} adds. */
+  static int originBytes(long ticket) {
+    return ticket == 0 ? 0 : ORIGIN_BYTES;
+  }
+
+  /** The ticket number of a forwarded write, or 0. */
+  static long origin(byte[] source, int offset) {
+    return has(source, offset, ORIGIN) ? Bytes.getLong(source, originOffset(source, offset)) : 0;
+  }
+
+  private static int originOffset(byte[] source, int offset) {
+    return offset + MIN_BYTES + (has(source, offset, USER) ? Integer.BYTES : 0);
+  }
+
+  private static boolean has(byte[] source, int offset, int flag) {
+    return (source[offset + FLAGS_OFFSET] & flag) != 0;
   }
 
   public static int commandId(byte[] source, int offset) {
@@ -130,6 +161,6 @@ public final class CommandHeader {
 
   /** The token follows all other fields. */
   private static int tokenOffset(byte[] source, int offset) {
-    return offset + MIN_BYTES + (hasUser(source, offset) ? Integer.BYTES : 0);
+    return originOffset(source, offset) + (has(source, offset, ORIGIN) ? ORIGIN_BYTES : 0);
   }
 }

@@ -72,7 +72,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private final OnceExecutor once = new OnceExecutor();
   private final BlockedRetry retry;
-  private final WaitOutcomes waitOutcomes = new WaitOutcomes();
+  private final ForwardOutcomes forwardOutcomes;
 
   /** How many writes of clients the present entry has applied. */
   private int writeCount;
@@ -103,6 +103,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.longReads = longReads;
     this.state = new CurrentState(store, new Users(table));
     this.reads = new BatchReads(state, this.replies, counters, longReads, clockMillis);
+    this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
     this.sweeper = new Sweeper(state, clockMillis);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
@@ -130,7 +131,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
     applied.set(stored.revision(), stored.stamp());
     reads.onLoaded();
-    waitOutcomes.onSnapshot();
+    forwardOutcomes.onSnapshot(stored.term());
     statistics.countKeys();
   }
 
@@ -217,9 +218,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     return applied;
   }
 
-  /** What became of the blocking commands that this node has forwarded. Any thread. */
-  public WaitOutcomes waitOutcomes() {
-    return waitOutcomes;
+  /** What became of the writes that this node has forwarded. Any thread. */
+  public ForwardOutcomes forwardOutcomes() {
+    return forwardOutcomes;
   }
 
   @Override
@@ -245,7 +246,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         .countKeys(); // Count before the replies are sent, so INFO shows a client its own writes.
     applied.set(state.revision(), state.stampMillis());
     waitingReads.onApplied();
-    waitOutcomes.onApplied(entry.term());
+    forwardOutcomes.onApplied(entry.term());
     replies.flush();
     if (proposal != null) {
       ((EntryProposal) proposal).blocked().forEach(each -> each.tried(served.contains(each)));
@@ -420,7 +421,14 @@ public final class ReplicatedKeyspace implements StateMachine {
       throw new MalformedException("command id " + id + " is unknown to this version");
     }
     boolean isRetry = BlockedRetry.is(spec);
-    ReplySink sink = isRetry && reply == nobody ? waitOutcomes.replyTo(arguments, nobody) : reply;
+    ReplySink kept = null;
+    if (isRetry && BlockedRetry.isFence(arguments)) {
+      forwardOutcomes.onFence(BlockedRetry.ticket(arguments));
+    } else if (reply == nobody) {
+      long ticket =
+          isRetry ? BlockedRetry.ticket(arguments) : CommandHeader.origin(payload, offset);
+      kept = forwardOutcomes.beginWrite(ticket);
+    }
     int user = CommandHeader.user(payload, offset);
     Rights rights = users().rightsOf(user, replies.calls().caller());
     long revision = state.nextRevision();
@@ -434,9 +442,9 @@ public final class ReplicatedKeyspace implements StateMachine {
             CommandHeader.database(payload, offset),
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision).as(rights),
-            sink);
-    if (isRetry) {
-      waitOutcomes.onTried(arguments, retry.isDone(), sink);
+            kept == null ? reply : kept);
+    if (kept != null) {
+      forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());
     }
     if (UserWrites.is(spec)) {
       state.loadUsers();

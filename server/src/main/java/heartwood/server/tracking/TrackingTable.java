@@ -291,10 +291,18 @@ public final class TrackingTable implements KeyspaceChanges.Listener {
     return key.remaining() >= length && key.slice(0, length).equals(prefix);
   }
 
-  /** Tells all clients that all their copies may be stale. Any thread. */
+  /** Forgets all keys, and tells all clients that their copies may be stale. Any thread. */
   @Override
   public void onAllChanged() {
     readers.keySet().forEach(this::forget);
+    onOutOfTouch();
+  }
+
+  /**
+   * Tells all clients that their copies may be stale, because this node receives no changes for
+   * now. Their keys stay tracked, since Lettuce ignores this message. Any thread.
+   */
+  public void onOutOfTouch() {
     clients.values().forEach(client -> client.send(Invalidation.ALL));
   }
 

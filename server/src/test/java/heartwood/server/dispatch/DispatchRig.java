@@ -32,7 +32,12 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.net.BoundedCapture;
+import heartwood.server.net.forward.ForwardTransport;
+import heartwood.server.net.forward.Forwarder;
+import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
+import heartwood.server.replication.Origin;
 import heartwood.server.replication.RecordedReplies;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
@@ -85,7 +90,7 @@ final class DispatchRig implements NodeListener {
   final CommandEngine engine;
   final ReplicatedKeyspace state;
   final RaftNode node;
-  final LoopDispatcher dispatcher;
+  LoopDispatcher dispatcher;
 
   boolean isPeerUp = true;
   boolean areHeartbeatsLost;
@@ -136,6 +141,14 @@ final class DispatchRig implements NodeListener {
 
   DispatchRig(long leaderWaitMillis) {
     this(leaderWaitMillis, 1 << 30);
+  }
+
+  /** Makes the dispatcher use a real forwarder instead of {@link #forwarded}. */
+  Forwarder forwardOver(ForwardTransport transport) {
+    Origin origin = state.forwardOutcomes().newOrigin(4711, new BoundedCapture());
+    Forwarder forwarder = new Forwarder(engine, loop::addLast, origin, transport);
+    dispatcher = engine.dispatcher(loop::addLast, forwarder, new Scratch(), backlog);
+    return forwarder;
   }
 
   static DispatchRig withBacklog(long bytes) {
@@ -375,10 +388,15 @@ final class DispatchRig implements NodeListener {
 
   /** The present leader, node 3, adds an entry of time to the log and commits it. */
   void followNext() {
+    followNext(List.of());
+  }
+
+  /** The present leader, node 3, adds an entry with these writes to the log and commits it. */
+  void followNext(List<CommandBatch> batches) {
     long term = node.core().currentTerm();
     long last = node.core().lastIndex();
-    byte[] time = new EntryProposal(List.of(), 0, 0, clockMillis, 1, outcome -> {}).payload();
-    LogEntry entry = new LogEntry(last + 1, term, EntryKind.COMMANDS, time);
+    byte[] payload = new EntryProposal(batches, 0, 0, clockMillis, 1, outcome -> {}).payload();
+    LogEntry entry = new LogEntry(last + 1, term, EntryKind.COMMANDS, payload);
     node.receive(
         RIVAL,
         new Message.AppendEntries(term, last, node.core().termAt(last), last + 1, List.of(entry)));

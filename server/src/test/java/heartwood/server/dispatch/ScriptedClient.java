@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.resp.EncodedReplies;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -7,8 +8,9 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.node.FakeConnection;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.replication.RecordedReplies;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
 import heartwood.server.tracking.Invalidation;
 import heartwood.server.tracking.Tracking;
 import java.nio.ByteBuffer;
@@ -20,7 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /** A client that sends what the test says, and keeps what it hears. Confined. */
-final class ScriptedClient extends DispatchedClient {
+final class ScriptedClient extends DispatchedClient implements ReplyReceiver {
   private final DispatchRig rig;
   private final FakeConnection connection;
   private final Runnable release;
@@ -33,7 +35,8 @@ final class ScriptedClient extends DispatchedClient {
   boolean isForwarded;
   boolean isSilent;
   boolean isGone;
-  WaitTicket ticket = WaitTicket.NONE;
+  boolean isFenced;
+  Ticket ticket = Ticket.NONE;
 
   ScriptedClient(DispatchRig rig, int id, boolean isProxied, boolean isAuthenticated) {
     this.rig = rig;
@@ -103,6 +106,26 @@ final class ScriptedClient extends DispatchedClient {
   }
 
   @Override
+  public void deliver(byte[] bytes, int offset, int length, int count) {
+    for (int i = 0, start = offset; i < count; i++) {
+      int end = length == 0 ? start : EncodedReplies.endOf(bytes, start);
+      deliver(RecordedReplies.text(bytes, start, end - start));
+      start = end;
+    }
+  }
+
+  @Override
+  public void onForwarded() {}
+
+  @Override
+  public void onArrived(int bytes) {}
+
+  @Override
+  public boolean isFenced() {
+    return isFenced;
+  }
+
+  @Override
   public void write(byte[] bytes, int offset, int length) {
     heard.add(RecordedReplies.text(bytes, offset, length));
   }
@@ -143,7 +166,7 @@ final class ScriptedClient extends DispatchedClient {
   }
 
   @Override
-  protected WaitTicket ticket() {
+  public Ticket ticket() {
     return ticket;
   }
 

@@ -151,6 +151,23 @@ class TrackingTest {
     assertThat(client.heard).containsExactly("$-1", "! all");
   }
 
+  /** Lettuce ignores the message that invalidates all keys. */
+  @Test
+  void keysStayTrackedWhenTheLeaderIsLost() {
+    ScriptedClient client = tracking(Mode.READ, false);
+    client.send("GET k");
+    rig.settle();
+    rig.isPeerUp = false;
+    for (int i = 0; i < 100 && rig.engine.leadership().present().isKnown(); i++) {
+      rig.tick();
+    }
+
+    rig.lead().client().send("SET k 1");
+    rig.settle();
+
+    assertThat(client.heard).containsExactly("$-1", "! all", "! k");
+  }
+
   @Test
   void historicalReadsAreNotTracked() {
     ScriptedClient client = tracking(Mode.READ, false);

@@ -3,15 +3,13 @@ package heartwood.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
-import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.SilentSink;
+import heartwood.server.net.BoundedCapture;
 import heartwood.server.replication.EntryProposal.Tries;
-import heartwood.server.replication.WaitOutcomes.Outcome;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import heartwood.server.replication.ForwardOutcomes.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +19,10 @@ import org.junit.jupiter.api.Test;
 class BlockedRetryTest {
   private final Replica leader = new Replica();
   private final Replica follower = new Replica();
+
+  /** Its tickets are 1, 2 and so on. */
+  private final Origin origin = follower.state.forwardOutcomes().newOrigin(0, new BoundedCapture());
+
   private final List<String> told = new ArrayList<>();
 
   /** A client whose command is tried, and what the entry tells of it. */
@@ -44,7 +46,7 @@ class BlockedRetryTest {
       args.decode(
           batch.writeBytes(),
           CommandHeader.argumentsOffset(batch.writeBytes(), batch.sideOffset(0)));
-      Arguments request = BlockedRetry.request(100 + number, number, batch.spec(0), args, 0, false);
+      Arguments request = BlockedRetry.request(1 + number, number, batch.spec(0), args, 0, false);
       int bytes = CommandHeader.MIN_BYTES + (int) Arguments.encodedBytes(request);
       byte[] command = new byte[bytes];
       CommandBatch.encode(BlockedRetry.of(DataServer.TABLE), 0, 0, request, command, 0);
@@ -89,35 +91,38 @@ class BlockedRetryTest {
 
   @Test
   void aFollowerLearnsFromTheLogWhichOfItsClientsWereServed() {
-    WaitOutcomes outcomes = follower.state.waitOutcomes();
-    WaitTicket first = new WaitTicket(100, 1);
-    WaitTicket second = new WaitTicket(101, 1);
-    ByteBuf reply = Unpooled.buffer();
-    outcomes.watch(first, new ByteBufReplySink(reply, RespVersion.RESP2));
-    outcomes.watch(second, new SilentSink());
+    WatchedCommand first = watchPop();
+    WatchedCommand second = watchPop();
     Tries both =
         new Tries(1, List.of(new Waiting(0, "w1 BLPOP q 0"), new Waiting(1, "w2 BLPOP q 0")));
 
     follower.follow(
         new EntryProposal(
             List.of(leader.batch("c LPUSH q a")), List.of(both), 0, 2, 1000, 42, outcome -> {}));
-    assertThat(outcomes.of(second)).isEqualTo(Outcome.OPEN);
-    outcomes.onApplied(2);
+    assertThat(origin.outcomeOf(second)).isEqualTo(Outcome.OPEN);
+    follower.state.forwardOutcomes().onApplied(2);
 
-    assertThat(outcomes.of(first)).isEqualTo(Outcome.SERVED);
-    assertThat(reply.toString(StandardCharsets.UTF_8)).isEqualTo("*2\r\n$1\r\nq\r\n$1\r\na\r\n");
-    assertThat(outcomes.of(second)).isEqualTo(Outcome.NOT_SERVED);
+    assertThat(origin.outcomeOf(first)).isEqualTo(Outcome.EXECUTED);
+    assertThat(first.reply())
+        .asString(StandardCharsets.UTF_8)
+        .isEqualTo("*2\r\n$1\r\nq\r\n$1\r\na\r\n");
+    assertThat(origin.outcomeOf(second)).isEqualTo(Outcome.NOT_EXECUTED);
   }
 
   @Test
   void aSnapshotHidesWhetherAClientWasServed() {
-    WaitOutcomes outcomes = follower.state.waitOutcomes();
-    WaitTicket ticket = new WaitTicket(100, 1);
-    outcomes.watch(ticket, new SilentSink());
+    WatchedCommand pop = watchPop();
 
     follower.state.load(leader.store);
-    outcomes.onApplied(2);
+    follower.state.forwardOutcomes().onApplied(2);
 
-    assertThat(outcomes.of(ticket)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(origin.outcomeOf(pop)).isEqualTo(Outcome.UNKNOWN);
+  }
+
+  private WatchedCommand watchPop() {
+    CommandSpec pop = leader.batch("w BLPOP q 0").spec(0);
+    WatchedCommand watched = new WatchedCommand(pop, new byte[0], RespVersion.RESP2, List.of());
+    origin.watch(watched, 1);
+    return watched;
   }
 }

@@ -36,6 +36,8 @@ final class KeyspaceClient extends SimClient implements SimPeer {
 
   private static final double LEAVE_CHANCE = 0.3;
   private static final double UNBLOCK_CHANCE = 0.1;
+  private static final double OWN_KEY_CHANCE = 0.15;
+  private static final double TRACKING_CHANCE = 0.3;
 
   private final KeyspaceWorkload workload;
 
@@ -52,6 +54,7 @@ final class KeyspaceClient extends SimClient implements SimPeer {
    */
   private SimNode connectedTo;
 
+  private OwnKey ownKey = new OwnKey(0);
   private long round;
 
   private final boolean isProbe;
@@ -138,7 +141,10 @@ final class KeyspaceClient extends SimClient implements SimPeer {
     }
     List<KeyspaceRequest> drawn = new ArrayList<>();
     for (int left = pipeline; left > 0; left--) {
-      drawn.addAll(workload.someRequests(readChance, clusterVersion));
+      drawn.addAll(
+          !isProbe && random.chance(OWN_KEY_CHANCE)
+              ? workload.someRequests(ownKey)
+              : workload.someRequests(readChance, clusterVersion));
     }
     return drawn;
   }
@@ -175,6 +181,10 @@ final class KeyspaceClient extends SimClient implements SimPeer {
       KeyspaceProcess process = workload.server(target).process();
       if (process != null) {
         connection = process.accept(workload.nextConnectionId(), this);
+        ownKey = new OwnKey(connection.id());
+        if (random.chance(TRACKING_CHANCE)) {
+          connection.track(ownKey.key());
+        }
         connectedTo = target;
         lastArrivalMicros = 0;
         lastReturnMicros = 0;
@@ -205,16 +215,19 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   @Override
   public void reply(SimConnection from, String text) {
     lastReturnMicros = Math.max(lastReturnMicros, events.nowMicros() + delayMicros());
-    events.schedule(lastReturnMicros - events.nowMicros(), () -> onReply(from, text));
+    long invalidationCount = from.invalidationCount();
+    events.schedule(
+        lastReturnMicros - events.nowMicros(), () -> onReply(from, text, invalidationCount));
   }
 
-  private void onReply(SimConnection from, String text) {
+  private void onReply(SimConnection from, String text, long invalidationCount) {
     Sent sent = from == connection ? unanswered.pollFirst() : null;
     if (sent == null) {
       return;
     }
     simulation.trace().add(from.nodeNumber(), "answers", new Answered(sent, text), text.hashCode());
     workload.requireFits(sent.request(), text);
+    ownKey.onReply(sent.request(), text, invalidationCount);
     if (text.startsWith("-")) {
       onError(sent, text);
     } else {

@@ -2,6 +2,7 @@ package heartwood.tests.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.resp.ReplySink;
@@ -16,18 +17,21 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.EngineThreads;
-import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.PendingBytes;
 import heartwood.server.dispatch.ReplyScratch;
+import heartwood.server.net.BoundedCapture;
+import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.Origin;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.simulation.SimCrash;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimThreads;
+import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import heartwood.storage.StorageException;
 import heartwood.storage.version.VersionedStore;
@@ -37,6 +41,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +53,7 @@ final class KeyspaceProcess {
   private static final long BACKLOG_BYTES = 4_000;
 
   /** One in this many connections uses the proxy port. */
-  private static final int PROXIED = 3;
+  private static final int PROXIED = 2;
 
   private static final int DISPATCHER_TICKS = 10;
   private static final int SAMPLE_TICKS = 100;
@@ -66,11 +71,15 @@ final class KeyspaceProcess {
   private final SimNode node;
   private final Executor clientLoop;
   private final CommandEngine engine;
+  private final SimLinks links;
+  private final Forwarder forwarder;
   private final List<SimConnection> connections = new ArrayList<>();
   private @Nullable LoopDispatcher dispatcher;
   private long ticks;
 
   KeyspaceProcess(
+      Simulation simulation,
+      Function<NodeId, @Nullable KeyspaceProcess> processes,
       SimNode node,
       SimThreads threads,
       VersionedStore store,
@@ -109,6 +118,9 @@ final class KeyspaceProcess {
               throw new SimulationFailure(node.id() + " cannot read its state", failure);
             });
     engine.limitJobs(RewindRequests.LIMITS);
+    links = new SimLinks(simulation, this, processes, leaderWaitMillis);
+    Origin origin = engine.state().forwardOutcomes().newOrigin(seed, new BoundedCapture());
+    forwarder = new Forwarder(engine, clientLoop, origin, links);
   }
 
   /** Runs a task and crashes the node if its storage fails, as the real server would stop. */
@@ -124,16 +136,19 @@ final class KeyspaceProcess {
   void attach(RaftNode raft) {
     engine.attachTo(raft);
     dispatcher =
-        engine.dispatcher(
-            clientLoop,
-            (client, spec, request) -> refuseForward(client),
-            new Scratch(),
-            new PendingBytes(BACKLOG_BYTES));
+        engine.dispatcher(clientLoop, forwarder, new Scratch(), new PendingBytes(BACKLOG_BYTES));
   }
 
-  /** Links to other nodes are not simulated. The command was not sent, so it is not executed. */
-  private void refuseForward(DispatchedClient client) {
-    ((SimConnection) client).answer("-" + ErrorReplies.NOT_EXECUTED);
+  NodeId id() {
+    return node.id();
+  }
+
+  SimLinks links() {
+    return links;
+  }
+
+  Forwarder forwarder() {
+    return forwarder;
   }
 
   CommandEngine engine() {
@@ -202,7 +217,7 @@ final class KeyspaceProcess {
     }
     boolean isAnyWaiting =
         connections.stream().anyMatch(each -> !each.isGone() && each.isWaitingForElements());
-    return isAnyWaiting || dispatcher().isIdle()
+    return isAnyWaiting || links.hasWaitingClient() || dispatcher().isIdle()
         ? null
         : "account of clients that are answered or gone";
   }
@@ -224,7 +239,11 @@ final class KeyspaceProcess {
     engine.tick();
     ticks++;
     if (ticks % DISPATCHER_TICKS == 0) {
-      clientLoop.execute(() -> dispatcher().onTick());
+      clientLoop.execute(
+          () -> {
+            dispatcher().onTick();
+            forwarder.onTick();
+          });
     }
     if (ticks % SAMPLE_TICKS == 0) {
       engine.sample();

@@ -146,10 +146,12 @@ final class KeyspaceServer implements SimServer {
     if (!applied.isLost() && LogVerdict.reconcile(applied, node.disk()) == LogVerdict.DISCARD) {
       simulation.coverage().hit("log discarded at the start");
     }
-    long leaderWaitMillis = random.chance(0.5) ? 0 : LEADER_WAIT_MILLIS;
+    long leaderWaitMillis = random.chance(0.3) ? 0 : LEADER_WAIT_MILLIS;
     maxBudgetBytes = (1L + random.below(MAX_BUDGET_MB)) << 20;
     process =
         new KeyspaceProcess(
+            simulation,
+            peer -> workload.server(peer).process(),
             node,
             newThreads,
             store,
@@ -176,6 +178,7 @@ final class KeyspaceServer implements SimServer {
     snapshots.die(random);
     tables = survivors();
     if (dead != null) {
+      dead.links().closeAll();
       for (SimConnection connection : dead.connections()) {
         connection.close();
         connection.peer().disconnected(connection);
@@ -390,6 +393,7 @@ final class KeyspaceServer implements SimServer {
     nextFault = null;
     VersionedStore store = openStore();
     state().load(store);
+    running().links().onSnapshot();
     history.requireAgrees(node, state());
     node.onInstalled(snapshot);
     node.maybeCrash("after install");

@@ -198,6 +198,13 @@ final class KeyspaceWorkload implements Workload {
     return requests;
   }
 
+  /** Draws writes of a connection's own key, with reads between them. */
+  List<KeyspaceRequest> someRequests(OwnKey own) {
+    List<KeyspaceRequest> requests = own.readsBetweenWrites(newValue(), newValue());
+    requests.forEach(replyFit::onSent);
+    return requests;
+  }
+
   /** The commands that a probe client sends at the end of a run. */
   List<KeyspaceRequest> lastRequests(int clusterVersion) {
     List<KeyspaceRequest> last = clusterVersion >= VERSION_WITH_QUEUES ? queues.last() : List.of();

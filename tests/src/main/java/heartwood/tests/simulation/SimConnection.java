@@ -1,15 +1,23 @@
 package heartwood.tests.simulation;
 
+import static java.util.Objects.requireNonNull;
+
+import heartwood.resp.EncodedReplies;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.OutputLimits.ClientClass;
-import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.net.forward.ReplyReceiver;
+import heartwood.server.tracking.TrackingOptions;
+import heartwood.server.tracking.TrackingOptions.Mode;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * A node's end of a connection. It passes commands to the dispatcher and replies to the client.
  * Confined to the simulation.
  */
-final class SimConnection extends DispatchedClient implements Connection {
+final class SimConnection extends SimReceiver implements Connection, ReplyReceiver {
+  /** Counts as enough invalidations for any number of writes. */
+  private static final long ALL_INVALIDATED = Integer.MAX_VALUE;
+
   private final KeyspaceProcess process;
   private final long id;
   private final SimPeer peer;
@@ -28,6 +39,12 @@ final class SimConnection extends DispatchedClient implements Connection {
 
   private final boolean isProxied;
   private boolean isGone;
+  private boolean hasForwarded;
+  private long invalidationCount = ALL_INVALIDATED;
+
+  /** No later than when it forwarded its oldest unanswered command. */
+  private SimLinks.@Nullable Moment forwardedAt;
+
   private @Nullable CommandSpec lastCommand;
 
   /**
@@ -62,15 +79,49 @@ final class SimConnection extends DispatchedClient implements Connection {
     }
   }
 
-  /** Passes a reply from the apply thread to the client loop. */
-  void answer(String text) {
-    process.clientLoop().execute(() -> deliver(text));
+  @Override
+  public void onForwarded() {
+    hasForwarded = true;
+    if (forwardedAt == null) {
+      forwardedAt = process.links().now();
+    }
   }
 
-  private void deliver(String text) {
-    onAnswered(1, 0);
-    peer.reply(this, text);
+  @Override
+  public void onArrived(int bytes) {}
+
+  @Override
+  public void deliver(byte[] bytes, int offset, int length, int count) {
+    onAnswered(count, length);
+    for (int start = offset; start < offset + length; ) {
+      int end = EncodedReplies.endOf(bytes, start);
+      String text = SimReplies.text(bytes, start, end - start);
+      process.links().onDelivered(this, text, requireNonNull(forwardedAt));
+      peer.reply(this, text);
+      start = end;
+    }
+    if (unansweredCount() == 0) {
+      forwardedAt = null;
+    }
     resume();
+  }
+
+  /** Turns tracking on for all keys with a prefix. */
+  void track(String prefix) {
+    invalidationCount = 0;
+    state
+        .tracking()
+        .receiver(
+            stale ->
+                invalidationCount = stale.keys() == null ? ALL_INVALIDATED : invalidationCount + 1);
+    List<ByteBuffer> prefixes = List.of(StandardCharsets.UTF_8.encode(prefix));
+    TrackingOptions options = new TrackingOptions(Mode.BROADCAST, false, 0, prefixes);
+    process.engine().copies().start(state.tracking(), options);
+  }
+
+  /** How many invalidations the node has made for this connection. */
+  long invalidationCount() {
+    return invalidationCount;
   }
 
   @Override
@@ -87,7 +138,15 @@ final class SimConnection extends DispatchedClient implements Connection {
     if (!isGone) {
       isGone = true;
       unread.clear();
-      process.clientLoop().execute(this::onLeft);
+      process.clientLoop().execute(this::leave);
+    }
+  }
+
+  private void leave() {
+    onLeft();
+    process.engine().copies().stop(state.tracking());
+    if (hasForwarded) {
+      process.forwarder().forget(this);
     }
   }
 

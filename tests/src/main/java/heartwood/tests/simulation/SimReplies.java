@@ -10,10 +10,12 @@ import heartwood.server.replication.Replies;
 import heartwood.server.report.CommandMeter;
 import heartwood.simulation.SimulationFailure;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -23,13 +25,13 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the replies of the apply thread to the connections, in order and as text. In some processes
- * clients read slowly, so that commands sometimes have to wait. Confined to the simulation.
+ * Sends the replies of the apply thread to the connections, in order. In some processes clients
+ * read slowly, so that commands sometimes have to wait. Confined to the simulation.
  */
 final class SimReplies implements Replies {
-  private record Answer(SimConnection connection, String text) {
+  private record Answer(SimReceiver connection, byte[] reply) {
     void deliver() {
-      connection.answer(text);
+      connection.answer(reply);
     }
   }
 
@@ -88,10 +90,6 @@ final class SimReplies implements Replies {
     return new String(bytes, offset, length, StandardCharsets.UTF_8).replace("\r\n", " ").strip();
   }
 
-  private static String text(ByteBuf bytes) {
-    return text(bytes.array(), 0, bytes.writerIndex());
-  }
-
   @Override
   public ReplySink begin(Client client, RespVersion version) {
     SimulationFailure.require(
@@ -108,7 +106,7 @@ final class SimReplies implements Replies {
 
   @Override
   public void end() {
-    answer(Objects.requireNonNull(begun), text(bytes));
+    answer(Objects.requireNonNull(begun), ByteBufUtil.getBytes(bytes));
     cancel();
   }
 
@@ -120,16 +118,16 @@ final class SimReplies implements Replies {
 
   @Override
   public void none(Client client) {
-    answer(client, "");
+    answer(client, new byte[0]);
   }
 
   @Override
   public void ready(Client client, byte[] reply, int offset, int length) {
-    answer(client, text(reply, offset, length));
+    answer(client, Arrays.copyOfRange(reply, offset, offset + length));
   }
 
-  private void answer(Client client, String text) {
-    Answer answer = new Answer((SimConnection) client, text);
+  private void answer(Client client, byte[] reply) {
+    Answer answer = new Answer((SimReceiver) client, reply);
     Deque<Deferred> behind = deferred.get(client);
     if (behind == null) {
       gathered.add(answer);
@@ -159,7 +157,7 @@ final class SimReplies implements Replies {
     Deque<Deferred> behind = Objects.requireNonNull(deferred.get(ended.client));
     while (!behind.isEmpty() && behind.getFirst().isEnded) {
       Deferred first = behind.removeFirst();
-      ((SimConnection) first.client).answer(text(first.bytes));
+      ((SimReceiver) first.client).answer(ByteBufUtil.getBytes(first.bytes));
       first.later.forEach(Answer::deliver);
     }
     if (behind.isEmpty()) {

@@ -28,6 +28,7 @@ final class NodeMutants {
     addAnswers(all);
     addState(all);
     addQueues(all);
+    all.addAll(ForwardMutants.all());
     addOnce(all);
     return all;
   }

@@ -1,4 +1,4 @@
-package heartwood.server.net;
+package heartwood.server.net.forward;
 
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
@@ -14,10 +14,12 @@ import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
-import heartwood.server.replication.WaitTicket;
+import heartwood.server.replication.Ticket;
+import heartwood.server.replication.WatchedCommand;
 import heartwood.server.report.CommandObserver;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command that is forwarded to the leader. Confined to the client's event loop. */
@@ -27,11 +29,15 @@ final class ForwardedCommand {
     UNSENT,
     /** It was sent over a link that may still answer it. */
     SENT,
+    /** A write that the leader will not answer. This node's log will show what became of it. */
+    IN_DOUBT,
+    /** It has its {@link #reply}, which waits for earlier commands. */
+    ANSWERED,
     /** It was certainly not executed, and is sent again when all earlier commands are answered. */
     REFUSED
   }
 
-  private final CommandSpec spec;
+  final CommandSpec spec;
   final RespVersion version;
 
   /** The command in the format of a log entry, kept so that it can be sent again. */
@@ -40,6 +46,12 @@ final class ForwardedCommand {
   private final long beginNanos = System.nanoTime();
   final boolean isSilent;
   State state = State.UNSENT;
+
+  /** Null unless the state is {@link State#ANSWERED}. */
+  byte @Nullable [] reply;
+
+  /** Null unless this node makes a reply too. */
+  @Nullable WatchedCommand watched;
 
   /**
    * The {@link ForwardFormat} flags of an unblock request to send after the command, or 0 for none.
@@ -64,8 +76,16 @@ final class ForwardedCommand {
     this.isSilent = isSilent;
   }
 
-  /** Whether the command has side effects. If so, its outcome is unknown when no reply arrives. */
-  boolean isWrite() {
+  /**
+   * Whether the command has no side effects, but only the leader can answer it: WAIT, PUBSUB, and
+   * some forms of AT. If its reply is lost, it must be sent again before a later write runs.
+   */
+  boolean isQuestion() {
+    return !spec.isRead() && !hasEffects();
+  }
+
+  /** Whether the command has side effects, so that it must not simply be sent again. */
+  boolean hasEffects() {
     return spec.isWrite()
         || spec.action() instanceof ChangeMembers
         || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
@@ -91,23 +111,19 @@ final class ForwardedCommand {
     return isFound[0];
   }
 
-  void writeTo(ByteBuf frame, long clientId) {
-    frame
-        .writeInt(ForwardFormat.COMMAND_HEAD_BYTES - 4 + bytes.length)
-        .writeLong(clientId)
-        .writeByte(ForwardFormat.flags(version))
-        .writeBytes(bytes);
+  void writeTo(ByteBuf frame, long clientId, Ticket ticket) {
+    ForwardFormat.writeCommand(frame, clientId, version, ticket, bytes);
   }
 
-  /** Writes a blocking write command and its ticket to the frame. */
-  void writeTo(ByteBuf frame, long clientId, WaitTicket ticket) {
-    frame
-        .writeInt(ForwardFormat.COMMAND_HEAD_BYTES - 4 + ForwardFormat.TICKET_BYTES + bytes.length)
-        .writeLong(clientId)
-        .writeByte(ForwardFormat.flags(version) | ForwardFormat.WITH_TICKET)
-        .writeLong(ticket.number())
-        .writeLong(ticket.term())
-        .writeBytes(bytes);
+  /** Makes the form in which the apply thread finds the command. */
+  WatchedCommand beginWatch(List<WatchedCommand> readsBefore) {
+    watched = new WatchedCommand(spec, bytes, version, readsBefore);
+    return watched;
+  }
+
+  /** The reply that this node has made from its own log; null if there is none. */
+  byte @Nullable [] ownReply() {
+    return watched == null ? null : watched.reply();
   }
 
   /** If the command must be sent again, it is sent in this form. */
@@ -116,12 +132,11 @@ final class ForwardedCommand {
   }
 
   /** Reports the command to this node's observer. The time that it was blocked does not count. */
-  void onReply(NettyClient client, EncodedReply reply) {
+  void report(CommandObserver observer, DispatchedClient client, EncodedReply reply) {
     Arguments args = new Arguments();
     args.decode(bytes, CommandHeader.argumentsOffset(bytes, 0));
     boolean hasWaited = client.isWaitingForElements() || spec.action() instanceof AwaitNodes;
     long nanos = hasWaited ? 0 : System.nanoTime() - beginNanos;
-    CommandObserver observer = client.context().dispatcher().observer();
     observer.forwarded(spec, args, client, CommandHeader.database(bytes, 0), nanos, reply);
   }
 

@@ -1,4 +1,4 @@
-package heartwood.server.net;
+package heartwood.server.net.forward;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -14,7 +14,8 @@ import java.util.concurrent.Executor;
  * because an idle leader sends its commit index only with the next heartbeat.
  */
 final class HeldReplies {
-  private final NettyClient client;
+  private final ReplyReceiver client;
+  private final Executor loop;
   private final Executor afterCatchUp;
   private final Runnable onReleased;
   private final ArrayDeque<Run> held = new ArrayDeque<>(0);
@@ -35,8 +36,9 @@ final class HeldReplies {
    * @param afterCatchUp runs a task, on any thread, when this node has applied what is committed
    * @param onReleased called after held replies were passed on
    */
-  HeldReplies(NettyClient client, Executor afterCatchUp, Runnable onReleased) {
+  HeldReplies(ReplyReceiver client, Executor loop, Executor afterCatchUp, Runnable onReleased) {
     this.client = client;
+    this.loop = loop;
     this.afterCatchUp = afterCatchUp;
     this.onReleased = onReleased;
   }
@@ -61,7 +63,7 @@ final class HeldReplies {
     held.addLast(run);
     if (mustCatchUp) {
       // The apply thread has queued the write's invalidations for this loop before this task.
-      afterCatchUp.execute(() -> client.loop().execute(() -> release(run)));
+      afterCatchUp.execute(() -> loop.execute(() -> release(run)));
     }
   }
 

@@ -1,4 +1,4 @@
-package heartwood.server.net;
+package heartwood.server.net.forward;
 
 import heartwood.server.trace.Span;
 import heartwood.server.trace.SpanIds;

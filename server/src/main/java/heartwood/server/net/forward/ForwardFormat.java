@@ -1,0 +1,128 @@
+package heartwood.server.net.forward;
+
+import heartwood.raft.message.MalformedException;
+import heartwood.resp.RespVersion;
+import heartwood.server.replication.Ticket;
+import heartwood.server.trace.SpanIds;
+import io.netty.buffer.ByteBuf;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+
+/**
+ * The format of forwarded commands and their replies in frame bodies. Big endian.
+ *
+ * <pre>
+ *   command = length(4) client(8) flags(1) [ticket(8) term(8)] command id(2) 0(1) database(2) arguments
+ *   gone    = length(4) client(8) flags(1)                       the client has left
+ *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
+ *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
+ *   reply   = length(4) client(8) operations(4) bytes            the length counts what follows it
+ *   resolved = length(4) client(8) 0(4) command id(2) …          its blocking read, with ids for $
+ *
+ *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket · 32 trace
+ * </pre>
+ *
+ * From cluster version 3 on, every command has a ticket. Before that, only blocking writes have
+ * one. Only blocking reads are resolved, so only peers with cluster version 2 see these forms.
+ */
+public final class ForwardFormat {
+  static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;
+  static final int REPLY_HEAD_BYTES = 4 + 8 + 4;
+  public static final int GONE = 2;
+  public static final int UNBLOCK = 4;
+  public static final int WITH_ERROR = 8;
+  static final int WITH_TICKET = 16;
+  public static final int TRACE = 32;
+  public static final int TRACE_BYTES = 16 + 8;
+
+  /** The first cluster version in which every leader logs tickets and knows trace records. */
+  static final int ORIGIN_VERSION = 3;
+
+  static final int TICKET_BYTES = 8 + 8;
+
+  /** Stands for the forwarding node itself. No client has this id. */
+  static final long NO_CLIENT = 0;
+
+  /** Peers with an older protocol close the connection when they are asked to unblock a client. */
+  static final int UNBLOCK_PROTOCOL = 3;
+
+  private static final int RESP3 = 1;
+
+  /** Gets the records of a frame of commands. */
+  public interface RecordVisitor {
+    /**
+     * @param command what follows the flags and the ticket
+     */
+    void onRecord(long clientId, int flags, Ticket ticket, byte[] command);
+  }
+
+  private ForwardFormat() {}
+
+  static void writeCommand(
+      ByteBuf frame, long clientId, RespVersion version, Ticket ticket, byte[] command) {
+    boolean hasTicket = ticket.term() != 0;
+    frame
+        .writeInt(COMMAND_HEAD_BYTES - 4 + (hasTicket ? TICKET_BYTES : 0) + command.length)
+        .writeLong(clientId)
+        .writeByte(flags(version) | (hasTicket ? WITH_TICKET : 0));
+    if (hasTicket) {
+      frame.writeLong(ticket.number()).writeLong(ticket.term());
+    }
+    frame.writeBytes(command);
+  }
+
+  /**
+   * @throws MalformedException if a record is incomplete
+   */
+  public static void readRecords(ByteBuffer body, RecordVisitor visitor) {
+    try {
+      while (body.hasRemaining()) {
+        int length = body.getInt();
+        if (length < COMMAND_HEAD_BYTES - 4 || length > body.remaining()) {
+          throw new MalformedException("forwarded command length: " + length);
+        }
+        int end = body.position() + length;
+        long clientId = body.getLong();
+        int flags = body.get();
+        Ticket ticket =
+            (flags & WITH_TICKET) == 0 ? Ticket.NONE : new Ticket(body.getLong(), body.getLong());
+        if (body.position() > end) {
+          throw new MalformedException("forwarded command length with a ticket: " + length);
+        }
+        byte[] command = new byte[end - body.position()];
+        body.get(command);
+        visitor.onRecord(clientId, flags, ticket, command);
+      }
+    } catch (BufferUnderflowException e) {
+      throw new MalformedException("forwarded commands are too short");
+    }
+  }
+
+  /** Writes what precedes the bytes of the replies to {@code count} commands. */
+  public static void writeReplyHead(ByteBuf frame, long clientId, int count, int length) {
+    frame.writeInt(REPLY_HEAD_BYTES - 4 + length).writeLong(clientId).writeInt(count);
+  }
+
+  /** Writes a record that has flags but no command. */
+  static void writeFlags(ByteBuf frame, long clientId, int flags) {
+    frame.writeInt(COMMAND_HEAD_BYTES - 4).writeLong(clientId).writeByte(flags);
+  }
+
+  static void writeTrace(ByteBuf frame, long clientId, SpanIds ids) {
+    frame.writeInt(COMMAND_HEAD_BYTES - 4 + TRACE_BYTES).writeLong(clientId).writeByte(TRACE);
+    frame.writeLong(ids.traceHigh()).writeLong(ids.traceLow()).writeLong(ids.spanId());
+  }
+
+  public static SpanIds readTrace(byte[] bytes) {
+    ByteBuffer ids = ByteBuffer.wrap(bytes);
+    return new SpanIds(ids.getLong(), ids.getLong(), ids.getLong(), 0);
+  }
+
+  static int flags(RespVersion version) {
+    return version == RespVersion.RESP3 ? RESP3 : 0;
+  }
+
+  public static RespVersion version(int flags) {
+    return (flags & RESP3) == 0 ? RespVersion.RESP2 : RespVersion.RESP3;
+  }
+}

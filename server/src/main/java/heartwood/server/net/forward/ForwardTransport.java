@@ -1,0 +1,45 @@
+package heartwood.server.net.forward;
+
+import heartwood.raft.message.Member;
+import heartwood.server.trace.Span;
+import java.nio.ByteBuffer;
+
+/** What a {@link Forwarder} needs of its node. Confined to the forwarder's event loop. */
+public interface ForwardTransport {
+  /**
+   * Begins to connect to a leader. The link reconnects by itself until it is closed.
+   *
+   * <p>Before a node accepts a connection, it must close the earlier one of the same forwarder, and
+   * drop what it has not read from that. Fences rely on this.
+   */
+  Link open(Member leader, Listener listener);
+
+  /** Sends the replies that clients of the loop have been given. */
+  void flushReplies();
+
+  /** Reports the span of a traced write. */
+  void finish(Span span);
+
+  /** A connection to a leader. Frames arrive in order, or the connection breaks. */
+  interface Link {
+    boolean isConnected();
+
+    /** Whether the peer is connected, and its protocol is this one or a later one. */
+    boolean speaks(int protocol);
+
+    /** Sends a frame of {@link ForwardFormat} records. The caller may reuse the buffer. */
+    void sendCommands(ByteBuffer body);
+
+    void close();
+  }
+
+  /** Gets the events of a link, never from within a call of the link. */
+  interface Listener {
+    void onReady();
+
+    /** The connection broke, or an attempt to connect failed. */
+    void onBroken();
+
+    void onReplies(ByteBuffer body);
+  }
+}

@@ -1,0 +1,460 @@
+package heartwood.server.net.forward;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.raft.message.MalformedException;
+import heartwood.resp.EncodedReplies;
+import heartwood.resp.EncodedReply;
+import heartwood.server.dispatch.DispatchedClient;
+import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.dispatch.LeaderWait;
+import heartwood.server.net.forward.ForwardedCommand.State;
+import heartwood.server.replication.ForwardOutcomes.Outcome;
+import heartwood.server.replication.Origin;
+import heartwood.server.replication.Ticket;
+import heartwood.server.replication.WatchedCommand;
+import heartwood.server.report.CommandObserver;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of this node whose commands are forwarded to the leader. Confined to the client's event
+ * loop.
+ *
+ * <pre>
+ *   UNSENT ─► SENT ─► ANSWERED                     the leader's reply
+ *      │        ├───► IN_DOUBT ─► ANSWERED         the log has the write, or nothing is known in time
+ *      │        │        ▼
+ *      └────────┴───► REFUSED                      certainly not executed
+ * </pre>
+ *
+ * <p>The leader answers in order. A command that it did not execute is kept until the outcome of
+ * all commands of the client is known. Then it is given back and dispatched again. If a later
+ * command has an answer, that would change their order, so the client is told that the earlier one
+ * was not executed.
+ */
+final class ForwardingClient {
+  private static final byte[] NOT_EXECUTED = error(ErrorReplies.NOT_EXECUTED);
+  private static final byte[] UNCERTAIN = error(ErrorReplies.UNCERTAIN);
+  private static final byte[] INTERRUPTED = error(ErrorReplies.INTERRUPTED);
+
+  /** What the clients of one event loop share. */
+  record Shared(
+      Origin origin, LeaderWait leaderWait, CommandObserver observer, ForwardTransport transport) {}
+
+  private final DispatchedClient client;
+  private final HeldReplies replies;
+  private final Shared shared;
+
+  /** The unanswered commands, in order. Invariant: no command is sent after one that has failed. */
+  private final ArrayDeque<ForwardedCommand> commands = new ArrayDeque<>();
+
+  /** The unanswered reads that were sent since the last write. */
+  private final ArrayDeque<ForwardedCommand> lastReads = new ArrayDeque<>(0);
+
+  private int sentCount;
+  private int unsentCount;
+  private int doubtCount;
+  private int silentCount;
+  private int questionCount;
+
+  /** The link on which commands were sent. */
+  private Forwarder.@Nullable LeaderLink link;
+
+  /** The term in which they were sent. */
+  private long term;
+
+  /** Since when writes are in doubt, by the monotonic clock. */
+  private long doubtSinceNanos;
+
+  ForwardingClient(DispatchedClient client, HeldReplies replies, Shared shared) {
+    this.client = client;
+    this.replies = replies;
+    this.shared = shared;
+  }
+
+  private static byte[] error(String message) {
+    return ("-" + message + "\r\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  long id() {
+    return client.id();
+  }
+
+  boolean isDone() {
+    return commands.isEmpty() && replies.isEmpty();
+  }
+
+  /** Whether the client waits for answers on this link. */
+  boolean isOn(Forwarder.@Nullable LeaderLink someLink) {
+    return link == someLink && sentCount > 0;
+  }
+
+  /** Whether a command is unanswered that is {@link ForwardedCommand#isQuestion a question}. */
+  boolean hasQuestion() {
+    return questionCount > 0;
+  }
+
+  // ---- Sending ----
+
+  /**
+   * Takes the client's next command.
+   *
+   * @return whether to send it; if not, it is given back together with the earlier ones
+   */
+  boolean add(ForwardedCommand command) {
+    boolean mustFollow = hasFailed();
+    commands.addLast(command);
+    count(command, 1);
+    if (mustFollow) {
+      move(command, State.REFUSED);
+    }
+    return !mustFollow;
+  }
+
+  private boolean hasFailed() {
+    return commands.size() > sentCount + unsentCount;
+  }
+
+  /**
+   * Attaches an unblock request to the client's last command. Returns false if there is no unsent
+   * command.
+   */
+  boolean tryUnblockUnsent(int flags) {
+    ForwardedCommand last = commands.peekLast();
+    if (last == null || last.state != State.UNSENT) {
+      return false;
+    }
+    last.unblockFlags = flags;
+    return true;
+  }
+
+  /** Whether a command may be sent now. Earlier ones of another link or term may still fail. */
+  boolean maySend(Forwarder.LeaderLink over, long currentTerm) {
+    return sentCount == 0 || (link == over && term == currentTerm);
+  }
+
+  /**
+   * Marks a command as sent, and returns its ticket.
+   *
+   * @param logsOrigins whether the leader logs the ticket of every write, and not only of blocking
+   *     ones
+   */
+  Ticket send(
+      ForwardedCommand command, Forwarder.LeaderLink over, long currentTerm, boolean logsOrigins) {
+    move(command, State.SENT);
+    link = over;
+    term = currentTerm;
+    if (!command.spec.isWrite()) {
+      if (command.spec.isRead()) {
+        lastReads.addLast(command);
+      }
+      return logsOrigins ? new Ticket(0, currentTerm) : Ticket.NONE;
+    }
+    if (!logsOrigins && !client.isWaitingForElements()) {
+      lastReads.clear();
+      return Ticket.NONE;
+    }
+    List<WatchedCommand> reads = lastReads.isEmpty() ? List.of() : new ArrayList<>();
+    while (!lastReads.isEmpty()) {
+      reads.add(lastReads.removeFirst().beginWatch(List.of()));
+    }
+    WatchedCommand write = command.beginWatch(reads);
+    shared.origin().watch(write, currentTerm);
+    return write.ticket();
+  }
+
+  /**
+   * Withdraws the unsent commands. They are given back once the outcome of the earlier ones is
+   * known.
+   */
+  void withdrawUnsent() {
+    moveAll(State.UNSENT, State.REFUSED);
+    settle();
+  }
+
+  /** Fails the unsent commands, because no leader could be reached in time. */
+  void failUnsent() {
+    for (ForwardedCommand command : commands) {
+      if (command.state == State.UNSENT) {
+        answer(command, NOT_EXECUTED);
+      }
+    }
+    settle();
+  }
+
+  // ---- The leader's replies ----
+
+  /**
+   * Handles the leader's replies to {@code count} commands. With a count of 0, the bytes are a
+   * resolved blocking read.
+   */
+  void onReplies(int count, byte[] bytes) {
+    if (count == 0 && client.isWaitingForElements()) {
+      commands.getFirst().resolve(bytes);
+      return;
+    }
+    if (count <= 0 || count > sentCount) {
+      throw new MalformedException("client " + client.id() + ": more replies than commands");
+    }
+    int[] ends = new int[count];
+    boolean isPlain = silentCount == 0 && !hasFailed();
+    for (int i = 0, start = 0; i < count; start = ends[i++]) {
+      ends[i] = i == count - 1 ? bytes.length : endOf(bytes, start);
+      isPlain &= !is(NOT_EXECUTED, bytes, start, ends[i]) && !is(UNCERTAIN, bytes, start, ends[i]);
+    }
+    if (isPlain) {
+      passOn(bytes, ends);
+    } else {
+      takeApart(bytes, ends);
+    }
+  }
+
+  private static int endOf(byte[] replies, int start) {
+    try {
+      int end = EncodedReplies.endOf(replies, start);
+      if (end > start && end <= replies.length) {
+        return end;
+      }
+    } catch (IndexOutOfBoundsException e) {
+      // Handled below.
+    }
+    throw new MalformedException("forwarded reply is incomplete");
+  }
+
+  private static boolean is(byte[] error, byte[] bytes, int start, int end) {
+    return end - start == error.length && Arrays.equals(bytes, start, end, error, 0, error.length);
+  }
+
+  /** The usual case: the client gets the replies as they are. */
+  private void passOn(byte[] bytes, int[] ends) {
+    boolean mustCatchUp = false;
+    for (int i = 0, start = 0; i < ends.length; start = ends[i++]) {
+      mustCatchUp |= takeFirst(new EncodedReply(bytes, start, ends[i])).mustBeAppliedHere(client);
+    }
+    replies.add(bytes, ends.length, mustCatchUp);
+  }
+
+  private void takeApart(byte[] bytes, int[] ends) {
+    Iterator<ForwardedCommand> each = commands.iterator();
+    for (int i = 0, start = 0; i < ends.length; start = ends[i++]) {
+      ForwardedCommand command = each.next();
+      while (command.state != State.SENT) {
+        command = each.next();
+      }
+      if (is(NOT_EXECUTED, bytes, start, ends[i])) {
+        move(command, State.REFUSED);
+      } else if (is(UNCERTAIN, bytes, start, ends[i])) {
+        // A deposed leader may know less of the log than this node will.
+        onReplyLost(command, shared.leaderWait().nowNanos());
+      } else {
+        answer(command, Arrays.copyOfRange(bytes, start, ends[i]));
+      }
+    }
+    if (commands.stream().anyMatch(c -> c.state == State.REFUSED || c.state == State.IN_DOUBT)) {
+      moveAll(State.UNSENT, State.REFUSED);
+    }
+    settle();
+  }
+
+  // ---- Lost replies ----
+
+  /**
+   * No answers will come for the sent commands.
+   *
+   * @param sinceNanos when the client began to wait for a leader
+   */
+  void onLinkLost(long sinceNanos) {
+    for (ForwardedCommand command : commands) {
+      if (command.state == State.SENT) {
+        onReplyLost(command, sinceNanos);
+      }
+    }
+    withdrawUnsent();
+  }
+
+  private void onReplyLost(ForwardedCommand command, long sinceNanos) {
+    if (!command.hasEffects()) {
+      move(command, State.REFUSED);
+    } else if (command.watched == null) {
+      answer(command, UNCERTAIN);
+    } else {
+      doubtSinceNanos = doubtCount == 0 ? sinceNanos : doubtSinceNanos;
+      move(command, State.IN_DOUBT);
+    }
+  }
+
+  boolean isInDoubt() {
+    return doubtCount > 0;
+  }
+
+  /** The highest ticket number of the writes that are in doubt in this term, or 0. */
+  long lastTicketInDoubt(long currentTerm) {
+    long last = 0;
+    for (ForwardedCommand command : commands) {
+      if (command.state == State.IN_DOUBT && term == currentTerm) {
+        last = requireNonNull(command.watched).ticket().number();
+      }
+    }
+    return last;
+  }
+
+  /**
+   * Whether the client would lose nothing without the replies of the old leader, because this node
+   * can answer each sent command from its log or send it again.
+   */
+  boolean isKnownFromLog() {
+    if (!shared.origin().isOver(term)) {
+      return false;
+    }
+    boolean isAnyUnanswered = false;
+    for (ForwardedCommand command : commands) {
+      boolean hasReply = command.state == State.ANSWERED || command.ownReply() != null;
+      if (hasReply && isAnyUnanswered) {
+        return false;
+      }
+      WatchedCommand watched = command.watched;
+      if (command.state == State.SENT
+          && command.hasEffects()
+          && (watched == null || shared.origin().outcomeOf(watched) == Outcome.UNKNOWN)) {
+        return false;
+      }
+      isAnyUnanswered |= !hasReply;
+    }
+    return true;
+  }
+
+  /**
+   * Answers the commands whose outcome is known, as far as their order allows. Gives the others
+   * back once none of them can be executed any more.
+   */
+  void settle() {
+    int dueCount = 0;
+    int position = 0;
+    for (ForwardedCommand command : commands) {
+      if (command.state == State.IN_DOUBT) {
+        maybeEndDoubt(command);
+      }
+      if (command.state != State.ANSWERED && command.state != State.REFUSED) {
+        break;
+      }
+      position++;
+      dueCount = command.state == State.ANSWERED ? position : dueCount;
+    }
+    if (dueCount > 0) {
+      deliver(dueCount);
+    }
+    maybeGiveBack();
+  }
+
+  private void maybeEndDoubt(ForwardedCommand write) {
+    switch (shared.origin().outcomeOf(requireNonNull(write.watched))) {
+      case EXECUTED -> answer(write, requireNonNull(write.ownReply()));
+      case NOT_EXECUTED -> move(write, State.REFUSED);
+      case INTERRUPTED -> answer(write, INTERRUPTED);
+      case UNKNOWN -> answer(write, UNCERTAIN);
+      case OPEN -> {
+        if (shared.leaderWait().isOver(doubtSinceNanos)) {
+          answer(write, UNCERTAIN);
+        }
+      }
+    }
+  }
+
+  /** Delivers all replies at once, because the client may forward its next commands meanwhile. */
+  private void deliver(int count) {
+    ByteArrayOutputStream joined = new ByteArrayOutputStream();
+    boolean mustCatchUp = false;
+    for (int i = 0; i < count; i++) {
+      ForwardedCommand first = commands.getFirst();
+      byte[] reply = first.reply != null ? first.reply : first.ownReply();
+      if (reply == null) {
+        reply = NOT_EXECUTED;
+      }
+      takeFirst(new EncodedReply(reply, 0, reply.length));
+      boolean hasRun = !Arrays.equals(reply, NOT_EXECUTED) && !Arrays.equals(reply, UNCERTAIN);
+      mustCatchUp |= hasRun && first.mustBeAppliedHere(client);
+      joined.write(reply, 0, first.isSilent ? 0 : reply.length);
+    }
+    replies.add(joined.toByteArray(), count, mustCatchUp);
+  }
+
+  private void maybeGiveBack() {
+    if (commands.isEmpty() || sentCount + unsentCount + doubtCount > 0) {
+      return;
+    }
+    List<ForwardedCommand> refused = List.copyOf(commands);
+    dropCommands();
+    refused.forEach(command -> client.takeBack(command.unexecuted()));
+  }
+
+  /** Forgets all commands, because they are given back or the client has disconnected. */
+  void dropCommands() {
+    while (!commands.isEmpty()) {
+      removeFirst();
+    }
+  }
+
+  // ---- Bookkeeping ----
+
+  private void answer(ForwardedCommand command, byte[] reply) {
+    command.reply = reply;
+    move(command, State.ANSWERED);
+  }
+
+  private ForwardedCommand takeFirst(EncodedReply reply) {
+    ForwardedCommand first = removeFirst();
+    if (first.span != null) {
+      shared.transport().finish(first.span.end());
+    }
+    first.report(shared.observer(), client, reply);
+    return first;
+  }
+
+  private ForwardedCommand removeFirst() {
+    ForwardedCommand first = commands.removeFirst();
+    count(first, -1);
+    if (first.watched != null) {
+      shared.origin().forget(first.watched);
+    } else if (lastReads.peekFirst() == first) {
+      lastReads.removeFirst();
+    }
+    return first;
+  }
+
+  private void moveAll(State from, State to) {
+    for (ForwardedCommand command : commands) {
+      if (command.state == from) {
+        move(command, to);
+      }
+    }
+  }
+
+  private void move(ForwardedCommand command, State to) {
+    count(command.state, -1);
+    command.state = to;
+    count(to, 1);
+  }
+
+  private void count(ForwardedCommand command, int more) {
+    count(command.state, more);
+    silentCount += command.isSilent ? more : 0;
+    questionCount += command.isQuestion() ? more : 0;
+  }
+
+  private void count(State state, int more) {
+    if (state == State.SENT) {
+      sentCount += more;
+    } else if (state == State.UNSENT) {
+      unsentCount += more;
+    } else if (state == State.IN_DOUBT) {
+      doubtCount += more;
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package heartwood.server.net.forward;
+
+/**
+ * A client whose commands may be forwarded. Each client that a dispatcher passes to a {@link
+ * Forwarder} implements this. Confined to the client's event loop.
+ */
+public interface ReplyReceiver {
+  /** Called for each command of the client that is forwarded. */
+  void onForwarded();
+
+  /** Counts reply bytes that wait for the client on this node. */
+  void onArrived(int bytes);
+
+  /** Delivers the replies to the next {@code count} unanswered commands. */
+  void deliver(byte[] bytes, int offset, int length, int count);
+}

@@ -1,0 +1,18 @@
+package heartwood.server.replication;
+
+/**
+ * Names a forwarded command in the log: see {@link ForwardOutcomes}. Immutable.
+ *
+ * @param number unique in the cluster; 0 for a command that is not logged
+ * @param term only the leader of this term may execute the command; 0: any leader
+ */
+public record Ticket(long number, long term) {
+  /**
+   * For commands that were not forwarded. Before cluster version 3, only blocking writes have one.
+   */
+  public static final Ticket NONE = new Ticket(0, 0);
+
+  public boolean isValidIn(long leaderTerm) {
+    return term == 0 || term == leaderTerm;
+  }
+}

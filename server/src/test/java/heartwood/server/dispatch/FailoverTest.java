@@ -1,0 +1,179 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.net.forward.Forwarder;
+import java.util.Collections;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A follower loses the leader's replies, and answers its clients from its own log. */
+class FailoverTest {
+  private static final String UNCERTAIN = "-" + ErrorReplies.UNCERTAIN;
+  private static final String NOT_EXECUTED = "-" + ErrorReplies.NOT_EXECUTED;
+
+  private final DispatchRig rig = new DispatchRig().lead().upgrade().follow();
+  private final PlayedLeader leader = new PlayedLeader(rig);
+  private final Forwarder forwarder = rig.forwardOver(leader);
+  private final ScriptedClient client = rig.proxiedClient();
+
+  private void send(String... commands) {
+    client.send(commands);
+    rig.settle();
+  }
+
+  private void tick() {
+    forwarder.onTick();
+    rig.settle();
+  }
+
+  private void beginNextTerm() {
+    rig.follow().followNext();
+    tick();
+  }
+
+  @Test
+  void loggedWritesAreAnsweredAndTheOthersAreSentAgainInOrder() {
+    send("INCR n", "INCR n", "DECR n", "APPEND n 0");
+    leader.commit(0, 1);
+    leader.breakLink();
+    tick();
+    assertThat(client.heard).containsExactly(":1", ":2");
+
+    beginNextTerm();
+    leader.welcome();
+
+    assertThat(leader.received()).endsWith("append", "decr", "append");
+  }
+
+  @Test
+  void readBetweenWritesIsAnsweredFromItsPlace() {
+    send("INCR n", "GET n", "INCR n", "GET n");
+    leader.breakLink();
+
+    leader.commit(0, 2);
+    tick();
+    leader.welcome();
+
+    assertThat(client.heard).containsExactly(":1", "$1 1", ":2");
+    assertThat(leader.received()).containsExactly("incr", "get", "incr", "get", "get");
+  }
+
+  @Test
+  void followerThatBecomesTheLeaderRunsTheRestItself() {
+    send("INCR n", "INCR n", "GET n");
+    leader.commit(0);
+
+    rig.lead(); // The link to the old leader stays open and silent.
+    tick();
+
+    assertThat(client.heard).containsExactly(":1", ":2", "$1 2");
+  }
+
+  @Test
+  void writeIsSentToTheSameLeaderAgainOnlyAfterAFence() {
+    send("INCR n");
+    leader.breakLink();
+    leader.welcome();
+    tick();
+    assertThat(leader.received()).containsExactly("incr", "blocked");
+
+    leader.commit(1);
+    tick();
+
+    assertThat(leader.received()).containsExactly("incr", "blocked", "incr");
+    assertThat(client.heard).isEmpty();
+  }
+
+  @Test
+  void missingWriteBeforeALoggedOneIsNotSentAgain() {
+    send("INCR n", "DECR n");
+    leader.commit(1);
+    leader.breakLink();
+
+    beginNextTerm();
+
+    assertThat(client.heard).containsExactly(NOT_EXECUTED, ":-1");
+  }
+
+  @Test
+  void uncertainOfADeposedLeaderDoesNotReachTheClient() {
+    send("INCR n", "GET n", "INCR n");
+    leader.reply(UNCERTAIN, NOT_EXECUTED, UNCERTAIN);
+
+    leader.commit(0, 2);
+    tick();
+
+    assertThat(client.heard).containsExactly(":1", "$1 1", ":2");
+  }
+
+  @Test
+  void writeIsUncertainIfTheLogSaysNothingInTime() {
+    send("INCR n");
+    leader.breakLink();
+
+    rig.monotonicNanos += TimeUnit.MILLISECONDS.toNanos(rig.leaderWaitMillis);
+    tick();
+
+    assertThat(client.heard).containsExactly(UNCERTAIN);
+  }
+
+  @Test
+  void silentWriteGetsNoReplyFromTheLog() {
+    client.isSilent = true;
+    send("INCR n");
+    leader.commit(0);
+
+    leader.breakLink();
+
+    assertThat(client.heard).isEmpty();
+    assertThat(client.unansweredCount()).isZero();
+  }
+
+  @Test
+  void writeWaitsForAReadThatOnlyTheLeaderCanAnswer() {
+    send("INCR n", "AT now GET n", "INCR n");
+    assertThat(leader.received()).containsExactly("incr", "at");
+
+    leader.reply(":1", "$-1");
+
+    assertThat(leader.received()).containsExactly("incr", "at", "incr");
+  }
+
+  @Test
+  void readOfVeryManyRowsBetweenWritesIsNotExecuted() {
+    send("INCR n", "MGET" + " n".repeat(2000), "INCR n");
+    leader.commit(0, 2);
+
+    leader.breakLink();
+
+    assertThat(client.heard).containsExactly(":1", NOT_EXECUTED, ":2");
+  }
+
+  @Test
+  void thousandsOfWritesInDoubtEachGetTheirOwnReply() {
+    int count = 3000;
+    send(Collections.nCopies(count, "INCR n").toArray(String[]::new));
+    leader.breakLink();
+
+    leader.commit(IntStream.range(0, count).toArray());
+    tick();
+
+    assertThat(client.heard)
+        .isEqualTo(IntStream.rangeClosed(1, count).mapToObj(n -> ":" + n).toList());
+  }
+
+  @Test
+  void beforeClusterVersion3ALostReplyIsUncertain() {
+    DispatchRig old = new DispatchRig().lead().follow();
+    PlayedLeader oldLeader = new PlayedLeader(old);
+    old.forwardOver(oldLeader);
+    ScriptedClient writer = old.proxiedClient().send("INCR n");
+    old.settle();
+
+    oldLeader.breakLink();
+
+    assertThat(writer.heard).containsExactly(UNCERTAIN);
+  }
+}

@@ -1,0 +1,118 @@
+package heartwood.server.dispatch;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.raft.message.Member;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.net.forward.ForwardFormat;
+import heartwood.server.net.forward.ForwardTransport;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.Ticket;
+import heartwood.server.trace.Span;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's end of a forwarding link. It logs and answers what the test says. Confined. */
+final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
+  private record Received(long client, Ticket ticket, CommandSpec spec, Arguments arguments) {}
+
+  private final DispatchRig rig;
+  private final List<Received> received = new ArrayList<>();
+  private @Nullable Listener listener;
+  private boolean isConnected;
+
+  PlayedLeader(DispatchRig rig) {
+    this.rig = rig;
+  }
+
+  /** The names of all commands that have arrived. */
+  List<String> received() {
+    return received.stream().map(each -> each.spec().name()).toList();
+  }
+
+  /** Commits an entry with the commands that have arrived at these positions. */
+  void commit(int... positions) {
+    CommandBatch batch = new CommandBatch();
+    ScriptedClient sender = rig.proxiedClient();
+    for (int position : positions) {
+      Received write = received.get(position);
+      sender.ticket = write.ticket();
+      batch.addWrite(sender, write.spec(), write.arguments());
+    }
+    rig.followNext(List.of(batch));
+  }
+
+  /** Sends replies of one line each to the client of the first command. */
+  void reply(String... lines) {
+    byte[] bytes = (String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.UTF_8);
+    ByteBuf frame = Unpooled.buffer();
+    ForwardFormat.writeReplyHead(frame, received.get(0).client(), lines.length, bytes.length);
+    requireNonNull(listener).onReplies(frame.writeBytes(bytes).nioBuffer());
+    rig.settle();
+  }
+
+  void breakLink() {
+    isConnected = false;
+    requireNonNull(listener).onBroken();
+    rig.settle();
+  }
+
+  void welcome() {
+    rig.loop.addLast(this::onWelcome);
+    rig.settle();
+  }
+
+  private void onWelcome() {
+    isConnected = true;
+    requireNonNull(listener).onReady();
+  }
+
+  @Override
+  public Link open(Member leader, Listener newListener) {
+    listener = newListener;
+    rig.loop.addLast(this::onWelcome);
+    return this;
+  }
+
+  @Override
+  public void sendCommands(ByteBuffer body) {
+    ForwardFormat.readRecords(
+        body,
+        (client, flags, ticket, command) -> {
+          Arguments arguments = new Arguments();
+          arguments.decode(command, CommandHeader.argumentsOffset(command, 0));
+          CommandSpec spec = rig.engine.table().requireId(CommandHeader.commandId(command, 0));
+          received.add(new Received(client, ticket, spec, arguments));
+        });
+  }
+
+  @Override
+  public boolean isConnected() {
+    return isConnected;
+  }
+
+  @Override
+  public boolean speaks(int protocol) {
+    return isConnected;
+  }
+
+  @Override
+  public void close() {
+    isConnected = false;
+  }
+
+  @Override
+  public void flushReplies() {}
+
+  @Override
+  public void finish(Span span) {
+    throw new AssertionError("no write is traced");
+  }
+}

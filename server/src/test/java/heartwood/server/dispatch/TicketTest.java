@@ -1,0 +1,40 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.replication.Ticket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A forwarded command runs only where its node watches for it in the log. */
+class TicketTest {
+  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final ScriptedClient worker = rig.proxiedClient();
+
+  TicketTest() {
+    worker.isForwarded = true;
+    worker.ticket = new Ticket(7, rig.node.core().currentTerm());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"BLPOP q 0", "INCR n", "GET n"})
+  void ticketOfAnEarlierTermIsRefused(String command) {
+    rig.follow().lead();
+
+    worker.send(command);
+    rig.settle();
+
+    assertThat(worker.heard).containsExactly("-" + ErrorReplies.NOT_EXECUTED);
+  }
+
+  @Test
+  void heldWriteIsRefusedOnceItsLinkIsClosed() {
+    worker.send("GET n", "INCR n");
+    worker.isFenced = true;
+
+    rig.settle();
+
+    assertThat(worker.heard).containsExactly("$-1", "-" + ErrorReplies.NOT_EXECUTED);
+  }
+}

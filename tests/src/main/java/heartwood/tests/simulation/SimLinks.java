@@ -1,0 +1,209 @@
+package heartwood.tests.simulation;
+
+import static heartwood.simulation.SimulationFailure.require;
+
+import heartwood.raft.message.Member;
+import heartwood.raft.message.NodeId;
+import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.net.forward.ForwardTransport;
+import heartwood.server.trace.Span;
+import heartwood.simulation.SimRandom;
+import heartwood.simulation.Simulation;
+import heartwood.simulation.SimulationFailure;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The forwarding links of one process, in both roles. It also checks that its clients get UNCERTAIN
+ * only where the docs allow it. Confined to the simulation.
+ */
+final class SimLinks implements ForwardTransport {
+  /** What the process knew when a command was forwarded. */
+  record Moment(long micros, int clusterVersion, int snapshotCount) {}
+
+  private static final int VERSION_WITH_TICKETS = 3;
+  private static final long RETRY_MICROS = 50_000;
+  private static final double[] BREAK_CHANCES = {0, 0.02, 0.2};
+
+  private final Simulation simulation;
+  private final SimRandom random;
+  private final KeyspaceProcess process;
+  private final Function<NodeId, @Nullable KeyspaceProcess> processes;
+  private final long leaderWaitMicros;
+
+  /** The chance that a connection breaks soon after a frame of commands. */
+  private final double breakChance;
+
+  private final List<SimLink> opened = new ArrayList<>();
+
+  /** The newest connection of each follower. */
+  private final Map<NodeId, SimWire> accepted = new LinkedHashMap<>();
+
+  private int snapshotCount;
+  private boolean isReadingReplies;
+
+  /**
+   * @param processes finds the running process of a node
+   */
+  SimLinks(
+      Simulation simulation,
+      KeyspaceProcess process,
+      Function<NodeId, @Nullable KeyspaceProcess> processes,
+      long leaderWaitMillis) {
+    this.simulation = simulation;
+    this.random = simulation.random();
+    this.process = process;
+    this.processes = processes;
+    this.leaderWaitMicros = leaderWaitMillis * 1000;
+    this.breakChance = BREAK_CHANCES[random.below(BREAK_CHANCES.length)];
+  }
+
+  @Override
+  public Link open(Member leader, Listener listener) {
+    require(!leader.id().equals(process.id()), () -> process.id() + " forwards to itself");
+    SimLink link = new SimLink(leader.id(), listener);
+    opened.add(link);
+    link.connectAfter(random.between(50, 2_000));
+    return link;
+  }
+
+  @Override
+  public void flushReplies() {}
+
+  @Override
+  public void finish(Span span) {
+    throw new SimulationFailure("no simulated client is traced");
+  }
+
+  private void accept(NodeId follower, SimWire wire) {
+    SimWire older = accepted.put(follower, wire);
+    if (older != null && older.isOpenAtLeader()) {
+      simulation.coverage().hit("forward: connection replaced");
+      older.closeAtLeader();
+    }
+  }
+
+  /** Whether a client of another node waits here for an element. */
+  boolean hasWaitingClient() {
+    return accepted.values().stream().anyMatch(SimWire::hasWaitingClient);
+  }
+
+  /** The process has died. */
+  void closeAll() {
+    accepted.values().forEach(SimWire::closeAtLeader);
+    List.copyOf(opened).forEach(SimLink::close);
+  }
+
+  // ---- What clients may be told ----
+
+  void onSnapshot() {
+    snapshotCount++;
+  }
+
+  Moment now() {
+    int version = process.state().applied().clusterVersion();
+    return new Moment(simulation.events().nowMicros(), version, snapshotCount);
+  }
+
+  /** Checks the reply to a command that was forwarded at {@code since} or later. */
+  void onDelivered(SimConnection client, String reply, Moment since) {
+    if (reply.equals("-" + ErrorReplies.UNCERTAIN)) {
+      long waitedMicros = simulation.events().nowMicros() - since.micros();
+      require(
+          since.clusterVersion() < VERSION_WITH_TICKETS
+              || since.snapshotCount() != snapshotCount
+              || 2 * waitedMicros >= leaderWaitMicros // The node's clock may run fast.
+              || !process.engine().leadership().present().isKnown(),
+          () -> client + " gets UNCERTAIN from " + process.id() + " after " + waitedMicros + " µs");
+    } else if (!reply.startsWith("-") && !isReadingReplies && !client.state().tracking().isOn()) {
+      simulation.coverage().hit("forward: answered without the leader");
+    }
+  }
+
+  private final class SimLink implements Link {
+    private final NodeId leader;
+    private final Listener listener;
+    private @Nullable SimWire wire;
+    private boolean isWelcomed;
+    private boolean isClosed;
+
+    SimLink(NodeId leader, Listener listener) {
+      this.leader = leader;
+      this.listener = listener;
+    }
+
+    void connectAfter(long delayMicros) {
+      simulation.events().schedule(delayMicros, () -> process.clientLoop().execute(this::connect));
+    }
+
+    private void connect() {
+      if (isClosed) {
+        return;
+      }
+      KeyspaceProcess peer = processes.apply(leader);
+      if (peer == null || simulation.isBlocked(process.id(), leader)) {
+        connectAfter(RETRY_MICROS);
+        listener.onBroken();
+        return;
+      }
+      SimWire made = new SimWire(simulation, process, peer, this::onReplies, this::onBroken);
+      wire = made;
+      peer.links().accept(process.id(), made);
+      made.welcome(
+          () -> {
+            isWelcomed = true;
+            listener.onReady();
+          });
+    }
+
+    private void onReplies(ByteBuffer body) {
+      isReadingReplies = true;
+      listener.onReplies(body);
+      isReadingReplies = false;
+    }
+
+    private void onBroken(SimWire broken) {
+      require(broken == wire, () -> process.id() + " has one connection for each link");
+      wire = null;
+      isWelcomed = false;
+      connectAfter(random.skewedUpTo(RETRY_MICROS));
+      listener.onBroken();
+    }
+
+    @Override
+    public boolean isConnected() {
+      return isWelcomed;
+    }
+
+    @Override
+    public boolean speaks(int protocol) {
+      return isWelcomed;
+    }
+
+    @Override
+    public void sendCommands(ByteBuffer body) {
+      SimWire open = wire;
+      if (open == null || !isWelcomed || isClosed) {
+        throw new SimulationFailure(process.id() + " sends on a link that is not connected");
+      }
+      open.sendCommands(body);
+      if (!simulation.isCalm() && random.chance(breakChance)) {
+        simulation.events().schedule(random.skewedUpTo(30_000), open::breakOff);
+      }
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      opened.remove(this);
+      if (wire != null) {
+        wire.closeAtFollower();
+      }
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package heartwood.tests.simulation;
+
+import heartwood.server.net.forward.ForwardFormat;
+import heartwood.simulation.SimRandom;
+import heartwood.simulation.Simulation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * One connection over which a follower forwards commands. Like TCP, it keeps the order, stalls
+ * while the network is cut, and may break. Each end notices a break in its own time, so the leader
+ * may read commands after the follower has given them up. Confined to the simulation.
+ */
+final class SimWire {
+  private static final long STALL_MICROS = 20_000;
+  private static final double LONG_DELAY_CHANCE = 0.05;
+
+  private final Simulation simulation;
+  private final SimRandom random;
+  private final KeyspaceProcess follower;
+  private final KeyspaceProcess leader;
+  private final Consumer<ByteBuffer> onReplies;
+  private final Consumer<SimWire> onBroken;
+  private final Direction commands;
+  private final Direction replies;
+  private final Map<Long, SimForwardedClient> clients = new LinkedHashMap<>();
+  private boolean isBroken;
+  private boolean isOpenAtLeader = true;
+  private boolean isOpenAtFollower = true;
+
+  /** The callbacks run on the follower's client loop. */
+  SimWire(
+      Simulation simulation,
+      KeyspaceProcess follower,
+      KeyspaceProcess leader,
+      Consumer<ByteBuffer> onReplies,
+      Consumer<SimWire> onBroken) {
+    this.simulation = simulation;
+    this.random = simulation.random();
+    this.follower = follower;
+    this.leader = leader;
+    this.onReplies = onReplies;
+    this.onBroken = onBroken;
+    this.commands = new Direction(follower, leader, () -> isOpenAtLeader);
+    this.replies = new Direction(leader, follower, () -> isOpenAtFollower);
+  }
+
+  boolean isOpenAtLeader() {
+    return isOpenAtLeader;
+  }
+
+  boolean hasWaitingClient() {
+    return clients.values().stream().anyMatch(c -> !c.isGone() && c.isWaitingForElements());
+  }
+
+  /** Runs an action at the follower when the leader's welcome arrives. */
+  void welcome(Runnable onArrival) {
+    replies.send(onArrival);
+  }
+
+  void sendCommands(ByteBuffer body) {
+    ByteBuffer copy = ByteBuffer.allocate(body.remaining()).put(body).flip();
+    commands.send(
+        () ->
+            ForwardFormat.readRecords(
+                copy,
+                (id, flags, ticket, command) ->
+                    clients
+                        .computeIfAbsent(id, same -> new SimForwardedClient(id, leader, this))
+                        .receive(flags, ticket, command)));
+  }
+
+  void reply(long clientId, int count, byte[] bytes, int offset, int length) {
+    ByteBuf frame = Unpooled.buffer();
+    ForwardFormat.writeReplyHead(frame, clientId, count, length);
+    frame.writeBytes(bytes, offset, length);
+    replies.send(() -> onReplies.accept(frame.nioBuffer()));
+  }
+
+  void closeAtLeader() {
+    isOpenAtLeader = false;
+    breakOff();
+  }
+
+  void closeAtFollower() {
+    isOpenAtFollower = false;
+    breakOff();
+  }
+
+  /** Nothing more enters the wire. What is in it may still arrive, until each end notices. */
+  void breakOff() {
+    if (isBroken) {
+      return;
+    }
+    isBroken = true;
+    commands.maybeDropRest();
+    replies.maybeDropRest();
+    later(leader, random.skewedUpTo(1_000_000), () -> isOpenAtLeader = false);
+    later(
+        follower,
+        random.skewedUpTo(random.chance(0.2) ? 2_000_000 : 5_000),
+        () -> {
+          if (isOpenAtFollower) {
+            isOpenAtFollower = false;
+            onBroken.accept(this);
+          }
+        });
+  }
+
+  private void later(KeyspaceProcess process, long delayMicros, Runnable task) {
+    simulation.events().schedule(delayMicros, () -> process.clientLoop().execute(task));
+  }
+
+  /** The frames in one direction. */
+  private final class Direction {
+    private final KeyspaceProcess from;
+    private final KeyspaceProcess to;
+    private final BooleanSupplier isRead;
+    private final ArrayDeque<Runnable> frames = new ArrayDeque<>();
+    private boolean isScheduled;
+
+    Direction(KeyspaceProcess from, KeyspaceProcess to, BooleanSupplier isRead) {
+      this.from = from;
+      this.to = to;
+      this.isRead = isRead;
+    }
+
+    void send(Runnable onArrival) {
+      if (!isBroken) {
+        frames.addLast(onArrival);
+        boolean isLate = !simulation.isCalm() && random.chance(LONG_DELAY_CHANCE);
+        schedule(50 + random.skewedUpTo(isLate ? 200_000 : 500));
+      }
+    }
+
+    void maybeDropRest() {
+      if (random.chance(0.5)) {
+        frames.clear();
+      }
+    }
+
+    private void schedule(long delayMicros) {
+      if (!isScheduled) {
+        isScheduled = true;
+        simulation.events().schedule(delayMicros, this::arrive);
+      }
+    }
+
+    private void arrive() {
+      isScheduled = false;
+      if (frames.isEmpty() || !isRead.getAsBoolean()) {
+        return;
+      }
+      if (simulation.isBlocked(from.id(), to.id())) {
+        schedule(STALL_MICROS);
+        return;
+      }
+      while (!frames.isEmpty()) {
+        Runnable frame = frames.removeFirst();
+        to.clientLoop()
+            .execute(
+                () -> {
+                  if (isRead.getAsBoolean()) {
+                    frame.run();
+                  }
+                });
+      }
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package heartwood.tests.simulation.mutation;
+
+import heartwood.tests.simulation.mutation.Mutant.Mode;
+import java.util.List;
+
+/** Mutants of forwarding: how a follower recovers from a lost reply. Stateless. */
+final class ForwardMutants {
+  private static final String SERVER = "server/src/main/java/heartwood/server/";
+  private static final String ORIGIN = SERVER + "replication/Origin.java";
+  private static final String OUTCOMES = SERVER + "replication/ForwardOutcomes.java";
+  private static final String DISPATCHER = SERVER + "dispatch/LoopDispatcher.java";
+  private static final String CLIENT = SERVER + "net/forward/ForwardingClient.java";
+
+  private ForwardMutants() {}
+
+  static List<Mutant> all() {
+    return List.of(
+        forward(
+            "resends before the term is over",
+            ORIGIN,
+            "return outcomes.appliedTerm() > term;",
+            "return outcomes.appliedTerm() >= term;"),
+        forward(
+            "a fence also covers later tickets",
+            ORIGIN,
+            "write.ticket.number() <= fencedNumber",
+            "fencedNumber != 0"),
+        forward("ignores a snapshot", OUTCOMES, "origins.forEach(Origin::onSnapshot);", ""),
+        forward(
+            "runs a read after the next write",
+            OUTCOMES,
+            "    if (logged.id() == SlicedRewind.BEGIN) {",
+            "    for (WatchedCommand read : write.readsBefore) {"
+                + " reads.tryReadNow(read.spec, read.bytes, begin(currentOrigin, read));"
+                + " keep(read, currentOrigin.capture().end()); }"
+                + " if (logged.id() == SlicedRewind.BEGIN) {"),
+        forward(
+            "answers a retry that found nothing",
+            OUTCOMES,
+            "if (hasReply && (",
+            "if (write != null && ("),
+        forward(
+            "runs a ticket of another term",
+            DISPATCHER,
+            "!client.ticket().isValidIn(client.inFlight().term()) || client.isFenced()",
+            "client.isFenced()"),
+        forward("runs a held command after the fence", DISPATCHER, " || client.isFenced()", ""),
+        forward(
+            "takes UNCERTAIN for not executed",
+            CLIENT,
+            "onReplyLost(command, shared.leaderWait().nowNanos());",
+            "move(command, State.REFUSED);"),
+        forward(
+            "does not wait for the log",
+            CLIENT,
+            "if (shared.leaderWait().isOver(doubtSinceNanos)) {",
+            "if (doubtCount > 0) {"),
+        forward(
+            "replies before the invalidation",
+            SERVER + "net/forward/ForwardedCommand.java",
+            "client.state().tracking().isOn() || ",
+            ""));
+  }
+
+  private static Mutant forward(String name, String file, String snippet, String replacement) {
+    return new Mutant("forwarding: " + name, file, snippet, replacement, Mode.NODE);
+  }
+}
