@@ -9,6 +9,7 @@ import heartwood.tests.process.RawConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * does not answer. Every second client uses proxy ports, and the others follow redirects. Every
  * third sends several commands at once, on proxy ports sometimes as a transaction. Some commands
  * run in a script. Some commands wait for elements of queues, and other clients end such waits.
+ * Some clients send their writes with ONCE, to one node after another until they have a result.
  * Each client has its own thread.
  */
 final class ChaosClient implements Runnable {
@@ -48,6 +50,8 @@ final class ChaosClient implements Runnable {
   private final Random random;
   private final boolean isPipelined;
   private final boolean isProxied;
+  private final boolean usesOnce;
+  private long tokenCount;
   private final ArrayDeque<Operation> notes = new ArrayDeque<>();
   private @Nullable RawConnection connection;
   private int port;
@@ -67,6 +71,7 @@ final class ChaosClient implements Runnable {
     this.random = new Random(seed + number);
     this.isPipelined = number % 3 == 2;
     this.isProxied = number % 2 == 1;
+    this.usesOnce = number % 3 == 1;
     this.port = homePort();
   }
 
@@ -106,7 +111,12 @@ final class ChaosClient implements Runnable {
         continue;
       }
       long drawnNanos = recorder.now();
-      ask(open, draw(), drawnNanos);
+      List<Request> requests = draw();
+      if (usesOnce && requests.get(0).isPlainWrite()) {
+        askOnce(requests.get(0), drawnNanos);
+      } else {
+        ask(open, requests, drawnNanos);
+      }
       if (connection == open && random.nextInt(TRIPS_AN_UNBLOCK) == 0) {
         unblockOne(open);
       }
@@ -182,6 +192,44 @@ final class ChaosClient implements Runnable {
     }
     if (port != openPort) {
       disconnect();
+    }
+  }
+
+  /** Sends a write until its result is known. All attempts count as one operation. */
+  private void askOnce(Request request, long invokeNanos) {
+    List<String> words = new ArrayList<>();
+    words.add("ONCE");
+    words.add(System.currentTimeMillis() + "-c" + number + "." + ++tokenCount);
+    words.addAll(request.words());
+    boolean mayHaveRun = false;
+    do {
+      Reply reply = tryCall(words);
+      Outcome outcome = reply == null ? Outcome.UNKNOWN : Request.outcomeOf(reply);
+      mayHaveRun |= outcome == Outcome.UNKNOWN;
+      int openPort = port;
+      if (reply != null && (outcome == Outcome.OK || !mayHaveRun)) {
+        List<Operation> told = request.operations(number, reply, invokeNanos, recorder.now());
+        told.forEach(recorder::add);
+        hear(told.get(0), reply);
+        if (port != openPort) {
+          disconnect();
+        }
+        return;
+      }
+      disconnect();
+      port = anyPort();
+      LockSupport.parkNanos(RETRY_NANOS);
+    } while (!isStopped);
+    request.unanswered(number, invokeNanos, recorder.now()).forEach(recorder::add);
+  }
+
+  /** Returns null if no reply arrives. */
+  private @Nullable Reply tryCall(List<String> words) {
+    RawConnection open = connection();
+    try {
+      return open == null ? null : open.call(words.toArray(String[]::new));
+    } catch (IOException e) {
+      return null;
     }
   }
 

@@ -37,6 +37,11 @@ record Request(
     return words.toArray(String[]::new);
   }
 
+  /** Whether it is a write on a register, counter, field or text. */
+  boolean isPlainWrite() {
+    return call == null && !kind.isRead();
+  }
+
   /**
    * Wraps this command in a script that returns the same reply. Blocking commands are not wrapped,
    * because scripts cannot block.
