@@ -229,3 +229,41 @@ tests:
         expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="HeartwoodHistoryShort", severity="warning"}', value: 1 }
+
+  - name: backups are old, or missing beside an archive; a cluster without any is left alone
+    interval: 5m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x340 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="old"}', values: 1x340 }
+      - { series: 'heartwood_backup_last_timestamp_seconds{instance="a1"}', values: 60x340 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="a1"}', values: 0x340 }
+      - { series: 'heartwood_build_info{instance="b1", cluster="no-base"}', values: 1x340 }
+      - { series: 'heartwood_backup_last_timestamp_seconds{instance="b1"}', values: 0x340 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="b1"}', values: 1+300x340 }
+      - { series: 'heartwood_build_info{instance="c1", cluster="none"}', values: 1x340 }
+      - { series: 'heartwood_backup_last_timestamp_seconds{instance="c1"}', values: 0x340 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="c1"}', values: 0x340 }
+    promql_expr_test:
+      - eval_time: 25h
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 28h
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodBackupOld", severity="warning", cluster="old"}', value: 1 }
+          - { labels: '{alertname="HeartwoodBackupOld", severity="warning", cluster="no-base"}', value: 1 }
+
+  - name: the archive falls behind
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x20 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a"}', values: 1x20 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="a1"}', values: 60x20 }
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 10m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodArchiveBehind", severity="warning", cluster="a"}', value: 1 }

@@ -110,6 +110,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found damaged data on its disk."
           action: "Replace the disk. The node mends itself from the others."
+      # A cluster that has never had a backup or an archive gets no alert. An archive is of no use
+      # without a base backup, which may take a while at first.
+      - alert: HeartwoodBackupOld
+        expr: >-
+          time() - max by (cluster) (
+            (heartwood_backup_last_timestamp_seconds > 0
+              or heartwood_backup_last_timestamp_seconds and heartwood_archive_last_timestamp_seconds > 0)
+            * on (instance) group_left (cluster) heartwood_build_info) > 26 * 3600
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has had no backup for over 26 hours."
+          action: "Read the output of heartwood backup or heartwood archive, and run it again."
+      - alert: HeartwoodArchiveBehind
+        expr: >-
+          time() - max by (cluster) ((heartwood_archive_last_timestamp_seconds > 0)
+            * on (instance) group_left (cluster) heartwood_build_info) > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The archive of cluster {{ $labels.cluster }} is {{ $value }} s behind."
+          action: "Start heartwood archive, or read its output. If you no longer archive, run RAFT ARCHIVED 0."
       - alert: HeartwoodHistoryShort
         expr: heartwood_history_horizon_age_seconds < 0.8 * heartwood_history_retention_seconds and increase(heartwood_history_horizon_revision[1h]) > 0
         for: 30m

@@ -63,6 +63,34 @@ serviceMonitor:
   interval: 15s
   labels: {}
 
+archive:
+  # s3://BUCKET/PREFIX. If set, one more pod runs `heartwood archive`.
+  to: ""
+  # Further options, such as [--keep, 14d].
+  args: []
+  # A ServiceAccount whose role may use the bucket, in place of s3.existingSecret.
+  serviceAccountName: ""
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 1Gi
+
+restore:
+  # An archive or a backup in S3. The first pod restores it if its volume is empty. Remove the value afterwards.
+  from: ""
+  # A revision or a time. Empty: the end.
+  at: ""
+
+# For archive and restore.
+s3:
+  # Empty: Amazon S3.
+  endpoint: ""
+  region: us-east-1
+  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  existingSecret: ""
+
 # Time for the replay of the log, and for a new node's wait for its peers. Then the kubelet restarts the node.
 startupSeconds: 1800
 

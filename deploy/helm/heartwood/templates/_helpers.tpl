@@ -68,3 +68,28 @@ sentinel-replica-port: {{ $ports.replica }}
 {{- else }}{{ . }}
 {{- end -}}
 {{- end -}}
+
+{{/* The options of archive and restore for S3, as a YAML list. */}}
+{{- define "heartwood.s3Options" -}}
+- {{ printf "--s3-region=%s" .Values.s3.region | quote }}
+{{- with .Values.s3.endpoint }}
+- {{ printf "--s3-endpoint=%s" . | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* What the containers of archive and restore have in common, as YAML. */}}
+{{- define "heartwood.s3Container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- with .Values.s3.existingSecret }}
+envFrom:
+  - secretRef:
+      name: {{ . | quote }}
+{{- end }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+terminationMessagePolicy: FallbackToLogsOnError
+{{- end -}}

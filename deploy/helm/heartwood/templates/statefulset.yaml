@@ -68,7 +68,7 @@ spec:
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [/opt/heartwood/bin/heartwood]
           args: [server]
-          env:
+          env: &env
             - name: HEARTWOOD_CLUSTER_SELF
               valueFrom:
                 fieldRef:
@@ -125,11 +125,31 @@ spec:
             capabilities:
               drop: [ALL]
           terminationMessagePolicy: FallbackToLogsOnError
-          volumeMounts:
+          volumeMounts: &mounts
             - name: data
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+      {{- if .Values.restore.from }}
+      # The other nodes wait for the first, because founding needs an answer from every peer.
+      initContainers:
+        - name: restore
+          {{- include "heartwood.s3Container" . | nindent 10 }}
+          command:
+            - /bin/sh
+            - -c
+            - '[ "$HEARTWOOD_CLUSTER_SELF" != {{ $name }}-0 ] || [ -d "$HEARTWOOD_DIR/log" ] || exec /opt/heartwood/bin/heartwood "$@"'
+            - sh
+          args:
+            - restore
+            - {{ .Values.restore.from | quote }}
+            - {{ printf "--at=%s" (.Values.restore.at | default "now") | quote }}
+            {{- include "heartwood.s3Options" . | nindent 12 }}
+          env: *env
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts: *mounts
+      {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}

@@ -30,13 +30,15 @@ record GossipExchange(
         sentinel.namedMaster(),
         NodeSettings.maxBudgetBytes(config),
         core.network.replicaPort(),
-        users.progress());
+        users.progress(),
+        core.backups.status());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
     core.engine.onGossip(from, gossip.clockMillis(), gossip.clusterVersion(), gossip.budgetBytes());
     sentinel.heard(from, gossip);
     users.heard(from, gossip.users());
+    core.backups.heard(gossip.backups());
     if (gossip.failed() != null) {
       clusterState.heard(gossip.failed());
     }

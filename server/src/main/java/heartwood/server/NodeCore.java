@@ -9,8 +9,10 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.NodeExecutors;
 import heartwood.raft.node.NodeListener;
 import heartwood.raft.node.RaftNode;
+import heartwood.server.backup.BackupService;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataCommands;
+import heartwood.server.command.node.BackupCommands;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
 import heartwood.server.config.ClusterVersion;
@@ -84,6 +86,7 @@ final class NodeCore {
   final NodeProbe probe;
   final Tracer tracer;
   final LeadershipTransfer transfer;
+  final BackupService backups;
 
   private final Outboxes replies;
   private final NotificationFeed notifications;
@@ -135,6 +138,8 @@ final class NodeCore {
     network = newNetwork();
     node = newRaftNode(nodeClock, seed, gossip);
     engine.attachTo(node);
+    backups = new BackupService(data, node, raftLoop, engine, diskSpace, config, clock);
+    node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
     notifications = new NotificationFeed(engine, node, config);
   }
@@ -239,6 +244,7 @@ final class NodeCore {
             ListenAddress.hasPeers(config.current()),
             engine::clusterVersion));
     PubSubCommands.register(table, engine.exchange().hub());
+    BackupCommands.register(table, backups);
     TrackingCommands.register(table, engine.copies(), network.clients());
   }
 
@@ -307,6 +313,7 @@ final class NodeCore {
     engine.tick();
     notifications.tick();
     network.tick();
+    backups.tick(network.clients());
     contacts.look(network::isConnected);
     transfer.giveWay(diskSpace.isLow());
   }
@@ -393,6 +400,7 @@ final class NodeCore {
     scrub.close();
     network.close();
     threads.close();
+    backups.close();
     engine.state().endLongReads();
     threads.closeReaders();
   }

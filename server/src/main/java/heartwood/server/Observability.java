@@ -48,7 +48,8 @@ final class Observability {
             core.data::stateBytes,
             core.quota::dataBytes,
             core.diskSpace::disk,
-            core.scrub::present);
+            core.scrub::present,
+            core.backups::status);
     faults = new Faults(config.get(Directives.DEV), name, network.faults(), core::askForVotes);
     StatusCollector status =
         new StatusCollector(

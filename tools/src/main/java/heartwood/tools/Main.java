@@ -3,6 +3,9 @@ package heartwood.tools;
 import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
 import heartwood.storage.FileFault;
+import heartwood.tools.backup.ArchiveCommand;
+import heartwood.tools.backup.BackupCommand;
+import heartwood.tools.backup.RestoreCommand;
 import heartwood.tools.bench.BenchCommand;
 import heartwood.tools.cli.CliCommand;
 import heartwood.tools.cluster.ClusterCommand;
@@ -13,6 +16,7 @@ import heartwood.tools.console.Failure;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.node.DemoCommand;
+import heartwood.tools.node.LogSettings;
 import heartwood.tools.node.ServerCommand;
 import heartwood.tools.node.VerifyCommand;
 import heartwood.tools.watch.WatchCommand;
@@ -24,6 +28,7 @@ import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -46,6 +51,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
       WatchCommand.class,
       BenchCommand.class,
       ImportCommand.class,
+      BackupCommand.class,
+      ArchiveCommand.class,
+      RestoreCommand.class,
       RecoverCommand.class
     },
     footer = {
@@ -54,10 +62,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "To get started: heartwood demo"
     })
 public final class Main implements Runnable {
+  /** These run libraries that log, and report everything themselves. Their output may be data. */
+  private static final Set<String> WITHOUT_LOG = Set.of("backup", "archive", "restore", "verify");
+
   @Spec private @Nullable CommandSpec spec;
 
   public static void main(String[] arguments) {
     boolean isServer = arguments.length > 0 && arguments[0].equals("server");
+    if (arguments.length > 0 && WITHOUT_LOG.contains(arguments[0])) {
+      LogSettings.silence();
+    }
     System.exit(
         isServer
             ? serve(List.of(arguments).subList(1, arguments.length))

@@ -29,6 +29,7 @@ final class LogCompaction {
   private final NodeExecutors executors;
   private final long maxLogBytes;
 
+  private LogHold hold = LogHold.NONE;
   private int ticks;
   private boolean isCompacting;
 
@@ -48,6 +49,10 @@ final class LogCompaction {
     this.snapshotSource = snapshotSource;
     this.executors = executors;
     this.maxLogBytes = maxLogBytes;
+  }
+
+  void setHold(LogHold hold) {
+    this.hold = hold;
   }
 
   /** Called each tick. */
@@ -75,6 +80,7 @@ final class LogCompaction {
     if (log.sizeBytes() <= MAX_LOG_FACTOR * maxLogBytes) {
       upTo = Math.min(upTo, snapshotSource.keepAfterIndex());
     }
+    upTo = Math.min(upTo, hold.keepAfterIndex(core.baseIndex(), log.sizeBytes() - maxLogBytes));
     if (upTo > core.baseIndex()) {
       compact(upTo);
     }

@@ -330,6 +330,11 @@ public final class RaftNode {
     repair.onDamage(damage);
   }
 
+  /** Sets what keeps entries in the log beyond its size limit. */
+  public void setLogHold(LogHold hold) {
+    compaction.setHold(hold);
+  }
+
   /** Sets whether the disk is nearly full. While it is, this node declines leadership transfers. */
   public void setDiskLow(boolean isLow) {
     step(new Input.DiskLow(isLow));

@@ -258,6 +258,14 @@ final class Metrics {
         history.checkpointWaitMillis() / 1000.0);
     text.gauge(
         "scrub_damaged_rows", "Damaged rows found by the scrub", statistics.scrub().damagedRows());
+    text.gauge(
+        "backup_last_timestamp_seconds",
+        "When the cluster's last backup was completed; 0 if there was none",
+        statistics.backups().backupMillis() / 1000);
+    text.gauge(
+        "archive_last_timestamp_seconds",
+        "When the cluster's archive was last up to date; 0 if there is none",
+        statistics.backups().archiveMillis() / 1000);
     text.gauge("history_bytes", "The size of old versions", history.bytes());
     text.gauge("history_versions", "The number of old versions", history.versions());
     text.gauge(

@@ -1,7 +1,10 @@
 package heartwood.server.auth;
 
 import heartwood.server.config.ConfigFile;
+import heartwood.server.config.Directives;
 import heartwood.server.config.PasswordChange;
+import heartwood.server.config.PasswordHash;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.storage.Directories;
 import java.io.IOException;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   requirepass of the configuration when this was written, in the same form
  * </pre>
  */
-final class PasswordFile {
+public final class PasswordFile {
   /**
    * @param configured the configuration's password at that time. If it is different now, the
    *     configuration was edited since
@@ -75,6 +78,19 @@ final class PasswordFile {
             change.requirepass(),
             content.configured()));
     Directories.sync(directory);
+  }
+
+  /**
+   * Gives a restored node the last change of the cluster that was backed up. Without it, a password
+   * of ACL SETUSER that this change had replaced would be valid again.
+   */
+  public static void restore(Path directory, PasswordChange change, ServerConfig config) {
+    try {
+      new PasswordFile(directory)
+          .write(new Content(change, PasswordHash.hashed(config.get(Directives.REQUIREPASS))));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Path file() {

@@ -498,6 +498,14 @@ public final class Directives {
           NODE,
           "Bytes of log that the node keeps for slow followers. A follower that lacks more needs"
               + " a snapshot.");
+  public static final Directive<Long> ARCHIVE_HOLD_BYTES =
+      add(
+          "archive-hold-bytes",
+          ValueType.memory(0, NO_LIMIT),
+          "4gb",
+          LIVE,
+          NODE,
+          "Bytes by which the log may exceed log-max-bytes, to keep entries that heartwood archive has not saved yet.");
   public static final Directive<Long> REPLICATION_HOLD_BYTES =
       add(
           "replication-hold-bytes",

@@ -29,7 +29,7 @@ public final class MeteredMark {
   }
 
   /** A failure is only logged, because the node works without the file. */
-  static void update(Path directory, VersionedStore store) {
+  public static void update(Path directory, VersionedStore store) {
     try {
       if (store.rules() >= FIRST_METERED_VERSION || store.applied().index() == 0) {
         PrivateFiles.createIfMissing(directory.resolve(FILE));

@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
  *   dir/RUNNING         exists while a process uses the directory, and after a crash: {@link RunningMark}
  *   dir/METERED         exists if a heap below 1 GB is enough for the log: {@link MeteredMark}
  *   dir/PASSWORD        the last password that was set while the cluster was running
+ *   dir/BACKUP          when the last backup was made, and how far the archive reaches
  *   dir/FOUNDING        exists only while the node founds a cluster: {@link FoundingFile}
  * </pre>
  *
@@ -425,15 +426,7 @@ public final class NodeData {
 
   private static Configuration configuration(ServerConfig config, List<MemberAddress> addresses) {
     if (addresses.isEmpty()) {
-      return Configuration.of(
-          List.of(
-              new Member(
-                  new NodeId(config.get(Directives.NODE_ID)),
-                  "127.0.0.1",
-                  config.get(Directives.PORT),
-                  config.get(Directives.PROXY_PORT),
-                  0,
-                  0)));
+      return Configuration.of(List.of(placeholder(config)));
     }
     List<Member> members = new ArrayList<>();
     for (MemberAddress address : addresses) {
@@ -442,11 +435,22 @@ public final class NodeData {
     return Configuration.of(members);
   }
 
-  private static LmdbOptions logOptions(ServerConfig config) {
+  /** The member for a node that starts alone: see {@link #hasPlaceholder}. */
+  public static Member placeholder(ServerConfig config) {
+    return new Member(
+        new NodeId(config.get(Directives.NODE_ID)),
+        "127.0.0.1",
+        config.get(Directives.PORT),
+        config.get(Directives.PROXY_PORT),
+        0,
+        0);
+  }
+
+  public static LmdbOptions logOptions(ServerConfig config) {
     return LmdbOptions.forLog().withMinMapSizeBytes(config.get(Directives.LOG_MAP_SIZE));
   }
 
-  private static LmdbOptions stateOptions(ServerConfig config) {
+  public static LmdbOptions stateOptions(ServerConfig config) {
     return LmdbOptions.forState().withMinMapSizeBytes(config.get(Directives.STATE_MAP_SIZE));
   }
 

@@ -25,6 +25,9 @@ public record RecoveryMark(String clusterName, String line) {
   /** The directory in which a recovery writes the new log, before it replaces the old one. */
   public static final String UNFINISHED = "log.recovered";
 
+  /** The directory in which a restore builds the node's files. */
+  public static final String RESTORING = "restore.partial";
+
   private static final String FILE = "RECOVERY";
 
   /** Reads the mark. Returns null unless a recovery has written this log completely. */
@@ -56,9 +59,15 @@ public record RecoveryMark(String clusterName, String line) {
 
   /**
    * Throws if a recovery was interrupted between its two renames. All data still exists then, so
-   * the node must not start with a new log, and need not be replaced.
+   * the node must not start with a new log, and need not be replaced. Also throws during a restore.
    */
   static void requireNoneCutShort(Path directory) {
+    if (Files.exists(directory.resolve(RESTORING))) {
+      throw new UnusableDirectoryException(
+          "dir "
+              + directory
+              + ": a restore is running, or was interrupted. Let it finish, or run heartwood restore again.");
+    }
     if (Files.exists(directory.resolve(UNFINISHED))) {
       throw new UnusableDirectoryException(
           "dir "

@@ -11,6 +11,7 @@ import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.IncomingSnapshot;
 import heartwood.storage.snapshot.StagedSnapshot;
+import heartwood.storage.snapshot.StateCopy;
 import heartwood.storage.snapshot.StateDirectory;
 import heartwood.storage.version.VersionedStore;
 import java.nio.file.Files;
@@ -156,6 +157,11 @@ public final class StateFiles implements AutoCloseable {
   /** Copies the last checkpoint, to offer it to peers. */
   synchronized StagedSnapshot stage(NodeId node) {
     return directory.stage(tables, node);
+  }
+
+  /** Copies the last checkpoint for a backup. */
+  public synchronized StateCopy copy() {
+    return directory.copy(tables);
   }
 
   /** Marks the state as wrong. No process will open it again. */

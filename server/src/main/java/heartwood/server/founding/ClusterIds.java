@@ -14,7 +14,7 @@ public final class ClusterIds {
 
   private ClusterIds() {}
 
-  static long founded(long nameId, long random) {
+  public static long founded(long nameId, long random) {
     return (random & ~NAME_BITS) | (nameId & NAME_BITS);
   }
 

@@ -539,6 +539,11 @@ public final class Keyspace {
     return then;
   }
 
+  /** Whether this view of the past may lack keys that were excluded, trimmed or purged. */
+  public boolean mayHideKeys() {
+    return guard != null;
+  }
+
   Keyspace present() {
     return present;
   }

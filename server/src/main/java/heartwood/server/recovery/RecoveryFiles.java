@@ -114,7 +114,7 @@ final class RecoveryFiles {
       Directories.rename(recovered(), log());
     }
     if (!isNoted(mark)) {
-      note(mark);
+      note(mark.line());
     }
   }
 
@@ -134,12 +134,13 @@ final class RecoveryFiles {
     return notes().contains(" " + mark.line() + "\n");
   }
 
-  private void note(RecoveryMark mark) {
+  /** Adds a line to recoveries.txt. Durable on return. */
+  void note(String line) {
     String before = notes();
     String torn = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
-    logger.info("audit recovery=\"{}\"", mark.line());
+    logger.info("audit recovery=\"{}\"", line);
     try {
-      PrivateFiles.append(file(), torn + Instant.now() + " " + mark.line() + "\n");
+      PrivateFiles.append(file(), torn + Instant.now() + " " + line + "\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

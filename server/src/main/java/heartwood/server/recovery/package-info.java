@@ -1,6 +1,6 @@
 /**
- * Checks and recovers the directory of a stopped node, on the caller's thread. Begin with {@code
- * Recovery} or {@code DataCheck}.
+ * Checks and recovers the directory of a stopped node, and builds one from a backup, on the
+ * caller's thread. Begin with {@code Recovery}, {@code Restore} or {@code DataCheck}.
  */
 @NullMarked
 package heartwood.server.recovery;

@@ -82,6 +82,9 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private byte[] configuration;
 
+  /** No command gets a later revision: see {@link #applyUpTo}. */
+  private long lastRevision = Long.MAX_VALUE;
+
   /**
    * @param timeIsWanted requests an entry with this stamp or a later one; called on the apply
    *     thread
@@ -254,6 +257,13 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
   }
 
+  /** Applies an entry of a backup without the commands and expiries that follow a revision. */
+  void applyUpTo(LogEntry entry, long revision) {
+    lastRevision = revision;
+    apply(entry, null);
+    lastRevision = Long.MAX_VALUE;
+  }
+
   @Override
   public boolean isUnburdened() {
     return !state.store().isFull() && !waitingReads.isTimeWanted() && !reads.hasLateReads();
@@ -299,7 +309,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     once.beginEntry();
     if (proposal == null) {
       int count = EntryFormat.commandCount(payload);
-      for (int i = 0; i < count; i++) {
+      for (int i = 0; i < count && state.revision() < lastRevision; i++) {
         offset = write(payload, offset, seed, nobody);
       }
     } else {
@@ -310,11 +320,12 @@ public final class ReplicatedKeyspace implements StateMachine {
         offset = applyBatch(proposal, batch, payload, offset, seed);
       }
     }
-    if (offset != payload.length) {
+    boolean isStopped = state.revision() >= lastRevision;
+    if (offset != payload.length && !isStopped) {
       throw new MalformedException(
           "entry " + entry + ": commands end at " + offset + " (expected: " + payload.length + ")");
     }
-    sweeper.endEntry(EntryFormat.isSweep(payload), seed);
+    sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, seed);
     applied.setStreamBlockSize(StreamBlockSize.read(state.store().read()));
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
     counters.onExpired(

@@ -34,6 +34,8 @@ public interface NodeStatistics {
 
   Scrub scrub();
 
+  BackupStatus backups();
+
   Cpu cpu();
 
   /** The databases that have keys, by number. */

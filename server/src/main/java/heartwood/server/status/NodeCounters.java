@@ -9,6 +9,7 @@ import heartwood.server.net.TrafficCounters;
 import heartwood.server.replication.HorizonPoint;
 import heartwood.server.replication.LongReads;
 import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.report.BackupStatus;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
 import heartwood.storage.history.HistoryStats;
@@ -46,6 +47,7 @@ public final class NodeCounters implements NodeStatistics {
   private final LongSupplier dataBytes;
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
+  private final Supplier<BackupStatus> backups;
   private final boolean startedWithoutState;
   private final AtomicLong peakBytes = new AtomicLong();
 
@@ -64,13 +66,15 @@ public final class NodeCounters implements NodeStatistics {
       LongSupplier stateBytes,
       LongSupplier dataBytes,
       Supplier<Disk> disk,
-      Supplier<Scrub> scrub) {
+      Supplier<Scrub> scrub,
+      Supplier<BackupStatus> backups) {
     this.network = network;
     this.commands = commands;
     this.stateBytes = stateBytes;
     this.dataBytes = dataBytes;
     this.disk = disk;
     this.scrub = scrub;
+    this.backups = backups;
     engine = parts.engine();
     node = parts.node();
     state = engine.state();
@@ -233,6 +237,11 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public Scrub scrub() {
     return scrub.get();
+  }
+
+  @Override
+  public BackupStatus backups() {
+    return backups.get();
   }
 
   @Override

@@ -218,6 +218,11 @@ public final class StateDirectory implements AutoCloseable {
     return current;
   }
 
+  /** The file of the current state. A restore writes it before the tables are first opened. */
+  public Path dataFile() {
+    return current.resolve(DATA_FILE);
+  }
+
   /**
    * @deprecated use {@link #stage(LmdbTables, NodeId)}
    */
@@ -260,6 +265,28 @@ public final class StateDirectory implements AutoCloseable {
       if (!staged) {
         Directories.delete(copy);
       }
+    }
+  }
+
+  /**
+   * Copies the last checkpoint for a backup, as {@link #stage(LmdbTables, NodeId)} does for peers.
+   * The copy has no id, so the next {@link #open} removes it if the process dies.
+   *
+   * @throws StorageException.Full when the disk has too little free space; nothing was written
+   */
+  public StateCopy copy(LmdbTables tables) {
+    requireRoom(tables.usedBytes());
+    Path copy = unusedName("offer-backup");
+    Directories.create(copy);
+    try {
+      tables.copyTo(copy);
+      return new StateCopy(copy, options);
+    } catch (IOException e) {
+      Directories.delete(copy);
+      throw new UncheckedIOException(e);
+    } catch (RuntimeException e) {
+      Directories.delete(copy);
+      throw e;
     }
   }
 

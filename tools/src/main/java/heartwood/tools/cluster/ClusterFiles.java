@@ -66,7 +66,7 @@ public final class ClusterFiles {
   }
 
   /** A copy with the options of a command line, such as a password that the files lack. */
-  ClusterFiles with(ConnectOptions connect) {
+  public ClusterFiles with(ConnectOptions connect) {
     return new ClusterFiles(directory, nodes, connect);
   }
 
@@ -280,7 +280,7 @@ public final class ClusterFiles {
   }
 
   /** The client options for all nodes. */
-  List<ClientOptions> clients() {
+  public List<ClientOptions> clients() {
     return nodes.stream().map(this::client).toList();
   }
 

@@ -68,7 +68,7 @@ public final class JvmFlags {
     return switch (command) {
       case "server", "demo" ->
           ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
-      case "simulate" -> ofTool("", "");
+      case "simulate", "restore", "verify" -> ofTool("", "");
       case "chaos" -> ofTool(LESS_INLINING, CHAOS_HEAP + nodeFlags());
       case "bench" -> ofTool(LESS_INLINING, nodeFlags());
       case "cluster" -> ofTool("-XX:TieredStopAtLevel=1", nodeFlags());

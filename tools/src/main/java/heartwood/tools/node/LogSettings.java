@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /** Sets what is logged, where, and in which format. Stateless. */
-final class LogSettings {
+public final class LogSettings {
   private LogSettings() {}
 
   /** Applies the directives for the log. */
@@ -43,7 +43,7 @@ final class LogSettings {
   }
 
   /** Logs nothing until the next {@link #applyLevel}. */
-  static void silence() {
+  public static void silence() {
     root().setLevel(Level.OFF);
   }
 

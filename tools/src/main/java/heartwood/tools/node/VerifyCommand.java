@@ -5,34 +5,54 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.DataCheck;
+import heartwood.tools.backup.BackupCheck;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
+import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** {@code heartwood verify}: checks the data of a stopped node. */
+/** {@code heartwood verify}: checks the data of a stopped node, or a backup. */
 @Command(
     name = "verify",
-    description = "Checks the log and the state of a stopped node by reading all of its data.",
-    customSynopsis = "heartwood verify [CONFIG] [--dir DIR]",
+    description = "Checks a backup, an archive, or a stopped node by reading all of its data.",
+    customSynopsis = {
+      "heartwood verify [CONFIG] [--dir DIR]",
+      "       heartwood verify SOURCE [OPTIONS]"
+    },
     footer = {
       "",
       "Exits with 1 if something is damaged or missing. Like every start of the node, it cleans up"
           + " temporary files."
     })
 public final class VerifyCommand implements Callable<Integer> {
+  @Spec private @Nullable CommandSpec spec;
+
   /** The same arguments as for the server, because its configuration names the directory. */
   @Parameters(arity = "0..*", hidden = true)
   private List<String> arguments = List.of();
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     if (ServerCommand.asksForHelp(arguments)) {
       CommandLine.usage(this, System.out);
+      System.out.println();
+      CommandLine.usage(new BackupCheck(), System.out);
       return ExitCode.OK;
+    }
+    if (BackupCheck.takes(arguments)) {
+      BackupCheck check = new BackupCheck();
+      CommandLine parser = new CommandLine(check).setExpandAtFiles(false);
+      parser.setOut(Objects.requireNonNull(spec).commandLine().getOut());
+      parser.parseArgs(arguments.toArray(String[]::new));
+      return check.call();
     }
     try {
       ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});

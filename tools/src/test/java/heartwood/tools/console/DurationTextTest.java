@@ -18,10 +18,11 @@ class DurationTextTest {
     assertThat(durations.convert("30s")).isEqualTo(Duration.ofSeconds(30));
     assertThat(durations.convert("5m")).isEqualTo(Duration.ofMinutes(5));
     assertThat(durations.convert("1h")).isEqualTo(Duration.ofHours(1));
+    assertThat(durations.convert("7d")).isEqualTo(Duration.ofDays(7));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "30", "s", "-1s", "1.5s", "30 s", "1d", "9999999999s"})
+  @ValueSource(strings = {"", "30", "s", "-1s", "1.5s", "30 s", "1w", "9999999999s"})
   void anInvalidDurationIsRefusedWithExamples(String text) {
     assertThatThrownBy(() -> durations.convert(text))
         .isInstanceOf(TypeConversionException.class)

@@ -5,6 +5,7 @@ import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.RedisText;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
@@ -125,6 +126,10 @@ final class StatisticsSections {
     lines.put("aof_current_size", logBytes.getAsLong());
     NO_FORKS.forEach(name -> lines.put(name, 0));
     scrub(lines, storage.stateBytes());
+    BackupStatus backups = statistics.backups();
+    lines.put("backup_last_time", backups.backupMillis() / 1000);
+    lines.put("archive_last_time", backups.archiveMillis() / 1000);
+    lines.put("archive_last_index", backups.archivedIndex());
   }
 
   /**

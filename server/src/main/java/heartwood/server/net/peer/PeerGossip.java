@@ -5,6 +5,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.PasswordHash;
+import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.UserProgress;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   type 8  REPLICA   port(2)  where the sender says that it is a replica; missing: nowhere
  *   type 9  USERS     revision(8) durable revision(8)  see {@link UserProgress}; missing if the
  *                     users were never changed
+ *   type 12 BACKUP    backupMillis(8) reportMillis(8) index(8)  see {@link BackupStatus}; missing
+ *                     if no backup tool has reported
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -61,7 +64,8 @@ public record PeerGossip(
     @Nullable NamedMaster master,
     long budgetBytes,
     int replicaPort,
-    UserProgress users) {
+    UserProgress users,
+    BackupStatus backups) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -71,11 +75,13 @@ public record PeerGossip(
   private static final short BUDGET = 7;
   private static final short REPLICA = 8;
   private static final short USERS = 9;
+  private static final short BACKUP = 12;
 
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
   private static final int MASTER_BYTES = Long.BYTES + Integer.BYTES;
+  private static final int BACKUP_BYTES = 3 * Long.BYTES;
 
   ByteBuffer encode() {
     int failedBytes = failed == null ? 0 : Long.BYTES + Integer.BYTES * failed.nodes().size();
@@ -86,6 +92,7 @@ public record PeerGossip(
                 + Short.BYTES
                 + CHANGE_BYTES
                 + HASH_BYTES
+                + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
                 + (sentinelPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
@@ -114,6 +121,10 @@ public record PeerGossip(
       body.putShort(MASTER).putShort((short) MASTER_BYTES);
       body.putLong(master.term()).putInt(master.node().number());
     }
+    if (!backups.equals(BackupStatus.NONE)) {
+      body.putShort(BACKUP).putShort((short) BACKUP_BYTES).putLong(backups.backupMillis());
+      body.putLong(backups.reportMillis()).putLong(backups.archivedIndex());
+    }
     PasswordChange change = password;
     if (change != null) {
       boolean isNone = change.requirepass().isEmpty();
@@ -137,6 +148,7 @@ public record PeerGossip(
     NamedMaster master = null;
     long budgetBytes = 0;
     UserProgress users = UserProgress.NONE;
+    BackupStatus backups = BackupStatus.NONE;
     try {
       while (body.hasRemaining()) {
         short type = body.getShort();
@@ -159,6 +171,8 @@ public record PeerGossip(
           master = new NamedMaster(value.getLong(), new NodeId(value.getInt()));
         } else if (type == USERS) {
           users = new UserProgress(value.getLong(), value.getLong());
+        } else if (type == BACKUP) {
+          backups = new BackupStatus(value.getLong(), value.getLong(), value.getLong());
         } else if (type == BUDGET) {
           budgetBytes = value.getLong();
         }
@@ -178,7 +192,8 @@ public record PeerGossip(
         master,
         budgetBytes,
         replicaPort,
-        users);
+        users,
+        backups);
   }
 
   private static FailedMembers decodeFailed(ByteBuffer value) {

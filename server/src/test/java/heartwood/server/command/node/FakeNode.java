@@ -30,6 +30,7 @@ import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.CommandObserver;
@@ -109,6 +110,7 @@ public final class FakeNode
             identity, this, this, this, config, slowLog, controls, this, logins, clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
+    BackupCommands.register(table, new FakeBackups());
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());
     NodeCommands.registerAtSentinel(sentinelTable, ports, this);
@@ -335,6 +337,11 @@ public final class FakeNode
         7,
         HistorySettings.DEFAULT,
         List.of(new BusiestKeys.Key(2, "queue:mail", 65_536)));
+  }
+
+  @Override
+  public BackupStatus backups() {
+    return new BackupStatus(NOW_MILLIS - 3_600_000, NOW_MILLIS - 4000, 90);
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.PasswordChange;
+import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.UserProgress;
@@ -26,14 +27,25 @@ class PeerGossipTest {
           null,
           64 << 20,
           0,
-          new UserProgress(40, 38));
+          new UserProgress(40, 38),
+          BackupStatus.NONE);
 
   @Test
   void gossipIsDecodedAsItWasEncoded() {
     PeerGossip withoutPassword =
         new PeerGossip(
-            7, new PasswordChange(4, 5, 6, ""), 1, null, 0, null, 0, 0, UserProgress.NONE);
-    PeerGossip neverChanged = new PeerGossip(8, null, 0, null, 0, null, 0, 0, UserProgress.NONE);
+            7,
+            new PasswordChange(4, 5, 6, ""),
+            1,
+            null,
+            0,
+            null,
+            0,
+            0,
+            UserProgress.NONE,
+            BackupStatus.NONE);
+    PeerGossip neverChanged =
+        new PeerGossip(8, null, 0, null, 0, null, 0, 0, UserProgress.NONE, BackupStatus.NONE);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -44,7 +56,16 @@ class PeerGossipTest {
   void aLeaderNamesTheFailedMembers() {
     PeerGossip allWell =
         new PeerGossip(
-            7, null, 1, new FailedMembers(3, Set.of()), 0, null, 0, 0, UserProgress.NONE);
+            7,
+            null,
+            1,
+            new FailedMembers(3, Set.of()),
+            0,
+            null,
+            0,
+            0,
+            UserProgress.NONE,
+            BackupStatus.NONE);
     PeerGossip twoFailed =
         new PeerGossip(
             7,
@@ -55,7 +76,8 @@ class PeerGossipTest {
             new NamedMaster(1L << 40, new NodeId(70_000)),
             1L << 33,
             65_534,
-            UserProgress.NONE);
+            UserProgress.NONE,
+            new BackupStatus(1L << 41, 1L << 42, 1L << 35));
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -76,7 +98,7 @@ class PeerGossipTest {
   void truncatedGossipIsRefused() {
     byte[] whole = NEWS.encode().array();
     int withoutPassword =
-        new PeerGossip(7, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE)
+        new PeerGossip(7, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE, BackupStatus.NONE)
             .encode()
             .remaining();
     int withoutSentinel = withoutPassword - 6;

@@ -1,0 +1,71 @@
+{{- if .Values.archive.to }}
+{{- $name := include "heartwood.name" . }}
+{{- $port := (include "heartwood.ports" . | fromYaml).redirect }}
+{{- $nodes := list }}
+{{- range until (int .Values.replicas) }}
+{{- $nodes = append $nodes (printf "%s-%d.%s-peers.%s.svc.%s:%d" $name . $name $.Release.Namespace $.Values.clusterDomain (int $port)) }}
+{{- end }}
+{{- /* Another name than the nodes', so that their Services and policies do not select this pod. */}}
+{{- $selector := dict "app.kubernetes.io/name" "heartwood-archive" "app.kubernetes.io/instance" .Release.Name }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}-archive
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "heartwood.labels" . | nindent 4 }}
+spec:
+  replicas: 1
+  # The nodes keep the log while no archiver runs.
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      {{- toYaml $selector | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- toYaml $selector | nindent 8 }}
+    spec:
+      {{- with .Values.archive.serviceAccountName }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- range $field, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" }}
+      {{- if $value }}
+      {{- dict $field $value | toYaml | nindent 6 }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: archive
+          {{- include "heartwood.s3Container" . | nindent 10 }}
+          command: [/opt/heartwood/bin/heartwood, archive]
+          args:
+            - {{ printf "--to=%s" .Values.archive.to | quote }}
+            - {{ printf "--ports=%s" (join "," $nodes) | quote }}
+            {{- include "heartwood.s3Options" . | nindent 12 }}
+            {{- with .Values.archive.args }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          env:
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "heartwood.secret" . }}
+                  key: {{ .Values.auth.passwordKey | quote }}
+          resources:
+            {{- toYaml .Values.archive.resources | nindent 12 }}
+          volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: tmp
+          emptyDir: {}
+{{- end }}

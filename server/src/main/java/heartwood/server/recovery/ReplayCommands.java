@@ -1,0 +1,35 @@
+package heartwood.server.recovery;
+
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.DataCommands;
+import heartwood.server.command.pubsub.PubSubCommands;
+import heartwood.server.pubsub.SubscriberRegistry;
+import java.util.Comparator;
+
+/** The command table for a replay outside a node. Stateless. */
+final class ReplayCommands {
+  private ReplayCommands() {}
+
+  /**
+   * Commands about connections and the node never run here. They are in the table all the same: a
+   * script that calls one must get the error that it got on the node, because it may store it.
+   */
+  static CommandTable table() {
+    CommandTable table = new CommandTable();
+    DataCommands.register(table);
+    PubSubCommands.register(table, new SubscriberRegistry());
+    table.describedNames().stream()
+        .sorted(Comparator.reverseOrder()) // A subcommand first, because it adds its container.
+        .forEachOrdered(
+            name -> {
+              if (table.named(name) == null) {
+                table.connection(
+                    name,
+                    (args, connection, reply) -> {
+                      throw new IllegalStateException(name + " cannot run in a replay");
+                    });
+              }
+            });
+    return table;
+  }
+}

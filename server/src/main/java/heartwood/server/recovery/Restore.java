@@ -1,0 +1,221 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogBatch;
+import heartwood.raft.message.ConfigurationCodec;
+import heartwood.raft.message.EntryKind;
+import heartwood.server.StartException;
+import heartwood.server.auth.PasswordFile;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.config.PasswordChange;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.MeteredMark;
+import heartwood.server.directory.NodeData;
+import heartwood.server.founding.ClusterIds;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Pins;
+import heartwood.server.replication.EntryFormat;
+import heartwood.storage.Applied;
+import heartwood.storage.Directories;
+import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.LmdbLogStore;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.StateCheck;
+import heartwood.storage.version.VersionedStore;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the directory of a new cluster's only node from a backup. The caller writes {@link
+ * #stateFile}, calls {@link #open}, replays the log, and then calls {@link #found}, or {@link
+ * #check} for a test. Closing removes whatever is unfinished. Confined to one thread.
+ */
+public final class Restore implements AutoCloseable {
+  /** The name of the pin on the restored moment. */
+  public static final String PIN = "restored";
+
+  public static final int PIN_DAYS = 7;
+
+  /**
+   * What was restored.
+   *
+   * @param moment the revision of the source, and its time
+   * @param expiredKeys how many of the keys have expired since
+   * @param isRewound whether only the keys are of that moment, and the rest is of a later backup
+   * @param isPinned false if the cluster keeps no history, or has too many pins
+   */
+  public record Result(
+      Timeline.Point moment, long keys, long expiredKeys, boolean isRewound, boolean isPinned) {}
+
+  private final ServerConfig config;
+  private final RestoredCluster cluster;
+  private final long oldClusterId;
+  private final RestoreFiles files;
+  private final StateDirectory directory;
+  private @Nullable RestoredState state;
+
+  /**
+   * @param config of the node that will run the directory
+   * @throws StartException if the directory is not empty, or the configuration does not fit
+   */
+  public Restore(ServerConfig config, long oldClusterId) {
+    this.config = config;
+    this.oldClusterId = oldClusterId;
+    cluster = RestoredCluster.of(config, oldClusterId);
+    files = new RestoreFiles(NodeData.directoryOf(config));
+    directory = StateDirectory.create(files.work().resolve("state"), NodeData.stateOptions(config));
+  }
+
+  /** Where the caller writes the state of the backup. */
+  public Path stateFile() {
+    return directory.dataFile();
+  }
+
+  /** A place for a temporary file of the caller. */
+  public Path scratchFile() {
+    return files.work().resolve("scratch");
+  }
+
+  /**
+   * Opens the written state.
+   *
+   * @param moment where the replay ends: a revision, a time, or now
+   */
+  public RestoredState open(Moment moment) {
+    state = new RestoredState(directory.openTables(), moment);
+    return state;
+  }
+
+  /** Keeps the last change of {@code requirepass}, if it was changed while the cluster ran. */
+  public void keepPassword(PasswordChange change) {
+    if (change.number() > 0) {
+      PasswordFile.restore(files.work(), change, config);
+    }
+  }
+
+  /**
+   * Writes the replayed state to disk, and reads all of it again.
+   *
+   * @throws StorageException.Corrupt if it is damaged
+   */
+  public Result check(long nowMillis) {
+    RestoredState restored = Objects.requireNonNull(state);
+    Result result = result(restored, restored.settle(false), nowMillis, false);
+    restored.store().checkpoint();
+    closeStore();
+    try (LmdbTables tables = directory.openTablesAsTheyAre()) {
+      StateCheck.of(tables, rows -> {});
+    }
+    return result;
+  }
+
+  /**
+   * Makes the replayed state that of a new cluster. The directory is complete on return.
+   *
+   * @param mayMissKeys whether a moment before the backup may lack keys that have no history
+   * @throws StartException if the backup does not have the moment
+   */
+  public Result found(long nowMillis, boolean mayMissKeys) {
+    RestoredState restored = Objects.requireNonNull(state);
+    Timeline.Point moment = restored.settle(mayMissKeys);
+    long term = restored.applied().term() + 1;
+    restored.append(
+        term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(cluster.configuration()));
+    restored.append(
+        term, EntryKind.COMMANDS, EntryFormat.newIncarnation(new SecureRandom().nextLong()));
+    boolean isPinned = tryPin(restored.store(), moment, nowMillis);
+    Result result = result(restored, moment, nowMillis, isPinned);
+    restored.store().checkpoint();
+    MeteredMark.update(files.work(), restored.store());
+    writeLog(restored.applied());
+    closeStore();
+    Directories.sync(directory.dataFile());
+    Directories.sync(directory.current());
+    directory.close();
+    new RecoveryFiles(files.work())
+        .note(
+            String.format(
+                "RESTORE revision %d of cluster %s as cluster %s",
+                moment.revision(),
+                ClusterIds.text(oldClusterId),
+                ClusterIds.text(cluster.identity().clusterId())));
+    files.publish();
+    return result;
+  }
+
+  private static Result result(
+      RestoredState restored, Timeline.Point moment, long nowMillis, boolean isPinned) {
+    long stampMillis = restored.applied().stamp();
+    long keys = keyCount(restored.store(), stampMillis);
+    long liveKeys = keyCount(restored.store(), Math.max(stampMillis, nowMillis));
+    return new Result(moment, keys, keys - liveKeys, restored.beginsTooLate(), isPinned);
+  }
+
+  private static long keyCount(VersionedStore store, long millis) {
+    Keyspace keyspace = new Keyspace();
+    keyspace.load(store);
+    keyspace.begin(store.read(), new CommandContext(millis, 0, store.applied().revision()));
+    long keys = 0;
+    for (int database = 0; database < keyspace.databases().count(); database++) {
+      keyspace.databases().select(database);
+      keys += keyspace.databases().size();
+    }
+    return keys;
+  }
+
+  /**
+   * When the node starts, its clock expires keys and old history at once. The pin keeps the
+   * restored moment readable.
+   */
+  private static boolean tryPin(VersionedStore store, Timeline.Point moment, long nowMillis) {
+    Applied at = store.applied();
+    Keyspace keyspace = new Keyspace();
+    keyspace.load(store);
+    long revision = at.revision() + 1;
+    long expiry = Math.max(nowMillis, at.stamp()) + TimeUnit.DAYS.toMillis(PIN_DAYS);
+    keyspace.begin(store.write(revision), new CommandContext(at.stamp(), 0, revision));
+    boolean isPinned =
+        !HistorySettings.read(store.read()).isOff()
+            && new Pins(keyspace)
+                .put(new Pins.Pin(PIN, moment.revision(), moment.stampMillis(), expiry));
+    keyspace.commit();
+    store.applied(
+        new Applied(
+            at.index(), at.term(), revision, at.stamp(), store.digest(), at.configuration()));
+    return isPinned;
+  }
+
+  /** The log begins after the state, so nodes that join get a snapshot. */
+  private void writeLog(Applied applied) {
+    try (LmdbLogStore log =
+        LmdbLogStore.create(
+            files.work().resolve("log"), cluster.identity(), NodeData.logOptions(config))) {
+      log.reset(applied.index(), applied.term());
+      log.write(new LogBatch(List.of(), new HardState(applied.term(), null, applied.index())));
+    }
+  }
+
+  private void closeStore() {
+    RestoredState open = state;
+    state = null;
+    if (open != null) {
+      open.store().close();
+    }
+  }
+
+  @Override
+  public void close() {
+    try (files) {
+      closeStore();
+      directory.close();
+    }
+  }
+}

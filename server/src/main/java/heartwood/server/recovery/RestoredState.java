@@ -1,0 +1,137 @@
+package heartwood.server.recovery;
+
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
+import heartwood.server.StartException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.MemoryBounds;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.Replay;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.report.SlowLog;
+import heartwood.storage.Applied;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.version.VersionedStore;
+import java.time.Clock;
+
+/**
+ * The state of a backup, while the log is replayed on it up to a moment. Confined to one thread.
+ */
+public final class RestoredState {
+  private final VersionedStore store;
+  private final CommandTable table = ReplayCommands.table();
+  private final Replay replay;
+  private final Moment moment;
+  private final long lastRevision;
+  private final long lastMillis;
+  private boolean hasPassedTime;
+
+  /** Whether the backup's state is later than the moment. */
+  private final boolean beginsTooLate;
+
+  /**
+   * @param tables owned by this object from now on
+   * @param moment a revision, a time, or now for the end of the log
+   */
+  RestoredState(LmdbTables tables, Moment moment) {
+    long overlayBytes =
+        Math.min(VersionedStore.DEFAULT_OVERLAY_BYTES, MemoryBounds.MAX_OVERLAY_BYTES);
+    try {
+      store = VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes, () -> Long.MAX_VALUE);
+    } catch (RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+    SlowLog unused = new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
+    replay = new Replay(store, table, new CommandObserver(unused));
+    this.moment = moment;
+    lastRevision = moment instanceof Moment.Revision asked ? asked.revision() : Long.MAX_VALUE;
+    lastMillis = moment instanceof Moment.Time time ? time.millis() : Long.MAX_VALUE;
+    hasPassedTime = store.applied().stamp() > lastMillis;
+    beginsTooLate = hasPassedTime || store.applied().revision() > lastRevision;
+  }
+
+  public Applied applied() {
+    return store.applied();
+  }
+
+  /** Whether the moment is reached, so that later entries are not needed. */
+  private boolean hasReachedMoment() {
+    return hasPassedTime || applied().revision() >= lastRevision;
+  }
+
+  /**
+   * Applies as much of an entry as lies before the moment. Ignores an entry that the state has.
+   *
+   * @throws StartException if entries are missing before it
+   */
+  public void apply(LogEntry entry) {
+    long nextIndex = applied().index() + 1;
+    if (entry.index() < nextIndex || hasReachedMoment()) {
+      return;
+    }
+    if (entry.index() > nextIndex) {
+      throw new StartException(
+          "entries " + nextIndex + " to " + (entry.index() - 1) + " are missing");
+    }
+    if (entry.kind() == EntryKind.COMMANDS) {
+      EntryFormat.requireIntact(entry.payload());
+      hasPassedTime = EntryFormat.stampMillis(entry.payload()) > lastMillis;
+    }
+    if (!hasPassedTime) {
+      replay.apply(entry, lastRevision);
+    }
+  }
+
+  /**
+   * Compares the state with what the node had after an entry. Does nothing if the replay has ended
+   * earlier, or began later.
+   *
+   * @throws StartException if they differ
+   */
+  public void requireDigest(long index, long revision, long digest) {
+    Applied applied = applied();
+    if (applied.index() > index
+        || (hasReachedMoment() && applied.index() < index)
+        || revision > lastRevision) {
+      return;
+    }
+    if (applied.index() != index || applied.revision() != revision || applied.digest() != digest) {
+      throw new StartException(
+          String.format(
+              "the replay gave entry %d, revision %d, digest %016x (expected: %d, %d, %016x)",
+              applied.index(), applied.revision(), applied.digest(), index, revision, digest));
+    }
+  }
+
+  boolean beginsTooLate() {
+    return beginsTooLate;
+  }
+
+  /**
+   * Ends the replay, or rewinds the keys if the backup begins after the moment. Returns the moment
+   * that is restored.
+   */
+  Timeline.Point settle(boolean mayMissKeys) {
+    if (!beginsTooLate) {
+      return new Timeline.Point(Math.min(applied().revision(), lastRevision), applied().stamp());
+    }
+    Timeline.Point point = new StateRewind(store, table).rewindTo(moment, mayMissKeys);
+    replay.reload();
+    return point;
+  }
+
+  /** Appends an entry of the new cluster. */
+  void append(long term, EntryKind kind, byte[] payload) {
+    replay.apply(new LogEntry(applied().index() + 1, term, kind, payload), Long.MAX_VALUE);
+  }
+
+  VersionedStore store() {
+    return store;
+  }
+}

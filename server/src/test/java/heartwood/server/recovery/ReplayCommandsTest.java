@@ -1,0 +1,31 @@
+package heartwood.server.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.CommandAction.OnKeyspace;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.node.FakeNode;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReplayCommandsTest {
+  @Test
+  void replayKnowsEveryCommandOfANodeAndRunsThoseOnTheKeyspace() throws Exception {
+    assertThat(lines(ReplayCommands.table()))
+        .containsExactlyElementsOf(lines(new FakeNode().table).toList());
+  }
+
+  private static Stream<String> lines(CommandTable table) {
+    return IntStream.range(0, 1 << 16)
+        .mapToObj(table::byId)
+        .filter(Objects::nonNull)
+        .map(ReplayCommandsTest::line);
+  }
+
+  private static String line(CommandSpec command) {
+    return command.id() + " " + command.name() + " " + (command.action() instanceof OnKeyspace);
+  }
+}

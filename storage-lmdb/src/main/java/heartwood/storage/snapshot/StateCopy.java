@@ -1,0 +1,97 @@
+package heartwood.storage.snapshot;
+
+import heartwood.storage.Directories;
+import heartwood.storage.StorageException;
+import heartwood.storage.checked.RowWalk;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.version.VersionedStore;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/**
+ * A copy of a checkpoint for a backup, which is read once from start to end. Each read also checks
+ * as many bytes of rows, so the reader's pace limits that work too. Confined to one thread at a
+ * time.
+ */
+public final class StateCopy implements AutoCloseable {
+  private final Path directory;
+  private final LmdbTables tables;
+  private final RowWalk walk;
+  private final long index;
+  private final FileChannel channel;
+  private final long byteCount;
+  private long offset;
+
+  StateCopy(Path directory, LmdbOptions options) throws IOException {
+    this.directory = directory;
+    tables = LmdbTables.open(directory, options);
+    try {
+      index = VersionedStore.appliedOf(tables).index();
+      walk =
+          new RowWalk(
+              tables,
+              damage -> {
+                throw damage;
+              });
+      channel = FileChannel.open(directory.resolve(StateDirectory.DATA_FILE));
+      byteCount = channel.size();
+    } catch (IOException | RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+  }
+
+  /** The last entry that the copy includes. */
+  public long index() {
+    return index;
+  }
+
+  public long byteCount() {
+    return byteCount;
+  }
+
+  /** Whether all bytes were read. Then all rows were checked. */
+  public boolean isRead() {
+    return offset == byteCount;
+  }
+
+  /**
+   * Reads the next bytes of the file.
+   *
+   * @throws StorageException.Corrupt when a row is damaged
+   */
+  public byte[] next(int maxBytes) {
+    ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(maxBytes, byteCount - offset));
+    try {
+      while (chunk.hasRemaining()) {
+        if (channel.read(chunk, offset + chunk.position()) < 0) {
+          throw new EOFException(directory + ": the copy has become shorter");
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    offset += chunk.capacity();
+    long goal = isRead() ? Long.MAX_VALUE : offset;
+    while (walk.bytes() < goal && walk.step(goal - walk.bytes(), Long.MAX_VALUE)) {}
+    return chunk.array();
+  }
+
+  /** Removes the copy. */
+  @Override
+  public void close() {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      tables.close();
+      Directories.delete(directory);
+    }
+  }
+}

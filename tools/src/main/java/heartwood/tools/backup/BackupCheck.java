@@ -1,0 +1,140 @@
+package heartwood.tools.backup;
+
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.recovery.Restore;
+import heartwood.storage.Directories;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Progress;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code heartwood verify SOURCE}: restores a backup or an archive into a temporary directory. */
+@Command(
+    name = "verify",
+    description =
+        "Checks a backup or an archive: reads all checksums, restores it into a temporary directory, and compares the digests.")
+public final class BackupCheck implements Callable<Integer> {
+  /** A binary file has a zero byte this early, and a configuration has none. */
+  private static final int SNIFF_BYTES = 64;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "SOURCE",
+      description = "A backup or an archive: a path, s3://BUCKET/KEY, or - for standard input.")
+  private String source = "";
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = "Where to restore. It needs space for the data. Default: ${DEFAULT-VALUE}.")
+  private Path temporaryDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @Mixin private S3Options s3 = new S3Options();
+
+  /** Whether the arguments of {@code heartwood verify} name a backup, and not a stopped node. */
+  public static boolean takes(List<String> arguments) throws IOException {
+    if (arguments.stream().anyMatch(word -> word.matches("-|--s3-.*|--temp-dir(=.*)?"))) {
+      return true;
+    }
+    String first = arguments.isEmpty() ? "-" : arguments.get(0);
+    if (first.startsWith("-")) {
+      return false;
+    }
+    if (first.contains("://") || first.endsWith(".backup") || Files.isDirectory(Path.of(first))) {
+      return true;
+    }
+    if (!Files.isRegularFile(Path.of(first))) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(Path.of(first))) {
+      byte[] start = in.readNBytes(SNIFF_BYTES);
+      boolean isBinary = false;
+      for (byte each : start) {
+        isBinary |= each == 0;
+      }
+      return isBinary || (start.length <= Long.BYTES && BackupReader.beginsLikeBackup(start));
+    }
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Path work = Files.createTempDirectory(temporaryDirectory, "heartwood-verify");
+    try (Storage storage = s3.storage(source)) {
+      ServerConfig config = ServerConfig.defaults().with(Directives.DIR, work.toString());
+      check(
+          storage,
+          new Restorer(
+              storage,
+              config,
+              new Moment.Now(),
+              restore -> restore.check(System.currentTimeMillis())));
+    } finally {
+      Directories.delete(work);
+    }
+    out().println("ok.");
+    return ExitCode.OK;
+  }
+
+  private void check(Storage storage, Restorer restorer) throws IOException {
+    if (source.equals("-")) {
+      print(restorer.fromBackup("standard input", System.in));
+    } else if (storage.exists("")) {
+      try (InputStream in = storage.open("")) {
+        print(restorer.fromBackup(source, in));
+      }
+    } else {
+      for (Map.Entry<String, Catalog> each : Restorer.requireArchive(storage).entrySet()) {
+        Catalog catalog = each.getValue();
+        out().println(storage.describe(each.getKey()) + ": " + catalog.files().size() + " files");
+        catalog.ranges().forEach(range -> out().println("restorable: " + range));
+        Catalog.Chain newest = catalog.plan(new Moment.Now());
+        readAll(storage, catalog.files());
+        print(restorer.fromChain(newest));
+      }
+    }
+  }
+
+  private static void readAll(Storage storage, List<ArchiveFile> files) throws IOException {
+    long bytes = files.stream().mapToLong(ArchiveFile::bytes).sum();
+    try (Progress progress = Progress.begin("checking the files", bytes)) {
+      for (ArchiveFile file : files) {
+        try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
+          BackupReader reader = Restorer.reader(storage, file, in);
+          for (BackupReader.Block block = reader.next(); block != null; block = reader.next()) {
+            progress.add(block.payload().length);
+          }
+        }
+      }
+    }
+  }
+
+  private void print(Restore.Result result) {
+    out()
+        .printf(
+            "restored @%d (%s) as a test: %d keys, digests match%n",
+            result.moment().revision(), Timeline.iso(result.moment().stampMillis()), result.keys());
+  }
+
+  private PrintWriter out() {
+    return Objects.requireNonNull(spec).commandLine().getOut();
+  }
+}

@@ -1,0 +1,182 @@
+package heartwood.tools.backup;
+
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The files that an archive has of one origin. Thread-safe. */
+final class Catalog {
+  /**
+   * A base backup and the segments that continue it without a gap.
+   *
+   * @param segments without those that have no entries
+   * @param end the file that reaches furthest
+   */
+  record Chain(ArchiveFile base, List<ArchiveFile> segments, ArchiveFile end) {
+    @Override
+    public String toString() {
+      return point(base) + " to " + point(end);
+    }
+
+    private static String point(ArchiveFile file) {
+      return "@" + file.revision() + " (" + Timeline.iso(file.completeMillis()) + ")";
+    }
+  }
+
+  private final NavigableSet<ArchiveFile> bases = new TreeSet<>(ArchiveFile.ORDER);
+  private final NavigableSet<ArchiveFile> segments = new TreeSet<>(ArchiveFile.ORDER);
+
+  /** Lists an archive. Returns a catalog for each folder; other files are ignored. */
+  static SortedMap<String, Catalog> of(Storage storage) throws IOException {
+    SortedMap<String, Catalog> catalogs = new TreeMap<>();
+    for (Map.Entry<String, Long> each : storage.list().entrySet()) {
+      ArchiveFile file = ArchiveFile.parse(each.getKey(), each.getValue());
+      if (file != null) {
+        catalogs.computeIfAbsent(file.folder(), folder -> new Catalog()).add(file);
+      }
+    }
+    return catalogs;
+  }
+
+  synchronized void add(ArchiveFile file) {
+    (file.isBase() ? bases : segments).add(file);
+  }
+
+  synchronized void remove(ArchiveFile file) {
+    (file.isBase() ? bases : segments).remove(file);
+  }
+
+  synchronized List<ArchiveFile> files() {
+    List<ArchiveFile> all = new ArrayList<>(bases);
+    all.addAll(segments);
+    return all;
+  }
+
+  synchronized @Nullable ArchiveFile lastSegment() {
+    return segments.isEmpty() ? null : segments.last();
+  }
+
+  /** The chain of the newest base; null if there is no base. */
+  synchronized @Nullable Chain lastChain() {
+    return bases.isEmpty() ? null : chainOf(bases.last(), new Moment.Now());
+  }
+
+  /** The chain of a base, up to the first file that has the moment. */
+  private Chain chainOf(ArchiveFile base, Moment moment) {
+    List<ArchiveFile> needed = new ArrayList<>();
+    ArchiveFile end = base;
+    for (ArchiveFile segment : segments.tailSet(base, false)) {
+      if (reaches(end, moment)) {
+        break;
+      }
+      if (segment.afterIndex() <= end.index()) {
+        if (segment.index() > end.index()) {
+          needed.add(segment);
+        }
+        end = segment;
+      }
+    }
+    return new Chain(base, needed, end);
+  }
+
+  /** The ranges that can be restored, oldest first. */
+  synchronized List<Chain> ranges() {
+    List<Chain> ranges = new ArrayList<>();
+    for (ArchiveFile base : bases) {
+      if (ranges.isEmpty() || ranges.get(ranges.size() - 1).end().index() < base.index()) {
+        ranges.add(chainOf(base, new Moment.Now()));
+      }
+    }
+    return ranges;
+  }
+
+  /**
+   * The files that restore a moment: the last base before it, and the log from there. If that chain
+   * ends too early, or there is none, it is the next base, which may begin before the moment.
+   *
+   * @param moment a revision, a time, or now for the end
+   * @throws Failure if the archive ends before the moment
+   */
+  synchronized Chain plan(Moment moment) {
+    ArchiveFile earlier = null;
+    ArchiveFile later = null;
+    for (ArchiveFile base : bases) {
+      if (reaches(base, moment)) {
+        later = base;
+        break;
+      }
+      earlier = base;
+    }
+    if (earlier != null) {
+      Chain chain = chainOf(earlier, moment);
+      if (moment instanceof Moment.Now) {
+        return requireLast(chain);
+      }
+      if (reaches(chain.end(), moment)) {
+        return chain;
+      }
+    }
+    if (later != null) {
+      return chainOf(later, moment);
+    }
+    throw Failure.failed(
+        bases.isEmpty()
+            ? "the archive has no base backup yet."
+            : "the archive does not reach that moment. It has "
+                + ranges()
+                + ". Without --at, all of it is restored.");
+  }
+
+  /** Refuses to pass off the data before a gap as the newest. */
+  private Chain requireLast(Chain chain) {
+    ArchiveFile last = lastSegment();
+    if (last != null && last.index() > chain.end().index()) {
+      throw Failure.failed(
+          "the archive goes on to @"
+              + last.revision()
+              + ", but entry "
+              + (chain.end().index() + 1)
+              + " is missing, and no base backup follows the gap. To restore what is before the gap, use --at @"
+              + chain.end().revision()
+              + ".");
+    }
+    return chain;
+  }
+
+  private static boolean reaches(ArchiveFile file, Moment moment) {
+    return reaches(file.revision(), file.completeMillis(), moment);
+  }
+
+  /** Whether data that ends at a revision and a time includes a moment. Never true for now. */
+  static boolean reaches(long revision, long completeMillis, Moment moment) {
+    return moment instanceof Moment.Revision asked
+        ? revision >= asked.revision()
+        : moment instanceof Moment.Time time && completeMillis >= time.millis();
+  }
+
+  /**
+   * The files that no moment from a time on needs, in the order in which to delete them. The bases
+   * come first, so that an interruption leaves no base with a hole in its log.
+   */
+  synchronized List<ArchiveFile> neededOnlyBefore(long millis) {
+    ArchiveFile kept = null;
+    for (ArchiveFile base : bases) {
+      kept = base.completeMillis() <= millis ? base : kept;
+    }
+    List<ArchiveFile> unneeded = new ArrayList<>();
+    if (kept != null) {
+      unneeded.addAll(bases.headSet(kept, false));
+      unneeded.addAll(segments.headSet(kept, true));
+    }
+    return unneeded;
+  }
+}

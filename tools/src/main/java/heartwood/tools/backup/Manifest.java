@@ -1,0 +1,58 @@
+package heartwood.tools.backup;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import heartwood.server.command.node.Backups.Point;
+import heartwood.server.config.PasswordChange;
+import java.nio.ByteBuffer;
+
+/**
+ * Says what a backup or a segment of the log contains. Big endian. Immutable.
+ *
+ * <pre>
+ *   afterIndex(8) stateBytes(8) index(8) revision(8) digest(8) completeMillis(8)
+ *   password change(8) origin, a space, the password's hash
+ * </pre>
+ *
+ * @param afterIndex the entries follow this one, which is the last that the state includes
+ * @param stateBytes the size of the state's file; 0 in a segment, which has only entries
+ * @param end what the node had after the last entry
+ */
+record Manifest(long afterIndex, long stateBytes, Point end) {
+  /** The incarnation and the id of a cluster. */
+  static final String ORIGIN = "i[0-9a-f]{8}-[0-9a-f]{16}";
+
+  private static final int NUMBERS_BYTES = 7 * Long.BYTES;
+
+  long incarnation() {
+    return Long.parseLong(end.origin().substring(1, 9), 16);
+  }
+
+  long clusterId() {
+    return Long.parseUnsignedLong(end.origin().substring(10), 16);
+  }
+
+  byte[] encode() {
+    byte[] texts = (end.origin() + " " + end.password().requirepass()).getBytes(US_ASCII);
+    ByteBuffer bytes = ByteBuffer.allocate(NUMBERS_BYTES + texts.length);
+    bytes.putLong(afterIndex).putLong(stateBytes).putLong(end.index()).putLong(end.revision());
+    bytes.putLong(end.digest()).putLong(end.completeMillis()).putLong(end.password().number());
+    return bytes.put(texts).array();
+  }
+
+  static Manifest decode(byte[] encoded) {
+    String[] texts =
+        new String(encoded, NUMBERS_BYTES, encoded.length - NUMBERS_BYTES, US_ASCII).split(" ", 2);
+    ByteBuffer bytes = ByteBuffer.wrap(encoded);
+    return new Manifest(
+        bytes.getLong(),
+        bytes.getLong(),
+        new Point(
+            texts[0],
+            bytes.getLong(),
+            bytes.getLong(),
+            bytes.getLong(),
+            bytes.getLong(),
+            new PasswordChange(bytes.getLong(), 0, 0, texts[1])));
+  }
+}

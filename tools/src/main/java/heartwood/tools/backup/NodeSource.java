@@ -1,0 +1,258 @@
+package heartwood.tools.backup;
+
+import heartwood.resp.Reply;
+import heartwood.server.backup.EntryBlock;
+import heartwood.server.command.node.Backups.Copy;
+import heartwood.server.command.node.Backups.Point;
+import heartwood.server.config.PasswordChange;
+import heartwood.storage.FileFault;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.console.Output;
+import heartwood.tools.console.Progress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** A connection to the node from which a backup or the log is read. Confined to one thread. */
+final class NodeSource implements AutoCloseable {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** How long a node may lack an entry on disk that it has applied. */
+  private static final long LOG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  /** The node has answered with an error, or not at all. */
+  static final class Refusal extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    /** The code if the connection has failed. */
+    static final String UNREACHABLE = "UNREACHABLE";
+
+    private final String code;
+
+    Refusal(String code, String message) {
+      super(message);
+      this.code = code;
+    }
+
+    /** The first word of the error. */
+    String code() {
+      return code;
+    }
+
+    /** Whether the cluster is unhealthy, and the request itself is fine. */
+    boolean isTemporary() {
+      return List.of(UNREACHABLE, "CLUSTERDOWN", "LOADING").contains(code);
+    }
+  }
+
+  private final ClientOptions options;
+  private final RedisClient client;
+
+  /** Why the login has failed; empty if it has not. */
+  private String loginFailure = "";
+
+  NodeSource(ClientOptions options, Duration timeout) {
+    this.options = options;
+    client = new RedisClient(options.withTimeout(timeout), text -> loginFailure = text, push -> {});
+  }
+
+  ClientOptions options() {
+    return options;
+  }
+
+  boolean isLeader() throws Refusal {
+    return "leader".equals(fields(call("RAFT", "STATUS")).get("role"));
+  }
+
+  /** The addresses of all members. */
+  List<ClientOptions> members() throws Refusal {
+    List<ClientOptions> members = new ArrayList<>();
+    for (Reply member : elements(call("RAFT", "MEMBERS"))) {
+      Map<String, String> fields = fields(member);
+      int port = Integer.parseInt(fields.getOrDefault("redirect-port", "0"));
+      if (port != 0) {
+        members.add(options.at(fields.getOrDefault("host", options.host()), port));
+      }
+    }
+    return members;
+  }
+
+  Point point(boolean mayBeStale) throws Refusal {
+    List<Reply> point =
+        elements(mayBeStale ? call("RAFT", "APPLIED", "STALE") : call("RAFT", "APPLIED"));
+    String origin = text(point.get(0));
+    if (!origin.matches(Manifest.ORIGIN)) { // It becomes the name of a folder.
+      throw unexpected();
+    }
+    return new Point(
+        origin,
+        number(point.get(1)),
+        number(point.get(2)),
+        number(point.get(3)),
+        number(point.get(4)),
+        new PasswordChange(number(point.get(5)), 0, 0, text(point.get(6))));
+  }
+
+  /** Lets the node copy its state, waits for that, and describes the backup. */
+  Manifest prepareBackup(boolean mayBeStale) throws Refusal {
+    Copy copy = copy();
+    return new Manifest(copy.index(), copy.byteCount(), point(mayBeStale));
+  }
+
+  private Copy copy() throws Refusal {
+    while (true) {
+      if (call("RAFT", "COPY") instanceof Reply.Array copy) {
+        return new Copy(number(copy.elements().get(0)), number(copy.elements().get(1)));
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  /** Writes and commits the file that a manifest describes. Returns its size. */
+  long save(Manifest manifest, Output output, Throttle throttle) throws IOException {
+    BackupWriter writer = new BackupWriter(output.stream(), manifest);
+    transferLog(manifest, writer, throttle);
+    transferState(manifest.stateBytes(), writer, throttle);
+    long bytes = writer.finish();
+    output.commit();
+    return bytes;
+  }
+
+  private void transferLog(Manifest manifest, BackupWriter writer, Throttle throttle)
+      throws IOException {
+    try (Progress progress = Progress.begin("saving the log", Progress.UNKNOWN)) {
+      for (long index = manifest.afterIndex(); index < manifest.end().index(); ) {
+        byte[] block = entries(index + 1, manifest.end(), String.valueOf(throttle.chunkBytes()));
+        writer.write(BackupFormat.ENTRIES, block);
+        index = EntryBlock.lastIndex(block);
+        throttle.pace(block.length);
+        progress.add(block.length);
+      }
+    }
+  }
+
+  private void transferState(long bytes, BackupWriter writer, Throttle throttle)
+      throws IOException {
+    try (Progress progress = Progress.begin("saving the state", bytes)) {
+      for (long left = bytes; left > 0; ) {
+        byte[] chunk = chunk(call("RAFT", "READCOPY", String.valueOf(throttle.chunkBytes())));
+        writer.write(BackupFormat.STATE, chunk);
+        left -= chunk.length;
+        throttle.pace(chunk.length);
+        progress.add(chunk.length);
+      }
+    }
+  }
+
+  private byte[] entries(long from, Point end, String maxBytes) throws Refusal {
+    long began = System.nanoTime();
+    while (System.nanoTime() - began < LOG_WAIT_NANOS) {
+      byte[] block =
+          chunk(
+              call(
+                  "RAFT",
+                  "READLOG",
+                  end.origin(),
+                  String.valueOf(from),
+                  String.valueOf(end.index()),
+                  maxBytes));
+      if (block.length > 0) {
+        return block;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    throw refusal(Refusal.UNREACHABLE, "entry " + from + " has not reached its disk");
+  }
+
+  void reportBackup() throws Refusal {
+    call("RAFT", "BACKEDUP");
+  }
+
+  void reportArchived(long index) throws Refusal {
+    call("RAFT", "ARCHIVED", String.valueOf(index));
+  }
+
+  private Reply call(String... words) throws Refusal {
+    Reply reply;
+    try {
+      reply = client.call(words);
+    } catch (IOException e) {
+      throw refusal(Refusal.UNREACHABLE, FileFault.told(e));
+    }
+    if (reply instanceof Reply.SimpleError error) {
+      throw refusal(error.message().split(" ", 2)[0], explained(error.message()));
+    }
+    return reply;
+  }
+
+  private String explained(String error) {
+    if (error.startsWith("NOAUTH")) {
+      return loginFailure.isEmpty()
+          ? "it needs a password: give it with -a or REDISCLI_AUTH"
+          : loginFailure;
+    }
+    return error.startsWith("ERR unknown")
+        ? "it is not a data port of Heartwood 0.2.0 or later"
+        : error;
+  }
+
+  private byte[] chunk(Reply reply) throws Refusal {
+    List<Reply> parts = elements(reply);
+    if (!(parts.get(0) instanceof Reply.BulkString bulk)) {
+      throw unexpected();
+    }
+    byte[] bytes = bulk.value().toArray();
+    if (BackupFormat.checksum(bytes) != (int) number(parts.get(1))) {
+      throw refusal("ERR", "data was damaged on its way from the node");
+    }
+    return bytes;
+  }
+
+  private Map<String, String> fields(Reply reply) throws Refusal {
+    List<Reply> elements = elements(reply);
+    Map<String, String> fields = new HashMap<>();
+    for (int i = 0; i + 1 < elements.size(); i += 2) {
+      fields.put(text(elements.get(i)), text(elements.get(i + 1)));
+    }
+    return fields;
+  }
+
+  private List<Reply> elements(Reply reply) throws Refusal {
+    if (reply instanceof Reply.Array array) {
+      return array.elements();
+    }
+    throw unexpected();
+  }
+
+  private String text(Reply reply) throws Refusal {
+    return reply instanceof Reply.BulkString bulk
+        ? bulk.value().utf8()
+        : String.valueOf(number(reply));
+  }
+
+  private long number(Reply reply) throws Refusal {
+    if (reply instanceof Reply.IntegerReply integer) {
+      return integer.value();
+    }
+    throw unexpected();
+  }
+
+  private Refusal unexpected() {
+    return refusal("ERR", "unexpected reply");
+  }
+
+  private Refusal refusal(String code, String why) {
+    return new Refusal(code, "node " + options.address() + ": " + why);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

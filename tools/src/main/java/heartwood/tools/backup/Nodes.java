@@ -1,0 +1,87 @@
+package heartwood.tools.backup;
+
+import heartwood.tools.backup.NodeSource.Refusal;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.console.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** The nodes that a backup may be read from. Thread-safe. */
+final class Nodes {
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final List<ClientOptions> named;
+  private final Duration timeout;
+
+  /** Members that a node has reported; tried if no named node can serve. */
+  private volatile List<ClientOptions> learned = List.of();
+
+  /**
+   * @param timeout how long a reply, or an election, may take
+   */
+  Nodes(List<ClientOptions> named, Duration timeout) {
+    this.named = List.copyOf(named);
+    this.timeout = timeout;
+  }
+
+  /** Remembers the other members of a node's cluster. */
+  void learnFrom(NodeSource node) throws Refusal {
+    List<String> known = named.stream().map(ClientOptions::address).toList();
+    learned = node.members().stream().filter(each -> !known.contains(each.address())).toList();
+  }
+
+  /**
+   * Connects to a node that is up to date, if possible a follower. Waits for an election.
+   *
+   * @param mayBeStale whether a node without a majority will do
+   */
+  NodeSource connect(boolean mayBeStale) throws Refusal {
+    long began = System.nanoTime();
+    while (true) {
+      try {
+        return connectOnce(mayBeStale);
+      } catch (Refusal e) {
+        boolean isNodeUp = e.isTemporary() && !e.code().equals(Refusal.UNREACHABLE);
+        if (!isNodeUp || System.nanoTime() - began > timeout.toNanos()) {
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(RETRY_NANOS);
+    }
+  }
+
+  private NodeSource connectOnce(boolean mayBeStale) throws Refusal {
+    List<ClientOptions> candidates = new ArrayList<>(named);
+    candidates.addAll(learned);
+    ClientOptions leader = null;
+    Refusal reason = null;
+    for (int i = 0; i < candidates.size() && (leader == null || i < named.size()); i++) {
+      NodeSource node = new NodeSource(candidates.get(i), timeout);
+      try {
+        node.point(mayBeStale);
+        if (!node.isLeader()) {
+          return node;
+        }
+        leader = node.options();
+      } catch (Refusal e) {
+        // An error reply says more than a node that is down.
+        reason = reason == null || !e.code().equals(Refusal.UNREACHABLE) ? e : reason;
+      }
+      node.close();
+    }
+    if (leader == null) {
+      throw Objects.requireNonNull(reason);
+    }
+    return new NodeSource(leader, timeout);
+  }
+
+  /** Ends a command because of a refusal. */
+  static Failure failure(Refusal refusal, String advice) {
+    String message = refusal.getMessage() + advice;
+    return refusal.isTemporary() ? Failure.unhealthy(message) : Failure.failed(message);
+  }
+}

@@ -1,0 +1,206 @@
+package heartwood.tools.backup;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import heartwood.raft.message.MalformedException;
+import heartwood.server.StartException;
+import heartwood.server.backup.EntryBlock;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.command.node.Backups.Point;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.HeapTooSmallException;
+import heartwood.server.recovery.Restore;
+import heartwood.server.recovery.RestoredState;
+import heartwood.storage.FileFault;
+import heartwood.storage.PrivateFiles;
+import heartwood.storage.StorageException;
+import heartwood.tools.backup.BackupReader.Block;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.function.Function;
+
+/** Reads a backup or an archive into a {@link Restore}. Confined to one thread. */
+final class Restorer {
+  private final Storage storage;
+  private final ServerConfig config;
+  private final Moment moment;
+  private final Function<Restore, Restore.Result> lastStep;
+
+  /**
+   * @param config of the node; names the directory
+   * @param moment a revision, a time, or now for the end
+   * @param lastStep founds a cluster on the replayed state, or checks it
+   */
+  Restorer(
+      Storage storage,
+      ServerConfig config,
+      Moment moment,
+      Function<Restore, Restore.Result> lastStep) {
+    this.storage = storage;
+    this.config = config;
+    this.moment = moment;
+    this.lastStep = lastStep;
+  }
+
+  /** Lists the archive at a location that is not a file. */
+  static SortedMap<String, Catalog> requireArchive(Storage storage) throws IOException {
+    SortedMap<String, Catalog> catalogs = Catalog.of(storage);
+    if (catalogs.isEmpty()) {
+      throw Failure.failed("there is no backup and no archive at " + storage.describe("") + ".");
+    }
+    return catalogs;
+  }
+
+  /** Restores from the one backup that a stream has. */
+  Restore.Result fromBackup(String name, InputStream in) throws IOException {
+    BackupReader backup = new BackupReader(name, new BufferedInputStream(in));
+    Point end = backup.manifest().end();
+    if (!(moment instanceof Moment.Now)
+        && !Catalog.reaches(end.revision(), end.completeMillis(), moment)) {
+      throw Failure.failed(
+          name
+              + " does not reach that moment: it ends at @"
+              + end.revision()
+              + " ("
+              + Timeline.iso(end.completeMillis())
+              + "). Without --at, all of it is restored.");
+    }
+    return restore(backup, List.of());
+  }
+
+  /** Restores from the archive in the storage. */
+  Restore.Result fromArchive() throws IOException {
+    return fromChain(choose(requireArchive(storage)).plan(moment));
+  }
+
+  Restore.Result fromChain(Catalog.Chain chain) throws IOException {
+    try (InputStream in = new BufferedInputStream(storage.open(chain.base().name()))) {
+      return restore(reader(storage, chain.base(), in), chain.segments());
+    }
+  }
+
+  /** The newest cluster may be an empty one that was started after a loss, so the user chooses. */
+  private Catalog choose(SortedMap<String, Catalog> catalogs) {
+    if (catalogs.size() == 1) {
+      return Objects.requireNonNull(catalogs.get(catalogs.firstKey()));
+    }
+    StringJoiner choices = new StringJoiner("\n  ", "\n  ", "");
+    catalogs.forEach(
+        (folder, catalog) -> choices.add(storage.describe(folder) + "  " + catalog.ranges()));
+    throw Failure.failed(
+        "the archive has several clusters. Name one of them as the source:" + choices);
+  }
+
+  /** Begins to read a file of an archive, which must contain what its name says. */
+  static BackupReader reader(Storage storage, ArchiveFile file, InputStream in) throws IOException {
+    BackupReader reader = new BackupReader(storage.describe(file.name()), in);
+    String ownName = ArchiveFile.of(reader.manifest(), 0).name();
+    if (!ownName.endsWith(file.name())) {
+      throw Failure.failed(reader.name() + " has the contents of another file: " + ownName);
+    }
+    return reader;
+  }
+
+  private Restore.Result restore(BackupReader base, List<ArchiveFile> segments) throws IOException {
+    Manifest manifest = base.manifest();
+    if (manifest.stateBytes() == 0) {
+      throw Failure.failed(
+          base.name() + " is only a segment of the log. Name the folder of the archive.");
+    }
+    if (moment instanceof Moment.Revision asked && asked.isForeign(manifest.incarnation())) {
+      throw Failure.failed(
+          "the revision belongs to another cluster: "
+              + base.name()
+              + " is of "
+              + Moment.incarnationText(manifest.incarnation())
+              + ".");
+    }
+    try (Restore restore = new Restore(config, manifest.clusterId())) {
+      unpack(base, restore);
+      RestoredState state = restore.open(moment);
+      Manifest last = manifest;
+      long logBytes =
+          Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
+      try (Progress progress = Progress.begin("replaying the log", logBytes)) {
+        try (InputStream in =
+            new BufferedInputStream(Files.newInputStream(restore.scratchFile()))) {
+          replay(new BackupReader(base.name(), in), state, progress);
+        }
+        for (ArchiveFile segment : segments) {
+          try (InputStream in = new BufferedInputStream(storage.open(segment.name()))) {
+            BackupReader reader = reader(storage, segment, in);
+            replay(reader, state, progress);
+            last = reader.manifest();
+          }
+        }
+      }
+      restore.keepPassword(last.end().password());
+      return lastStep.apply(restore);
+    } catch (StorageException | HeapTooSmallException e) {
+      throw Failure.failed("cannot restore " + base.name() + ": " + FileFault.told(e));
+    }
+  }
+
+  /** Writes the state's file, and keeps the entries as a segment until the state is complete. */
+  private static void unpack(BackupReader base, Restore restore) throws IOException {
+    Manifest manifest = base.manifest();
+    try (OutputStream state = create(restore.stateFile());
+        OutputStream scratch = create(restore.scratchFile());
+        Progress progress = Progress.begin("reading the state", manifest.stateBytes())) {
+      long freeBytes = Files.getFileStore(restore.stateFile()).getUsableSpace();
+      if (freeBytes < manifest.stateBytes()) {
+        throw Failure.failed(
+            "the state needs "
+                + Progress.bytesText(manifest.stateBytes())
+                + ", but the disk has "
+                + Progress.bytesText(freeBytes)
+                + " free.");
+      }
+      BackupWriter entries =
+          new BackupWriter(scratch, new Manifest(manifest.afterIndex(), 0, manifest.end()));
+      for (Block block = base.next(); block != null; block = base.next()) {
+        if (block.kind() == BackupFormat.STATE) {
+          state.write(block.payload());
+          progress.add(block.payload().length);
+        } else {
+          entries.write(block.kind(), block.payload());
+        }
+      }
+      entries.finish();
+    }
+  }
+
+  private static OutputStream create(Path file) throws IOException {
+    return new BufferedOutputStream(
+        Channels.newOutputStream(PrivateFiles.open(file, CREATE_NEW, WRITE)));
+  }
+
+  private static void replay(BackupReader segment, RestoredState state, Progress progress)
+      throws IOException {
+    try {
+      for (Block block = segment.next(); block != null; block = segment.next()) {
+        EntryBlock.decode(block.payload()).forEach(state::apply);
+        progress.add(block.payload().length);
+      }
+      Point end = segment.manifest().end();
+      state.requireDigest(end.index(), end.revision(), end.digest());
+    } catch (MalformedException | StartException e) {
+      throw Failure.failed(
+          segment.name() + ", after entry " + state.applied().index() + ": " + e.getMessage());
+    }
+  }
+}

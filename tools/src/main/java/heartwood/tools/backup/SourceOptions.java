@@ -1,0 +1,70 @@
+package heartwood.tools.backup;
+
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.cluster.ClusterFiles;
+import heartwood.tools.console.DurationText;
+import heartwood.tools.console.Failure;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that say which nodes to read from, and how fast. A picocli mixin. */
+final class SourceOptions {
+  private static final Pattern RATE = Pattern.compile("(?i)(\\d{1,9})(kb|mb|gb)?");
+
+  @Option(
+      names = {"-p", "--ports"},
+      split = ",",
+      paramLabel = "[HOST:]PORT",
+      description =
+          "Addresses of one or more members. A follower among them is preferred. Default: 6379.")
+  private List<String> addresses = List.of();
+
+  @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "BYTES",
+      description = "Most bytes per second for a backup; 0: no limit. Default: ${DEFAULT-VALUE}.")
+  private String rate = "32mb";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description = "How long to wait for a reply or for a leader. Default: 15s.")
+  private Duration timeout = Duration.ofSeconds(15);
+
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
+  Nodes nodes() {
+    Path local = directory;
+    if (local != null && !addresses.isEmpty()) {
+      throw Failure.usage("give either --dir or -p");
+    }
+    List<String> named = addresses.isEmpty() ? List.of("6379") : addresses;
+    List<ClientOptions> clients =
+        local == null
+            ? named.stream().map(connect::to).toList()
+            : ClusterFiles.open(local).with(connect).clients();
+    return new Nodes(clients, timeout);
+  }
+
+  long bytesPerSecond() {
+    Matcher parts = RATE.matcher(rate);
+    if (!parts.matches()) {
+      throw Failure.usage(
+          "--rate '" + rate + "' (expected: bytes per second, such as 500kb or 50mb)");
+    }
+    String unit = parts.group(2);
+    int power = unit == null ? 0 : 1 + "kmg".indexOf(Character.toLowerCase(unit.charAt(0)));
+    return Long.parseLong(parts.group(1)) << (10 * power);
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * {@code heartwood backup}, {@code archive} and {@code restore}, and the check of their files.
+ *
+ * <pre>
+ *   NodeSource ─► BackupWriter ─► Storage: folder or S3 ─► BackupReader ─► Restorer ─► server.recovery
+ * </pre>
+ *
+ * <p>Only {@code S3Storage}, {@code S3Upload} and {@code S3Options} know the AWS SDK. Everything
+ * runs on the main thread, except an archive's base backups. Begin with {@link
+ * heartwood.tools.backup.BackupCommand}.
+ */
+@NullMarked
+package heartwood.tools.backup;
+
+import org.jspecify.annotations.NullMarked;

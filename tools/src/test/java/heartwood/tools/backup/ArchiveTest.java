@@ -1,0 +1,161 @@
+package heartwood.tools.backup;
+
+import static heartwood.tools.backup.ToolRun.failing;
+import static heartwood.tools.backup.ToolRun.succeeding;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.storage.Directories;
+import heartwood.tools.client.RespConnection;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class ArchiveTest {
+  private static final String[] SMALL_LOG = {"--log-max-bytes", "1mb"};
+
+  private final Path directory;
+  private final Path source;
+  private final Path archive;
+  private final Path restored;
+
+  ArchiveTest(@TempDir Path directory) {
+    this.directory = directory;
+    source = directory.resolve("source");
+    archive = directory.resolve("archive");
+    restored = directory.resolve("restored");
+  }
+
+  @Test
+  void restoreStopsBetweenTwoCommandsOfAnEntry() throws Exception {
+    long flush;
+    try (TestNode node = new TestNode(source)) {
+      node.run("CONFIG SET history-exclude-pattern cache:*", "SET a 1");
+      archive(node);
+      try (RespConnection pipeline = RespConnection.open(node.options())) {
+        String commands = "SET b 2\r\nSET cache:c 3\r\nFLUSHALL\r\nSET later 4\r\n";
+        pipeline.write(Unpooled.copiedBuffer(commands, StandardCharsets.UTF_8));
+        for (int i = 0; i < 4; i++) {
+          pipeline.read();
+        }
+      }
+      flush = Long.parseLong(node.call("HISTORY", "b").split(" ", -1)[0]);
+      archive(node);
+    }
+
+    assertThat(succeeding("verify", archive)).contains("restorable: ", "1 keys, digests match");
+    succeeding("restore", archive, "--dir", restored, "--at", "@" + (flush - 1));
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("MGET", "a", "b", "cache:c", "later")).isEqualTo("1 2 3 (nil)");
+      assertThat(node.call("DBSIZE")).isEqualTo("3");
+    }
+  }
+
+  @Test
+  void restoreStopsAtATimeAndOldFilesAreDeleted() throws Exception {
+    for (int daysAgo : new int[] {20, 9, 5, 1}) {
+      Clock then = Clock.offset(Clock.systemUTC(), Duration.ofDays(-daysAgo));
+      try (TestNode node = new TestNode(source, then)) {
+        node.run("SET day " + daysAgo);
+        archive(node);
+      }
+    }
+
+    assertThat(files("base-")).hasSize(3);
+    assertThat(failing("restore", archive, "--dir", restored, "--at", "-1h"))
+        .contains("does not reach");
+    succeeding("restore", archive, "--dir", restored, "--at", "-7d");
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("GET", "day")).isEqualTo("9");
+    }
+  }
+
+  @Test
+  void nodeKeepsUnarchivedEntriesOverARestartUpToItsLimit() throws Exception {
+    try (TestNode node = new TestNode(source, SMALL_LOG)) {
+      archive(node);
+    }
+    try (TestNode node = new TestNode(source, SMALL_LOG)) {
+      long archived = node.info("archive_last_index");
+      fillLog(node);
+      TestNode.await("the log is cut", () -> node.info("raft_first_log_index") > 1);
+      assertThat(node.info("raft_first_log_index")).isLessThanOrEqualTo(archived + 1);
+      assertThat(archive(node)).doesNotContain("gap", "saved");
+
+      long next = node.info("archive_last_index") + 1;
+      node.run("CONFIG SET archive-hold-bytes 0");
+      fillLog(node);
+      TestNode.await("the log is cut", () -> node.info("raft_first_log_index") > next);
+      node.run("SET last 1");
+      assertThat(archive(node)).contains("gap in the archive", "saved");
+
+      node.run("RAFT ARCHIVED 0");
+      assertThat(node.info("archive_last_time")).isZero();
+    }
+
+    assertThat(succeeding("restore", archive, "--dir", restored)).contains("2 keys");
+  }
+
+  @Test
+  void emptyClusterDoesNotHideOrDeleteTheLostOne() throws Exception {
+    try (TestNode lost =
+        new TestNode(source, Clock.offset(Clock.systemUTC(), Duration.ofDays(-30)))) {
+      lost.run("SET a 1");
+      archive(lost);
+    }
+    Path folderOfLost = Directories.list(archive).get(0);
+    try (TestNode empty = new TestNode(directory.resolve("empty"))) {
+      archive(empty);
+    }
+
+    assertThat(failing("restore", archive, "--dir", restored))
+        .contains("several clusters", folderOfLost.toString());
+    assertThat(succeeding("restore", folderOfLost, "--dir", restored)).contains("1 keys");
+  }
+
+  @Test
+  void missingOrDamagedSegmentIsReported() throws Exception {
+    try (TestNode node = new TestNode(source)) {
+      for (int round = 0; round < 3; round++) {
+        node.run("INCR a");
+        archive(node);
+      }
+    }
+    List<Path> segments = files("log-");
+    Path middle = segments.get(1);
+
+    Files.write(middle, Files.readAllBytes(segments.get(2)));
+    assertThat(failing("verify", archive)).contains(middle + " has the contents of another file");
+    Files.write(middle, new byte[0]);
+    assertThat(failing("restore", archive, "--dir", restored)).contains(middle + " is truncated");
+    Files.delete(middle);
+    assertThat(failing("restore", archive, "--dir", restored)).contains("is missing");
+    assertThat(failing("restore", segments.get(2), "--dir", restored)).contains("only a segment");
+    assertThat(restored).doesNotExist();
+  }
+
+  private String archive(TestNode node) {
+    return succeeding(
+        "archive", "--to", archive, "-p", node.port(), "--once", "--rate", "0", "--timeout", "2m");
+  }
+
+  private static void fillLog(TestNode node) {
+    for (int i = 0; i < 10; i++) {
+      node.run("SET filler " + "x".repeat(200_000));
+    }
+  }
+
+  private List<Path> files(String prefix) {
+    return Directories.list(Directories.list(archive).get(0)).stream()
+        .filter(file -> String.valueOf(file.getFileName()).startsWith(prefix))
+        .toList();
+  }
+}

@@ -1,0 +1,105 @@
+package heartwood.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.server.ServerNode;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** A single node in this JVM, with one connection to it. */
+final class TestNode implements AutoCloseable {
+  static final Duration BOUND = Duration.ofMinutes(2);
+
+  private final ServerNode node;
+  final RedisClient client;
+
+  TestNode(Path directory, String... flags) throws ConfigException {
+    this(directory, Clock.systemUTC(), flags);
+  }
+
+  TestNode(Path directory, Clock clock, String... flags) throws ConfigException {
+    List<String> all = new ArrayList<>(List.of("--port", "0", "--dir", directory.toString()));
+    all.addAll(List.of("--disk-min-free", "0", "--leader-wait-ms", "60000"));
+    all.addAll(List.of(flags));
+    node = ServerNode.start(ConfigReader.read(all), null, clock);
+    client = new RedisClient(options());
+  }
+
+  ClientOptions options() {
+    return ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND);
+  }
+
+  String port() {
+    return String.valueOf(node.port());
+  }
+
+  /** The reply as text, with spaces between the elements of an array. */
+  String call(String... words) {
+    try {
+      return text(client.call(words));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Runs commands that must succeed. Their words are divided by spaces. */
+  void run(String... lines) {
+    for (String line : lines) {
+      assertThat(call(line.split(" ", -1))).as(line).doesNotStartWith("(error)");
+    }
+  }
+
+  /** The last revision, as a moment. */
+  String now() {
+    return "@" + call("TIMELINE", "NOW").split(" ", -1)[0];
+  }
+
+  long info(String field) {
+    return call("INFO", "everything")
+        .lines()
+        .filter(line -> line.startsWith(field + ":"))
+        .mapToLong(line -> Long.parseLong(line.substring(field.length() + 1)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  static String text(Reply reply) {
+    if (reply instanceof Reply.Array array) {
+      return array.elements().stream().map(TestNode::text).collect(Collectors.joining(" "));
+    } else if (reply instanceof Reply.BulkString bulk) {
+      return bulk.value().utf8();
+    } else if (reply instanceof Reply.IntegerReply integer) {
+      return String.valueOf(integer.value());
+    } else if (reply instanceof Reply.SimpleString simple) {
+      return simple.text();
+    }
+    return reply instanceof Reply.SimpleError error ? "(error) " + error.message() : "(nil)";
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + BOUND.toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - deadline).as(what).isNegative();
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    node.close();
+  }
+}

@@ -1,0 +1,35 @@
+package heartwood.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tools.Main;
+import heartwood.tools.console.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A run of {@code heartwood} in this JVM, and all that it printed. */
+record ToolRun(int exitCode, String text) {
+  static ToolRun of(Object... words) {
+    StringWriter text = new StringWriter();
+    PrintWriter writer = new PrintWriter(text, true);
+    String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
+    int exitCode = Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(arguments);
+    return new ToolRun(exitCode, text.toString());
+  }
+
+  static String succeeding(Object... words) {
+    return of(words).requireExit(ExitCode.OK);
+  }
+
+  static String failing(Object... words) {
+    return of(words).requireExit(ExitCode.FAILED);
+  }
+
+  String requireExit(int expected) {
+    assertThat(exitCode).as(text).isEqualTo(expected);
+    assertThat(text).doesNotContain("internal error");
+    return text;
+  }
+}
