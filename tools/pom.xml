@@ -56,6 +56,12 @@
       <artifactId>netty-codec-http2</artifactId>
     </dependency>
     <dependency>
+      <!-- Only heartwood certs uses it. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.87</version>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

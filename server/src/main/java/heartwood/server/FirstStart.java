@@ -17,6 +17,7 @@ import heartwood.server.founding.Probe;
 import heartwood.server.founding.Step;
 import heartwood.server.net.probe.ProbeClient;
 import heartwood.server.net.probe.ProbeListener;
+import heartwood.server.net.tls.ProbeTls;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +45,7 @@ final class FirstStart {
   private final Founding founding;
   private final List<PeerAddress> others;
   private final FoundingFile file;
+  private final ProbeTls tls;
 
   /** The listener answers with it. Invariant: its records are durable. */
   private volatile Answer.Empty state;
@@ -55,6 +57,7 @@ final class FirstStart {
     List<PeerAddress> peers = config.get(Directives.CLUSTER_PEERS);
     founding = new Founding(peers, ClusterIds.expected(config));
     others = peers.stream().filter(peer -> !peer.equals(address.peer())).toList();
+    tls = new ProbeTls(config);
     file = new FoundingFile(NodeData.directoryOf(config));
     Answer.Empty stored = file.read();
     long incarnation =
@@ -101,7 +104,7 @@ final class FirstStart {
             .map(MemberAddress::peer)
             .toList();
     for (Map.Entry<PeerAddress, Answer> each :
-        ProbeClient.ask(others, new Probe.Survey(number)).entrySet()) {
+        ProbeClient.ask(others, new Probe.Survey(number), new ProbeTls(config)).entrySet()) {
       if (each.getValue() instanceof Answer.Running peer
           && ClusterIds.haveSameName(peer.clusterId(), clusterId)
           && peer.hasMetNumber()) {
@@ -122,7 +125,7 @@ final class FirstStart {
     int port = mappedPort == 0 ? own.peerPort() : mappedPort;
     try {
       FirstStart start = new FirstStart(config, own);
-      ProbeListener listener = ProbeListener.open(own.host(), port, () -> start.state);
+      ProbeListener listener = ProbeListener.open(own.host(), port, start.tls, () -> start.state);
       try (listener) {
         return start.runRounds();
       }
@@ -136,7 +139,8 @@ final class FirstStart {
 
   private Place runRounds() throws InterruptedException {
     while (true) {
-      Map<PeerAddress, Answer> answers = ProbeClient.ask(others, new Probe.Survey(Directives.AUTO));
+      Map<PeerAddress, Answer> answers =
+          ProbeClient.ask(others, new Probe.Survey(Directives.AUTO), tls);
       Step step = founding.decide(state, answers, random.nextLong());
       if (step instanceof Step.Prepare prepare) {
         file.write(prepare.state());
@@ -145,7 +149,8 @@ final class FirstStart {
         logger.info("founding a new cluster node={}", activate.identity().nodeId());
         return new Place(activate.identity(), activate.configuration());
       } else if (step instanceof Step.Join join) {
-        Answer answer = ProbeClient.ask(List.of(join.leader()), join.request()).get(join.leader());
+        Answer answer =
+            ProbeClient.ask(List.of(join.leader()), join.request(), tls).get(join.leader());
         if (answer instanceof Answer.Admitted) {
           logger.info(
               "joining the cluster node={} leader={}", join.identity().nodeId(), join.leader());

@@ -61,9 +61,18 @@ final class Observability {
             core.slowLog,
             network.clients()::count,
             this::adminPort);
-    ProxyCaller caller = new ProxyCaller(core.sockets, config, network::plainPort);
+    ProxyCaller caller = new ProxyCaller(core.sockets, network.tls(), config, network::plainPort);
     admin =
-        new AdminServer(name, config, core.sockets, status, clusterState, counters, faults, caller);
+        new AdminServer(
+            name,
+            config,
+            core.sockets,
+            network.tls(),
+            status,
+            clusterState,
+            counters,
+            faults,
+            caller);
   }
 
   private int adminPort() {

@@ -6,6 +6,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
 import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.storage.FileFault;
 import java.io.IOException;
@@ -85,6 +86,9 @@ final class PortCheck {
             Directives.SENTINEL_PORT,
             Directives.SENTINEL_REPLICA_PORT)) {
       listeners.addAll(listeners(config, port, Directives.BIND));
+    }
+    if (TlsDirectives.extraPort(config) != 0) {
+      listeners.addAll(listeners(config, TlsDirectives.PORT, Directives.BIND));
     }
     if (config.isGiven(Directives.ADMIN_PORT)) {
       listeners.addAll(listeners(config, Directives.ADMIN_PORT, Directives.ADMIN_BIND));

@@ -7,6 +7,7 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.net.tls.NodeTls;
 import heartwood.storage.FileFault;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
@@ -21,6 +22,10 @@ final class StartCheck {
 
   static void requireStartable(ServerConfig config) {
     List<String> problems = new ArrayList<>(NetworkRules.reasonsNotToStart(config));
+    String tlsProblem = NodeTls.problem(config);
+    if (tlsProblem != null) {
+      problems.add(tlsProblem);
+    }
     try {
       NodeData.requireAvailable(config);
     } catch (UnusableDirectoryException e) {

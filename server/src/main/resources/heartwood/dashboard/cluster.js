@@ -53,7 +53,7 @@ class View {
 
 /** The address of a member's admin port. */
 export function originOf({ host, adminPort }) {
-  return `http://${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
+  return `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
 }
 
 /** The address at which the node that sent the page relays a member's events. */

@@ -7,6 +7,7 @@ import heartwood.tools.backup.ArchiveCommand;
 import heartwood.tools.backup.BackupCommand;
 import heartwood.tools.backup.RestoreCommand;
 import heartwood.tools.bench.BenchCommand;
+import heartwood.tools.certs.CertsCommand;
 import heartwood.tools.cli.CliCommand;
 import heartwood.tools.cluster.ClusterCommand;
 import heartwood.tools.cluster.RecoverCommand;
@@ -54,6 +55,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       BackupCommand.class,
       ArchiveCommand.class,
       RestoreCommand.class,
+      CertsCommand.class,
       RecoverCommand.class
     },
     footer = {

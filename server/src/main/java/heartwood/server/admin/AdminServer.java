@@ -7,6 +7,8 @@ import heartwood.server.fault.Faults;
 import heartwood.server.net.ProxyCaller;
 import heartwood.server.net.peer.HostResolver;
 import heartwood.server.net.socket.Sockets;
+import heartwood.server.net.tls.NodeTls;
+import heartwood.server.net.tls.TlsPort;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
@@ -48,6 +50,7 @@ public final class AdminServer implements AutoCloseable {
   private final String node;
   private final ServerConfig config;
   private final Sockets sockets;
+  private final NodeTls tls;
   private final NodeReporter reporter;
   private final AccessRules rules;
   private final Metrics metrics;
@@ -65,6 +68,7 @@ public final class AdminServer implements AutoCloseable {
       String node,
       ServerConfig config,
       Sockets sockets,
+      NodeTls tls,
       NodeReporter reporter,
       ClusterView view,
       NodeStatistics statistics,
@@ -73,6 +77,7 @@ public final class AdminServer implements AutoCloseable {
     this.node = node;
     this.config = config;
     this.sockets = sockets;
+    this.tls = tls;
     this.reporter = reporter;
     this.rules = new AccessRules(config, reporter::members);
     this.faults = faults;
@@ -94,8 +99,9 @@ public final class AdminServer implements AutoCloseable {
       var bound = sockets.bind(bootstrap, address.resolve(wanted)).awaitUninterruptibly();
       if (bound.isSuccess()) {
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        String scheme = tls.isRequired(TlsPort.ADMIN) ? "https://" : "http://";
         logger.info(
-            "admin port open node={} url={}", node, "http://" + shown(host) + ":" + port + "/");
+            "admin port open node={} url={}", node, scheme + shown(host) + ":" + port + "/");
       } else if (!address.isOptional()) {
         logger.warn(
             "cannot bind the admin port node={} host={} port={} error=\"{}\"",
@@ -122,7 +128,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private ServerBootstrap bootstrap(EventLoopGroup group, EventStream events) {
-    EventRelay relay = new EventRelay(sockets, new HostResolver(blockingThreads));
+    EventRelay relay = new EventRelay(sockets, tls, new HostResolver(blockingThreads));
     ChannelGroup connections = new DefaultChannelGroup(group.next());
     return new ServerBootstrap()
         .group(group)
@@ -138,6 +144,7 @@ public final class AdminServer implements AutoCloseable {
                   return;
                 }
                 connections.add(accepted);
+                tls.accept(accepted, TlsPort.ADMIN);
                 accepted
                     .pipeline()
                     .addLast(new HttpServerCodec())

@@ -2,6 +2,7 @@ package heartwood.server.admin;
 
 import heartwood.server.net.peer.HostResolver;
 import heartwood.server.net.socket.Sockets;
+import heartwood.server.net.tls.NodeTls;
 import heartwood.server.report.NodeReport.Member;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -33,7 +34,8 @@ import java.util.function.Consumer;
  * a reverse proxy. Confined to the admin loop.
  *
  * <p>The relay connects only to the admin port of a member, and asks only for its events. It sends
- * the browser's token, so the other member makes its own access decision.
+ * the browser's token, so the other member makes its own access decision. It uses TLS if the
+ * browser does.
  */
 final class EventRelay {
   private static final int MAX_RELAYS = 32;
@@ -44,11 +46,13 @@ final class EventRelay {
   private static final int CONNECT_MILLIS = 5000;
 
   private final Sockets sockets;
+  private final NodeTls tls;
   private final HostResolver resolver;
   private int relayCount;
 
-  EventRelay(Sockets sockets, HostResolver resolver) {
+  EventRelay(Sockets sockets, NodeTls tls, HostResolver resolver) {
     this.sockets = sockets;
+    this.tls = tls;
     this.resolver = resolver;
   }
 
@@ -72,7 +76,7 @@ final class EventRelay {
         .whenCompleteAsync(
             (address, failure) -> {
               if (failure == null) {
-                connect(address, member.adminPort(), relay);
+                connect(address, member.host(), member.adminPort(), relay);
               } else {
                 relay.end();
               }
@@ -93,7 +97,7 @@ final class EventRelay {
     return request;
   }
 
-  private void connect(InetAddress address, int port, Relay relay) {
+  private void connect(InetAddress address, String host, int port, Relay relay) {
     Channel member =
         new Bootstrap()
             .group(relay.browser.eventLoop())
@@ -103,6 +107,9 @@ final class EventRelay {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel made) {
+                    if (NodeTls.isTls(relay.browser)) {
+                      tls.connectToAdmin(made, host, port);
+                    }
                     made.pipeline()
                         .addLast(
                             new ReadTimeoutHandler(SILENT_SECONDS), new HttpClientCodec(), relay);

@@ -45,6 +45,7 @@ final class Metrics {
     clients(text, report);
     commands(text);
     storage(text, report);
+    TlsMetrics.write(text, statistics.tls());
     ProcessMetrics.write(text);
     return text.toString();
   }

@@ -9,7 +9,7 @@ public final class ConfigChangeException extends Exception {
   private final String directive;
   private final String reason;
 
-  ConfigChangeException(String directive, String reason) {
+  public ConfigChangeException(String directive, String reason) {
     super(directive + ": " + reason);
     this.directive = directive;
     this.reason = reason;

@@ -114,14 +114,14 @@ public final class ConfigReader {
       throw new ConfigException(reader.allMistakes());
     }
     reader.remarks.forEach(onRemark);
-    return reader.config;
+    return TlsDirectives.complete(reader.config);
   }
 
   /** Reads what it can from a file: the settings, and the directives in included files. */
   static Found find(Path file) {
     ConfigReader reader = new ConfigReader();
     reader.file(file, null);
-    return new Found(reader.config, Set.copyOf(reader.included));
+    return new Found(TlsDirectives.complete(reader.config), Set.copyOf(reader.included));
   }
 
   record Found(ServerConfig config, Set<Directive<?>> included) {}

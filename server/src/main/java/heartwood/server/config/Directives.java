@@ -412,7 +412,7 @@ public final class Directives {
           "no",
           AT_START,
           NODE,
-          "Whether members may connect to other machines without TLS.");
+          "Whether members may connect to other machines without tls-peers require.");
 
   // Limits.
 
@@ -691,6 +691,7 @@ public final class Directives {
   static {
     LimitDirectives.ALL.forEach(each -> ALL.put(each.name(), each));
     ALL.put(CompressionDirectives.PEER_COMPRESSION.name(), CompressionDirectives.PEER_COMPRESSION);
+    TlsDirectives.all().forEach(directive -> ALL.put(directive.name(), directive));
   }
 
   // Redis directives that clients and tools read. Each has only one value here.

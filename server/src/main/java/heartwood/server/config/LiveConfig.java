@@ -29,8 +29,22 @@ public final class LiveConfig {
   /** Held while the file is written. Event loops need the monitor of this, so it cannot serve. */
   private final Object rewriting = new Object();
 
+  /** Held while a change is prepared, for the same reason. */
+  private final Object preparing = new Object();
+
+  private volatile Preparation preparation = (wanted, directive) -> {};
   private volatile ServerConfig current;
   private volatile InertSettings inert = InertSettings.DEFAULTS;
+
+  /**
+   * Work that a change needs before it is made, such as reading files. It may refuse the change.
+   */
+  public interface Preparation {
+    /**
+     * @param directive the first of the directives that change
+     */
+    void prepare(ServerConfig wanted, String directive) throws ConfigChangeException;
+  }
 
   /**
    * @param file the file that the node was started from, for {@link #rewrite}; null if there is
@@ -87,6 +101,21 @@ public final class LiveConfig {
     current = changed;
     for (Consumer<ServerConfig> listener : listeners) {
       listener.accept(changed);
+    }
+  }
+
+  /** Sets the work that {@link #prepareAndSet} does. */
+  public void prepareWith(Preparation work) {
+    preparation = work;
+  }
+
+  /** Like {@link #set}, for changes that include {@link TlsDirectives}. Blocks. */
+  public void prepareAndSet(Map<String, String> values) throws ConfigChangeException {
+    synchronized (preparing) {
+      LiveConfig trial = new LiveConfig(current, null);
+      trial.set(values);
+      preparation.prepare(trial.current, values.keySet().iterator().next());
+      set(values);
     }
   }
 

@@ -35,31 +35,11 @@ public final class NetworkRules {
             .allMatch(address -> isLoopback(address.host()));
   }
 
-  /**
-   * The reasons why a node must not start with this configuration, each as a sentence. Connections
-   * between peers have no TLS, so connections to other machines need explicit permission.
-   */
+  /** The reasons why a node must not start with this configuration, each as a sentence. */
   public static List<String> reasonsNotToStart(ServerConfig config) {
     List<String> reasons = new ArrayList<>(PeerRules.reasonsNotToStart(config));
     List<MemberAddress> members = config.get(Directives.CLUSTER_MEMBERS);
-    if (!config.get(Directives.PEER_INSECURE)) {
-      for (MemberAddress member : members) {
-        if (!isLoopback(member.host())) {
-          reasons.add(
-              "cluster-members: peer "
-                  + member.id()
-                  + " at "
-                  + member.host()
-                  + " is not on loopback and peers have no TLS; set peer-insecure yes if the"
-                  + " network between them is trusted.");
-        }
-      }
-      if (config.get(Directives.CLUSTER_PEERS).stream()
-          .anyMatch(peer -> !isLoopback(peer.host()))) {
-        reasons.add(
-            "cluster-peers: not all peers are on loopback, and peers have no TLS; set peer-insecure yes if the network between them is trusted.");
-      }
-    }
+    reasons.addAll(reasonsToRequirePeerTls(config));
     boolean isAlone = ListenAddress.isAlone(config);
     String list = ListenAddress.hasPeers(config) ? "cluster-peers" : "cluster-members";
     if (!isAlone && config.get(Directives.CLUSTER_ID).isEmpty()) {
@@ -113,6 +93,31 @@ public final class NetworkRules {
     }
     if (config.get(Directives.ELECTION_TIMEOUT_MS) < 2 * config.get(Directives.HEARTBEAT_MS)) {
       reasons.add("election-timeout-ms: must be at least twice heartbeat-ms.");
+    }
+    return reasons;
+  }
+
+  /** Plaintext to peers on other machines needs explicit permission. Each reason is a sentence. */
+  public static List<String> reasonsToRequirePeerTls(ServerConfig config) {
+    List<String> reasons = new ArrayList<>();
+    if (!config.get(Directives.PEER_INSECURE)
+        && TlsMode.of(config, TlsDirectives.PEERS) != TlsMode.REQUIRE) {
+      for (MemberAddress member : config.get(Directives.CLUSTER_MEMBERS)) {
+        if (!isLoopback(member.host())) {
+          reasons.add(
+              "cluster-members: peer "
+                  + member.id()
+                  + " at "
+                  + member.host()
+                  + " is not on loopback and peers have no TLS; set tls-peers require, or peer-insecure yes if the"
+                  + " network between them is trusted.");
+        }
+      }
+      if (config.get(Directives.CLUSTER_PEERS).stream()
+          .anyMatch(peer -> !isLoopback(peer.host()))) {
+        reasons.add(
+            "cluster-peers: not all peers are on loopback, and peers have no TLS; set tls-peers require, or peer-insecure yes if the network between them is trusted.");
+      }
     }
     return reasons;
   }

@@ -29,10 +29,8 @@ final class RedisDirectives {
           repl-diskless-sync-period replica-announce-ip replica-announce-port replica-announced
           replica-read-only save shutdown-on-sigint shutdown-on-sigterm shutdown-timeout
           slave-announce-ip slave-announce-port slave-read-only socket-mark-id
-          stream-node-max-entries syslog-enabled syslog-facility syslog-ident tls-auth-clients
-          tls-ca-cert-dir tls-ca-cert-file tls-cert-file tls-ciphers tls-ciphersuites
-          tls-client-cert-file tls-client-key-file tls-client-key-file-pass tls-dh-params-file
-          tls-key-file tls-key-file-pass tls-prefer-server-ciphers tls-protocols
+          stream-node-max-entries syslog-enabled syslog-facility syslog-ident tls-ciphers
+          tls-ciphersuites tls-dh-params-file tls-prefer-server-ciphers
           tls-session-cache-size tls-session-cache-timeout tls-session-caching
           """);
 
@@ -44,6 +42,7 @@ final class RedisDirectives {
       Map.of(
           "stream-node-max-entries", "all nodes share this setting: set it with CONFIG SET",
           "acl-pubsub-default", "a new user has no channels: give it the rule allchannels",
+          "tls-ciphers", "only ECDHE with AES-GCM or ChaCha20 is used",
           "daemonize", "the node runs in the foreground",
           "syslog-enabled", "messages go to the logfile or to standard output",
           "dbfilename", "Redis data files are not read",
@@ -72,10 +71,7 @@ final class RedisDirectives {
           Map.entry("loadmodule", "there are no modules here"),
           Map.entry("replicaof", "a node replicates its own cluster only, see cluster-members"),
           Map.entry("slaveof", "a node replicates its own cluster only, see cluster-members"),
-          Map.entry("tls-port", "there is no TLS here"),
-          Map.entry("tls-replication", "there is no TLS here"),
-          Map.entry("tls-cluster", "there is no TLS here"),
-          Map.entry("cluster-announce-tls-port", "there is no TLS here"),
+          Map.entry("cluster-announce-tls-port", "TLS uses the usual ports, see tls-clients"),
           Map.entry("cluster-announce-bus-port", "cluster-members has the peer ports"),
           Map.entry(
               "replica-serve-stale-data",
@@ -130,9 +126,7 @@ final class RedisDirectives {
       String name, List<String> words, List<String> maxmemory, ServerConfig config) {
     String value = String.join(" ", words).toLowerCase(Locale.ROOT);
     return switch (name) {
-      case "tls-port", "cluster-announce-bus-port", "cluster-announce-tls-port" ->
-          value.equals("0");
-      case "tls-replication", "tls-cluster" -> value.equals("no");
+      case "cluster-announce-bus-port", "cluster-announce-tls-port" -> value.equals("0");
       case "replicaof", "slaveof" -> value.equals("no one");
       case "replica-serve-stale-data", "slave-serve-stale-data" -> value.equals("yes");
       case "databases" -> isBetween(value, 1, config.get(Directives.DATABASES));

@@ -13,8 +13,11 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.OutputLimits;
+import heartwood.server.config.TlsDirectives;
 import heartwood.server.net.socket.OpenFiles;
 import heartwood.server.net.socket.Sockets;
+import heartwood.server.net.tls.NodeTls;
+import heartwood.server.net.tls.TlsPort;
 import heartwood.server.tracking.TrackingTable;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -44,6 +47,7 @@ final class ClientServer implements ClientRegistry {
       new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
   private final Sockets sockets;
+  private final NodeTls tls;
   private final EventLoopGroup loops;
   private final Function<Channel, LoopContext> contexts;
   private final LiveConfig config;
@@ -68,6 +72,7 @@ final class ClientServer implements ClientRegistry {
    */
   ClientServer(
       Sockets sockets,
+      NodeTls tls,
       EventLoopGroup loops,
       Function<Channel, LoopContext> contexts,
       LiveConfig config,
@@ -78,6 +83,7 @@ final class ClientServer implements ClientRegistry {
       ReplyMemory room,
       AtomicLong lastClientId) {
     this.sockets = sockets;
+    this.tls = tls;
     this.loops = loops;
     this.contexts = contexts;
     this.config = config;
@@ -153,6 +159,7 @@ final class ClientServer implements ClientRegistry {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel accepted) {
+                addTls(accepted);
                 String refusal = refusal(accepted);
                 if (refusal == null) {
                   sockets.keepAlive(accepted, config.get(Directives.TCP_KEEPALIVE));
@@ -168,6 +175,17 @@ final class ClientServer implements ClientRegistry {
             });
   }
 
+  /** A Unix socket has no TLS. */
+  private void addTls(Channel accepted) {
+    if (accepted.localAddress() instanceof InetSocketAddress local) {
+      if (local.getPort() == TlsDirectives.extraPort(config.current())) {
+        tls.acceptOnTlsPort(accepted);
+      } else {
+        tls.accept(accepted, TlsPort.CLIENTS);
+      }
+    }
+  }
+
   private @Nullable String refusal(Channel accepted) {
     if (accepted.remoteAddress() instanceof InetSocketAddress from
         && !NetworkRules.acceptsClient(
@@ -181,6 +199,11 @@ final class ClientServer implements ClientRegistry {
 
   private void refuse(Channel accepted, String refusal) {
     statistics.onRejected();
+    // The node spends no handshake on a client that it has no room for.
+    if (tls.isOn(TlsPort.CLIENTS) && refusal.startsWith("-DENIED")) {
+      accepted.pipeline().addLast(new DeferredRefusal(refusal));
+      return;
+    }
     accepted
         .writeAndFlush(
             ByteBufUtil.encodeString(

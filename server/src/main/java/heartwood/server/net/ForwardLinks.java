@@ -100,6 +100,11 @@ final class ForwardLinks implements ForwardTransport {
     }
 
     @Override
+    protected boolean isDrained() {
+      return listener.isDrained();
+    }
+
+    @Override
     protected void onFrame(Frame frame) {
       if (frame.kind() == PeerFrames.REPLIES) {
         listener.onReplies(frame.body());

@@ -18,6 +18,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.PendingBytes;
@@ -31,6 +32,7 @@ import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestLinks;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.socket.UnixSocketFile;
+import heartwood.server.net.tls.NodeTls;
 import heartwood.server.replication.Origin;
 import heartwood.server.trace.Tracer;
 import heartwood.storage.FileFault;
@@ -112,6 +114,8 @@ public final class NodeNetwork {
       Executor apply,
       LiveConfig config,
       IntSupplier clusterVersion) {
+    NodeTls tls = new NodeTls(identity.nodeId().toString(), config.current());
+    config.prepareWith(tls::change);
     this.peers =
         new PeerNetwork(
             identity,
@@ -120,6 +124,7 @@ public final class NodeNetwork {
             sockets,
             PeerNetwork.silenceMillis(config.get(Directives.ELECTION_TIMEOUT_MS)),
             clusterVersion,
+            tls,
             config.get(Directives.DEV) ? faults : null);
     this.raftLoop = raftLoops.next();
     this.clientLoops = clientLoops;
@@ -221,6 +226,7 @@ public final class NodeNetwork {
         service ->
             new ClientServer(
                 peers.sockets(),
+                peers.tls(),
                 clientLoops,
                 channel -> contextOf(channel.eventLoop()),
                 config,
@@ -278,6 +284,7 @@ public final class NodeNetwork {
         // A free port that the system chooses for port 0 is the same on every address.
         int port = redirectPort == 0 ? initial.get(Directives.PORT) : redirectPort;
         redirectPort = listen(address, port, ofPort);
+        maybeListen(address, TlsDirectives.extraPort(initial), ofPort);
         proxyPort = maybeListen(address, initial.get(Directives.PROXY_PORT), PortKind.PROXY);
         sentinelPort =
             maybeListen(address, initial.get(Directives.SENTINEL_PORT), PortKind.SENTINEL);
@@ -394,6 +401,10 @@ public final class NodeNetwork {
     return compressor;
   }
 
+  public NodeTls tls() {
+    return peers.tls();
+  }
+
   public TrafficCounters traffic() {
     return traffic;
   }
@@ -502,5 +513,6 @@ public final class NodeNetwork {
     if (links != null && !raftLoop.isShuttingDown()) {
       raftLoop.execute(links::close);
     }
+    peers.tls().close();
   }
 }

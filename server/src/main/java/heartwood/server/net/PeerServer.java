@@ -17,6 +17,7 @@ import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.net.peer.PeerNetwork;
 import heartwood.server.net.peer.PubSubRequestFormat;
 import heartwood.server.net.probe.ProbeFrames;
+import heartwood.server.net.tls.TlsPort;
 import heartwood.server.pubsub.PubSubRequest;
 import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.bootstrap.ServerBootstrap;
@@ -122,6 +123,7 @@ final class PeerServer {
               @Override
               protected void initChannel(Channel accepted) {
                 network.watch(accepted);
+                network.tls().accept(accepted, TlsPort.PEERS);
                 accepted.pipeline().addLast(new FragmentWriter(network.identity()));
                 accepted.pipeline().addLast(new Handler());
               }

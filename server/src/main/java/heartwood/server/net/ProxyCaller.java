@@ -8,6 +8,7 @@ import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.net.socket.Sockets;
+import heartwood.server.net.tls.NodeTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -37,14 +38,16 @@ public final class ProxyCaller {
   private static final int TIMEOUT_SECONDS = 20;
 
   private final Sockets sockets;
+  private final NodeTls tls;
   private final InetAddress address;
   private final IntSupplier port;
 
   /**
    * @param port this node's proxy port, or 0 if it has none
    */
-  public ProxyCaller(Sockets sockets, ServerConfig config, IntSupplier port) {
+  public ProxyCaller(Sockets sockets, NodeTls tls, ServerConfig config, IntSupplier port) {
     this.sockets = sockets;
+    this.tls = tls;
     InetAddress bound =
         BindAddress.parse(config.get(Directives.BIND).get(0)).resolve(0).getAddress();
     InetAddress loopback = bound instanceof Inet6Address ? NetUtil.LOCALHOST6 : NetUtil.LOCALHOST4;
@@ -70,7 +73,7 @@ public final class ProxyCaller {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel made) {
-                    made.pipeline().addLast(new Call(commands, result));
+                    made.pipeline().addLast(new Call(tls, commands, result));
                   }
                 })
             .connect(address, port.getAsInt())
@@ -88,18 +91,21 @@ public final class ProxyCaller {
 
   /** One connection. Confined to its event loop. */
   private static final class Call extends ByteToMessageDecoder {
+    private final NodeTls tls;
     private final List<List<byte[]>> commands;
     private final CompletableFuture<Reply> result;
     private final ReplyDecoder decoder = new ReplyDecoder(MAX_DEPTH, MAX_REPLY_BYTES);
     private int answeredCount;
 
-    Call(List<List<byte[]>> commands, CompletableFuture<Reply> result) {
+    Call(NodeTls tls, List<List<byte[]>> commands, CompletableFuture<Reply> result) {
+      this.tls = tls;
       this.commands = commands;
       this.result = result;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+      tls.exemptOwn(context.channel());
       send(context);
     }
 

@@ -12,6 +12,7 @@ import heartwood.server.command.PortKind;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.HeldPushes;
+import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.Monitors.Monitor;
@@ -498,7 +499,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   @Override
   public boolean isTls() {
-    return false;
+    return NodeTls.isTls(channel);
   }
 
   @Override

@@ -60,6 +60,8 @@ public interface NodeStatistics {
 
   Listeners listeners();
 
+  TlsStatus tls();
+
   /** Sets the counters of traffic, commands and errors to zero, for CONFIG RESETSTAT. */
   void reset();
 

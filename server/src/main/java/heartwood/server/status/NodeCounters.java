@@ -12,6 +12,7 @@ import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.TlsStatus;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
@@ -119,6 +120,11 @@ public final class NodeCounters implements NodeStatistics {
         keyspace.expiredKeys(),
         keyspace.expiredFields(),
         engine.waitingCount());
+  }
+
+  @Override
+  public TlsStatus tls() {
+    return network.tls().status();
   }
 
   @Override

@@ -77,14 +77,20 @@ class EnvironmentTest {
   @Test
   void mistakesNameTheirVariables() {
     Map<String, String> environment =
-        Map.of("HEARTWOOD_PORT", "x", "HEARTWOOD_CLUSTER_PEERS", "a", "HEARTWOOD_TLS_PORT", "1");
+        Map.of(
+            "HEARTWOOD_PORT",
+            "x",
+            "HEARTWOOD_CLUSTER_PEERS",
+            "a",
+            "HEARTWOOD_CLUSTER_ANNOUNCE_TLS_PORT",
+            "1");
 
     assertThatThrownBy(() -> read(environment))
         .isInstanceOf(ConfigException.class)
         .hasMessageContainingAll(
             "HEARTWOOD_PORT: argument couldn't be parsed",
             "HEARTWOOD_CLUSTER_PEERS: 'a' is not a peer",
-            "HEARTWOOD_TLS_PORT: ");
+            "HEARTWOOD_CLUSTER_ANNOUNCE_TLS_PORT: ");
   }
 
   @Test

@@ -110,8 +110,7 @@ class RedisDirectivesTest {
   void directivesForUnsupportedFeaturesAreRefused() {
     assertRefused("rename-command FLUSHALL \"\"");
     assertRefused("rename-command FLUSHALL \"\"\nrename-command GET GET2");
-    assertRefused("tls-port 6380");
-    assertRefused("tls-replication yes");
+    assertRefused("cluster-announce-tls-port 6380");
     assertRefused("loadmodule /usr/lib/search.so");
     assertRefused("replicaof 10.0.0.1 6379");
     assertRefused("maxmemory 100mb\nmaxmemory-policy allkeys-lru");

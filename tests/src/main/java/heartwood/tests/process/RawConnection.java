@@ -2,6 +2,7 @@ package heartwood.tests.process;
 
 import heartwood.resp.Reply;
 import heartwood.resp.netty.RequestEncoder;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,6 +30,11 @@ public final class RawConnection implements AutoCloseable {
    */
   public static RawConnection open(int port, Duration timeout) throws IOException {
     return new RawConnection(RespConnection.open("127.0.0.1", port, timeout, timeout));
+  }
+
+  /** Connects, with TLS if the options have it. Does not log in. */
+  public static RawConnection open(ClientOptions options) throws IOException {
+    return new RawConnection(RespConnection.open(options));
   }
 
   /** Sends one command and waits for its reply. */

@@ -152,7 +152,7 @@ public final class BenchCommand implements Callable<Integer> {
     if (port == null && !host.equals("127.0.0.1")) {
       throw Failure.usage("--host needs --port");
     }
-    if (port == null && connect.tls() != null) {
+    if (port == null && connect.isTls()) {
       throw Failure.usage("--tls needs --port");
     }
     require(rounds >= 1, "--rounds " + rounds);

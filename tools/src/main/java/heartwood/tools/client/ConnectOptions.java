@@ -49,6 +49,15 @@ public final class ConnectOptions {
     return password;
   }
 
+  public boolean isTls() {
+    return tls.isOn();
+  }
+
+  /** Whether an option says more about TLS than {@code --tls} does. */
+  public boolean hasTlsDetails() {
+    return tls.hasDetails();
+  }
+
   /** Reads the TLS files. Null if no option asks for TLS. */
   public @Nullable ClientTls tls() {
     return tls.read();

@@ -39,6 +39,14 @@ public final class TlsOptions {
   @Option(names = "--insecure", description = "Do not verify the server's certificate.")
   private boolean isInsecure;
 
+  boolean isOn() {
+    return isTls || hasDetails();
+  }
+
+  boolean hasDetails() {
+    return isInsecure || !(caFile + caDirectory + certificateFile + keyFile + serverName).isEmpty();
+  }
+
   /**
    * Reads the files.
    *
@@ -46,8 +54,7 @@ public final class TlsOptions {
    * @throws Failure if a file cannot be used
    */
   public @Nullable ClientTls read() {
-    String given = caFile + caDirectory + certificateFile + keyFile + serverName;
-    if (!isTls && !isInsecure && given.isEmpty()) {
+    if (!isOn()) {
       return null;
     }
     if (certificateFile.isEmpty() && !keyFile.isEmpty()) {

@@ -1,6 +1,9 @@
 package heartwood.tools.cluster;
 
 import heartwood.server.config.MemberAddress;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
+import heartwood.server.config.TlsMode;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -68,7 +71,7 @@ public final class ClusterCommand implements Runnable {
   @Command(
       name = "start",
       description =
-          "Starts all stopped nodes, and returns when there is a leader that serves clients.",
+          "Starts all stopped nodes, and returns when there is a leader that serves clients. With --tls, all ports require TLS from then on, and the CA is DIR/tls/ca.crt.",
       mixinStandardHelpOptions = true)
   int start(
       @Mixin Place place,
@@ -103,6 +106,9 @@ public final class ClusterCommand implements Runnable {
                 place,
                 nodes == null ? DEFAULT_NODES : nodes,
                 basePort == null ? DEFAULT_BASE_PORT : basePort);
+    if (place.connect.isTls() && !place.connect.hasTlsDetails()) {
+      ClusterTls.turnOn(files);
+    }
     files.setDev(isDev);
     MemberStatus leader = new LocalCluster(files, warmUpSeconds).start();
     List<String> ports =
@@ -116,9 +122,14 @@ public final class ClusterCommand implements Runnable {
         String.join(", ", ports),
         String.join(", ", proxyPorts),
         leader.address());
+    ServerConfig first = files.config(files.nodes().get(0));
+    if (TlsMode.of(first, TlsDirectives.CLIENTS) == TlsMode.REQUIRE) {
+      System.out.println("Clients need: --tls --cacert " + first.get(TlsDirectives.CA_CERT_FILE));
+    }
+    String scheme = TlsMode.of(first, TlsDirectives.ADMIN) == TlsMode.REQUIRE ? "https" : "http";
     files.adminAddresses().stream()
         .findFirst()
-        .ifPresent(address -> System.out.println("Dashboard: http://" + address + "/"));
+        .ifPresent(address -> System.out.println("Dashboard: " + scheme + "://" + address + "/"));
     return ExitCode.OK;
   }
 

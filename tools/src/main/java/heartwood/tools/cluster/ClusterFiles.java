@@ -3,10 +3,12 @@ package heartwood.tools.cluster;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.client.ClientOptions;
@@ -182,6 +184,7 @@ public final class ClusterFiles {
     NodeFiles node = new NodeFiles(number, directory.resolve("node-" + number));
     List<String> lines = lines(node, first.get(Directives.CLUSTER_ID), member, List.of(member));
     lines.add("cluster-join yes");
+    lines.addAll(ClusterTls.lines(first));
     if (!first.get(Directives.REQUIREPASS).isEmpty()) {
       lines.add("requirepass " + quoted(first.get(Directives.REQUIREPASS)));
     }
@@ -209,7 +212,7 @@ public final class ClusterFiles {
     return lines;
   }
 
-  private static String quoted(String path) {
+  static String quoted(String path) {
     return '"' + path.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
@@ -268,6 +271,7 @@ public final class ClusterFiles {
     ServerConfig config = config(survivor);
     MemberAddress self = address(survivor);
     List<String> lines = lines(survivor, clusterId, self, List.of(self));
+    lines.addAll(ClusterTls.lines(config));
     if (!config.get(Directives.REQUIREPASS).isEmpty()) {
       lines.add("requirepass " + quoted(config.get(Directives.REQUIREPASS)));
     }
@@ -289,12 +293,17 @@ public final class ClusterFiles {
     ServerConfig config = config(node);
     return ClientOptions.of("127.0.0.1", config.get(Directives.PORT))
         .withLogin(connect.user(), password(config.get(Directives.REQUIREPASS)))
-        .withTls(connect.tls());
+        .withTls(tls(config, TlsDirectives.CLIENTS));
   }
 
   /** How to reach the admin ports with TLS; null for plaintext. */
   public @Nullable ClientTls adminTls() {
-    return connect.tls();
+    return tls(config(nodes.get(0)), TlsDirectives.ADMIN);
+  }
+
+  private @Nullable ClientTls tls(ServerConfig config, Directive<String> port) {
+    ClientTls given = connect.hasTlsDetails() ? connect.tls() : ClusterTls.clientOf(config, port);
+    return given == null ? connect.tls() : given;
   }
 
   /**

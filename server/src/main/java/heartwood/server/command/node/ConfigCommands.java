@@ -13,6 +13,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.InertSettings;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
 import heartwood.server.keyspace.GlobPattern;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.StreamBlockSize;
@@ -38,12 +39,14 @@ final class ConfigCommands {
   private final NodeStatistics statistics;
   private final SharedPassword password;
   private final ConfigRewrites rewrites;
+  private final BlockingConfigChanges blockingChanges;
 
   ConfigCommands(NodeServices node) {
     this.config = node.config();
     this.statistics = node.statistics();
     this.password = node.password();
     this.rewrites = new ConfigRewrites(config);
+    this.blockingChanges = new BlockingConfigChanges(config);
   }
 
   void register(CommandTable table) {
@@ -144,7 +147,7 @@ final class ConfigCommands {
     }
     try {
       if (!password.isAwaited(connection)) { // If it is awaited, this is a retry.
-        config.set(values);
+        change(connection, values);
       }
       if (values.containsKey(Directives.REQUIREPASS.name())) {
         password.requireEverywhere(connection);
@@ -152,6 +155,15 @@ final class ConfigCommands {
       reply.ok();
     } catch (ConfigChangeException e) {
       reply.error(failure(e.directive(), e.reason()));
+    }
+  }
+
+  private void change(Connection connection, Map<String, String> values)
+      throws ConfigChangeException {
+    if (values.keySet().stream().anyMatch(TlsDirectives::isLive)) {
+      blockingChanges.set(connection, values);
+    } else {
+      config.set(values);
     }
   }
 

@@ -58,6 +58,7 @@ final class InfoCommand {
             new NamedSection("Cluster", true, ofCluster::cluster),
             new NamedSection("Raft", true, ofCluster::raft),
             new NamedSection("History", true, statistics::history),
+            new NamedSection("TLS", true, new TlsSection(node.statistics())),
             new NamedSection("Keyspace", true, statistics::keyspace));
   }
 

@@ -24,6 +24,11 @@ public interface ForwardTransport {
   interface Link {
     boolean isConnected();
 
+    /** Whether the link is moving to a new connection. New commands must wait until it has. */
+    default boolean isRenewing() {
+      return false;
+    }
+
     /** Whether the peer is connected, and its protocol is this one or a later one. */
     boolean speaks(int protocol);
 
@@ -39,6 +44,9 @@ public interface ForwardTransport {
 
     /** The connection broke, or an attempt to connect failed. */
     void onBroken();
+
+    /** Whether the link may move to a new connection, because no reply is due on the old one. */
+    boolean isDrained();
 
     void onReplies(ByteBuffer body);
   }

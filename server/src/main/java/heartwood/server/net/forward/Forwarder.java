@@ -266,7 +266,7 @@ public final class Forwarder implements Forwarding {
     }
     writeUnsent(present);
     LeaderLink open = link;
-    if (!unsent.isEmpty() && (present.isSelf() || (open != null && open.wire.isConnected()))) {
+    if (!unsent.isEmpty() && (present.isSelf() || (open != null && open.takesCommands()))) {
       withdrawUnsent();
     }
   }
@@ -294,7 +294,7 @@ public final class Forwarder implements Forwarding {
   private void writeUnsent(Leadership present) {
     LeaderLink open = link;
     if (open == null
-        || !open.wire.isConnected()
+        || !open.takesCommands()
         || (present.isKnown() && !open.leader.equals(present.leader()))) {
       return; // This runs again when a link is ready.
     }
@@ -447,6 +447,17 @@ public final class Forwarder implements Forwarding {
     private LeaderLink(Member leader) {
       this.leader = leader;
       this.wire = transport.open(leader, this);
+    }
+
+    private boolean takesCommands() {
+      return wire.isConnected() && !wire.isRenewing();
+    }
+
+    /** A blocked client may wait for ever. It moves to the new connection as after a break. */
+    @Override
+    public boolean isDrained() {
+      return clients.values().stream()
+          .noneMatch(client -> client.isOn(this) && !client.isBlocked());
     }
 
     @Override

@@ -96,6 +96,10 @@ final class ForwardingClient {
     return link == someLink && sentCount > 0;
   }
 
+  boolean isBlocked() {
+    return client.isWaitingForElements();
+  }
+
   /** Whether a command is unanswered that is {@link ForwardedCommand#isQuestion a question}. */
   boolean hasQuestion() {
     return questionCount > 0;

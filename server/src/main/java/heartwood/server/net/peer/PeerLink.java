@@ -5,16 +5,13 @@ import heartwood.raft.message.Frame;
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
-import io.netty.bootstrap.Bootstrap;
+import heartwood.server.net.tls.NodeTls;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,15 +27,14 @@ import org.slf4j.LoggerFactory;
 public abstract class PeerLink {
   private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
 
-  private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-
   /** A connection may be accepted and then ignored, for example by a node that is closing. */
   private static final int WELCOME_TIMEOUT_MILLIS = 1000;
 
+  /** In TLS 1.3 the peer still has to verify this node's certificate. */
+  private static final int TLS_WELCOME_TIMEOUT_MILLIS = 5000;
+
   private static final int FIRST_RETRY_MILLIS = 20;
   private static final int MAX_RETRY_MILLIS = 1000;
-  private static final WriteBufferWaterMark WATER_MARK =
-      new WriteBufferWaterMark(16 << 20, 32 << 20);
 
   private final PeerNetwork network;
   private final EventLoop loop;
@@ -50,6 +46,9 @@ public abstract class PeerLink {
 
   /** The protocol of the peer's version, from its welcome: see {@link Frame#PROTOCOL}. */
   private int peerProtocol;
+
+  /** Set from the start of a drain until the new connection is welcomed or lost. */
+  private @Nullable CompletableFuture<Void> renewal;
 
   private boolean isClosed;
   private boolean isFlushDue;
@@ -73,44 +72,102 @@ public abstract class PeerLink {
 
   public void open() {
     if (!isClosed) {
-      network.resolver().resolve(peer.host()).whenCompleteAsync(this::onResolved, loop);
+      dialer().dial(this::adopt);
     }
   }
 
-  private void onResolved(@Nullable InetAddress address, @Nullable Throwable failure) {
+  private PeerDialer dialer() {
+    return new PeerDialer(network, loop, peer, this::renew, this::complain);
+  }
+
+  /** Makes a new connection the link's own, and says hello. Null if there is none to be had. */
+  private void adopt(@Nullable Channel opened) {
+    if (opened != null && isClosed) {
+      opened.close();
+    }
     if (isClosed) {
+      endRenewal();
+    } else if (opened == null || !opened.isActive()) {
+      onLost();
+    } else {
+      channel = opened;
+      NodeIdentity identity = network.identity();
+      opened.pipeline().addLast(new FragmentWriter(identity), new Handler(identity));
+      opened.writeAndFlush(
+          PeerFrames.hello(opened.alloc(), identity, network.self(), purpose, stream(), peer.id()));
+      int millis = NodeTls.isTls(opened) ? TLS_WELCOME_TIMEOUT_MILLIS : WELCOME_TIMEOUT_MILLIS;
+      loop.schedule(() -> requireWelcome(opened), millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void requireWelcome(Channel opened) {
+    if (!isReady && opened == channel) {
+      opened.close();
+    }
+  }
+
+  private void onLost() {
+    isReady = false;
+    endRenewal();
+    onBroken();
+    retryLater();
+  }
+
+  /**
+   * Moves to a new connection, after a change of TLS. The old one works until the handshake is
+   * done. Then the link drains it, and says hello on the new one. Any thread.
+   */
+  private CompletableFuture<Void> renew(Channel old) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    try {
+      loop.execute(() -> dialer().dial(next -> beginDrain(old, next, ended)));
+    } catch (RejectedExecutionException e) {
+      ended.complete(null); // The node is stopping.
+    }
+    return ended;
+  }
+
+  private void beginDrain(Channel old, @Nullable Channel next, CompletableFuture<Void> ended) {
+    if (next == null || old != ready()) {
+      if (next != null) {
+        next.close();
+      }
+      ended.complete(null);
       return;
     }
-    if (address == null) { // The resolver has logged the failure.
+    renewal = ended;
+    drain(old, next, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(network.patienceMillis()));
+  }
+
+  private void drain(Channel old, Channel next, long deadlineNanos) {
+    if (!old.isActive()) {
+      next.close(); // The link reconnects as after any other break.
+    } else if (isDrained()) {
+      channel = null;
+      isReady = false;
+      old.flush().close();
       onBroken();
-      retryLater();
-      return;
+      adopt(next);
+    } else if (System.nanoTime() - deadlineNanos >= 0) {
+      next.close(); // The held requests must not wait longer. The renewal is tried again later.
+      endRenewal();
+      onDrainGivenUp();
+    } else {
+      loop.schedule(() -> drain(old, next, deadlineNanos), 1, TimeUnit.MILLISECONDS);
     }
-    ChannelFuture connected =
-        new Bootstrap()
-            .group(loop)
-            .channelFactory(network.sockets().channels())
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-            .handler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel opened) {
-                    network.watch(opened);
-                    opened.pipeline().addLast(new FragmentWriter(network.identity()));
-                    opened.pipeline().addLast(new Handler(network.identity()));
-                  }
-                })
-            .connect(address, peer.peerPort());
-    channel = connected.channel();
-    connected.addListener(
-        done -> {
-          if (!done.isSuccess()) {
-            onBroken();
-            retryLater();
-          }
-        });
+  }
+
+  private void endRenewal() {
+    CompletableFuture<Void> ended = renewal;
+    renewal = null;
+    if (ended != null) {
+      ended.complete(null);
+    }
+  }
+
+  /** Whether the link is moving to a new connection. New requests must wait until it has. */
+  public boolean isRenewing() {
+    return renewal != null;
   }
 
   /**
@@ -202,6 +259,14 @@ public abstract class PeerLink {
   /** The peer has said welcome. */
   protected void onReady() {}
 
+  /** The old connection stays, and takes requests again. */
+  protected void onDrainGivenUp() {}
+
+  /** Whether closing the connection would lose nothing. Raft's messages are sent again anyway. */
+  protected boolean isDrained() {
+    return true;
+  }
+
   private void retryLater() {
     if (isClosed) {
       return;
@@ -210,25 +275,22 @@ public abstract class PeerLink {
     retryMillis = Math.min(retryMillis * 2, MAX_RETRY_MILLIS);
   }
 
-  private final class Handler extends PeerFrameDecoder {
-    private final NodeIdentity identity;
+  private void complain(String reason) {
+    if (!hasComplained) {
+      hasComplained = true;
+      logger.warn(
+          "peer link failed peer={} host={} port={} reason=\"{}\"",
+          peer.id(),
+          peer.host(),
+          peer.peerPort(),
+          reason);
+    }
+    retryMillis = MAX_RETRY_MILLIS;
+  }
 
+  private final class Handler extends PeerFrameDecoder {
     Handler(NodeIdentity identity) {
       super(identity.clusterId(), network.joiner());
-      this.identity = identity;
-    }
-
-    @Override
-    public void channelActive(ChannelHandlerContext ctx) {
-      ctx.writeAndFlush(
-          PeerFrames.hello(ctx.alloc(), identity, network.self(), purpose, stream(), peer.id()));
-      loop.schedule(() -> requireWelcome(ctx), WELCOME_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private void requireWelcome(ChannelHandlerContext ctx) {
-      if (!isReady && ctx.channel() == channel) {
-        ctx.close();
-      }
     }
 
     @Override
@@ -272,28 +334,16 @@ public abstract class PeerLink {
       hasComplained = false;
       retryMillis = FIRST_RETRY_MILLIS;
       logger.debug("peer connected peer={} purpose={}", peer.id(), purpose);
+      endRenewal();
       onReady();
-    }
-
-    private void complain(String reason) {
-      if (!hasComplained) {
-        hasComplained = true;
-        logger.warn(
-            "peer link failed peer={} host={} port={} reason=\"{}\"",
-            peer.id(),
-            peer.host(),
-            peer.peerPort(),
-            reason);
-      }
-      retryMillis = MAX_RETRY_MILLIS;
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) throws Exception {
       super.channelInactive(ctx);
-      isReady = false;
-      onBroken();
-      retryLater();
+      if (ctx.channel() == channel) { // A renewal has already left the old connection.
+        onLost();
+      }
     }
   }
 }

@@ -6,6 +6,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.net.socket.Sockets;
+import heartwood.server.net.tls.NodeTls;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -36,6 +37,7 @@ public record PeerNetwork(
     Executor joiner,
     Executor binder,
     HostResolver resolver,
+    NodeTls tls,
     @Nullable PeerFaults faults) {
   private static final int SILENT_ELECTION_TIMEOUTS = 3;
   private static final int MIN_SILENCE_MILLIS = 1000;
@@ -51,6 +53,7 @@ public record PeerNetwork(
       Sockets sockets,
       int silenceMillis,
       IntSupplier clusterVersion,
+      NodeTls tls,
       @Nullable PeerFaults faults) {
     this(
         identity,
@@ -64,6 +67,7 @@ public record PeerNetwork(
         new HostResolver(
             InetAddress::getByName,
             idleThreads(identity.nodeId() + "-resolver", RESOLVER_THREADS, Integer.MAX_VALUE)),
+        tls,
         faults);
   }
 

@@ -27,10 +27,17 @@ final class PubSubRequestLink extends PeerLink {
   /** Distinguishes this link from the connection for votes. A peer of any release accepts both. */
   private static final int STREAM = 1;
 
+  private static final int MAX_DEFERRED_BYTES = 32 << 20;
+
   /** How long a question waits for the peer's answer. */
   private final long patienceNanos;
 
   private final ArrayDeque<Sent> unanswered = new ArrayDeque<>();
+
+  /** Questions that wait while the link moves to a new connection, in order. */
+  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
+
+  private long deferredBytes;
   private boolean isSlow;
   private boolean isLosing;
 
@@ -72,7 +79,12 @@ final class PubSubRequestLink extends PeerLink {
 
   /** Sends a question. If it cannot be sent, an empty answer is reported at once. */
   void ask(long id, ByteBuffer question, Waiting waiting) {
-    if (!tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
+    if (isRenewing() && deferredBytes < MAX_DEFERRED_BYTES) {
+      deferredBytes += question.remaining();
+      deferred.addLast(() -> ask(id, question, waiting));
+      return;
+    }
+    if (isRenewing() || !tryPost(PeerFrames.QUESTION, PeerFrames.QUESTION_PROTOCOL, question)) {
       if (isReady() && !isLosing) {
         isLosing = true;
         logger.warn("peer is too slow, dropping published messages peer={}", peer().id());
@@ -131,5 +143,28 @@ final class PubSubRequestLink extends PeerLink {
       unanswered.removeFirst().end(new SubscriberCounts());
     }
     isSlow = false;
+    maybeAskDeferred();
+  }
+
+  @Override
+  protected void onReady() {
+    maybeAskDeferred();
+  }
+
+  @Override
+  protected void onDrainGivenUp() {
+    maybeAskDeferred();
+  }
+
+  @Override
+  protected boolean isDrained() {
+    return unanswered.isEmpty();
+  }
+
+  private void maybeAskDeferred() {
+    while (!isRenewing() && !deferred.isEmpty()) {
+      deferredBytes = 0;
+      deferred.removeFirst().run();
+    }
   }
 }

@@ -5,6 +5,8 @@ import heartwood.server.config.PeerAddress;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeFormat;
+import heartwood.server.net.tls.ProbeTls;
+import heartwood.server.net.tls.TlsFailures;
 import heartwood.storage.FileFault;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 
 /** Sends a probe to several peers at once, each from a thread of its own. Stateless. */
 public final class ProbeClient {
@@ -30,7 +33,7 @@ public final class ProbeClient {
   private ProbeClient() {}
 
   /** Blocks until each peer has answered or failed. Returns an answer for each, in their order. */
-  public static Map<PeerAddress, Answer> ask(List<PeerAddress> peers, Probe probe)
+  public static Map<PeerAddress, Answer> ask(List<PeerAddress> peers, Probe probe, ProbeTls tls)
       throws InterruptedException {
     byte[] frame = ProbeFrames.seal(ProbeFormat.encode(probe));
     Map<PeerAddress, Answer> arrived = new ConcurrentHashMap<>();
@@ -38,7 +41,7 @@ public final class ProbeClient {
     for (PeerAddress peer : peers) {
       Runnable exchange =
           () -> {
-            arrived.put(peer, exchange(peer, frame));
+            arrived.put(peer, exchange(peer, frame, tls));
             pending.countDown();
           };
       Thread thread = new Thread(exchange, "probe-" + peer);
@@ -52,16 +55,20 @@ public final class ProbeClient {
     return answers;
   }
 
-  private static Answer exchange(PeerAddress peer, byte[] frame) {
+  private static Answer exchange(PeerAddress peer, byte[] frame, ProbeTls tls) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_TIMEOUT_MILLIS);
       socket.setSoTimeout(ANSWER_TIMEOUT_MILLIS);
-      socket.getOutputStream().write(frame);
-      return ProbeFormat.decodeAnswer(ProbeFrames.read(socket.getInputStream()));
+      ProbeTls.Streams streams = tls.connect(socket);
+      streams.out().write(frame);
+      return ProbeFormat.decodeAnswer(ProbeFrames.read(streams.in()));
     } catch (UnknownHostException e) {
       return new Answer.Failed("its name does not resolve");
     } catch (EOFException | MalformedException e) {
-      return new Answer.Failed("no valid answer: not a peer port, or a release before 0.2.0");
+      return new Answer.Failed(
+          "no valid answer: not a peer port, a release before 0.2.0, or one that requires TLS");
+    } catch (SSLException e) {
+      return new Answer.Failed(TlsFailures.explain(e));
     } catch (IOException e) {
       return new Answer.Failed(FileFault.told(e));
     }

@@ -3,6 +3,7 @@ package heartwood.server.net.probe;
 import heartwood.raft.message.MalformedException;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.ProbeFormat;
+import heartwood.server.net.tls.ProbeTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -21,18 +22,20 @@ public final class ProbeListener implements AutoCloseable {
   private static final int READ_TIMEOUT_MILLIS = 1000;
 
   private final ServerSocket socket;
+  private final ProbeTls tls;
   private final Supplier<Answer> answer;
   private final Thread thread = new Thread(this::serve, "probe-listener");
 
-  private ProbeListener(ServerSocket socket, Supplier<Answer> answer) {
+  private ProbeListener(ServerSocket socket, ProbeTls tls, Supplier<Answer> answer) {
     this.socket = socket;
+    this.tls = tls;
     this.answer = answer;
   }
 
   /**
    * @param answer called on the listener's thread
    */
-  public static ProbeListener open(String host, int port, Supplier<Answer> answer)
+  public static ProbeListener open(String host, int port, ProbeTls tls, Supplier<Answer> answer)
       throws IOException {
     ServerSocket socket = new ServerSocket();
     try {
@@ -42,7 +45,7 @@ public final class ProbeListener implements AutoCloseable {
       socket.close();
       throw e;
     }
-    ProbeListener listener = new ProbeListener(socket, answer);
+    ProbeListener listener = new ProbeListener(socket, tls, answer);
     listener.thread.setDaemon(true);
     listener.thread.start();
     return listener;
@@ -52,8 +55,9 @@ public final class ProbeListener implements AutoCloseable {
     while (!socket.isClosed()) {
       try (Socket peer = socket.accept()) {
         peer.setSoTimeout(READ_TIMEOUT_MILLIS);
-        ProbeFormat.decodeProbe(ProbeFrames.read(peer.getInputStream()));
-        peer.getOutputStream().write(ProbeFrames.seal(ProbeFormat.encode(answer.get())));
+        ProbeTls.Streams streams = tls.accept(peer);
+        ProbeFormat.decodeProbe(ProbeFrames.read(streams.in()));
+        streams.out().write(ProbeFrames.seal(ProbeFormat.encode(answer.get())));
       } catch (IOException | MalformedException e) {
         logger.debug("connection closed without a probe reason=\"{}\"", e.getMessage());
       }

@@ -55,7 +55,7 @@ final class PemFile {
 
   static PemFile read(String file) throws UnusableTlsException {
     String text;
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
+    try (InputStream in = open(Path.of(file))) {
       text = new String(in.readNBytes(MAX_BYTES), ISO_8859_1);
     } catch (IOException | InvalidPathException e) {
       throw new UnusableTlsException(file + " cannot be read: " + FileFault.told(e), e);
@@ -72,6 +72,13 @@ final class PemFile {
       throw new UnusableTlsException(file + " is truncated");
     }
     return new PemFile(file, blocks);
+  }
+
+  private static InputStream open(Path file) throws IOException {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new IOException("not a regular file"); // Opening a pipe could block for ever.
+    }
+    return Files.newInputStream(file);
   }
 
   List<X509Certificate> certificates() throws UnusableTlsException {

@@ -38,6 +38,7 @@ import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.SentinelView;
 import heartwood.server.report.SlowLog;
+import heartwood.server.report.TlsStatus;
 import heartwood.server.report.Topology;
 import heartwood.server.tracking.TrackingTable;
 import java.time.Clock;
@@ -271,6 +272,11 @@ public final class FakeNode
   @Override
   public Traffic traffic() {
     return new Traffic(11, 1, 2, 1234, 56, 7000, 8000, 1.5, 2.25, 30, 4, 5, 6, 1);
+  }
+
+  @Override
+  public TlsStatus tls() {
+    return new TlsStatus(List.of(), 0, 0, null, "");
   }
 
   @Override

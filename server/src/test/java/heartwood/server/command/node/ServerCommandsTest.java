@@ -116,6 +116,7 @@ class ServerCommandsTest {
             "# Cluster",
             "# Raft",
             "# History",
+            "# TLS",
             "# Keyspace");
     assertThat(info).contains("\r\n\r\n# Clients\r\n").doesNotContain("\r\n\r\n\r\n");
     assertThat(info.replace("\r\n", "")).doesNotContain("\n");

@@ -7,7 +7,9 @@ import heartwood.raft.log.MemoryLog;
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
+import heartwood.server.config.ServerConfig;
 import heartwood.server.net.peer.PeerNetwork;
+import heartwood.server.net.tls.NodeTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
@@ -66,6 +68,7 @@ class SocketsTest {
             sockets,
             1500,
             () -> 0,
+            new NodeTls("n1", ServerConfig.defaults()),
             null)
         .watch(channel);
 
