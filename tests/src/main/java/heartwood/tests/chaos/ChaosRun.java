@@ -15,6 +15,7 @@ import heartwood.tests.process.ClusterRig;
 import heartwood.tests.process.RawConnection;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -233,6 +234,11 @@ final class ChaosRun {
       complain("no read as of now was answered, so nothing is known of the past");
     }
     try {
+      for (int node : rig.members()) {
+        try (RawConnection connection = rig.connectProxy(node)) {
+          rig.awaitServing(connection); // A node that has just restarted may not know its leader.
+        }
+      }
       for (int i = 0; i < requests.size(); i += READS_PER_TRIP) {
         int node = rig.members().get(i / READS_PER_TRIP % rig.members().size());
         int end = Math.min(requests.size(), i + READS_PER_TRIP);
@@ -241,7 +247,7 @@ final class ChaosRun {
       for (int node : rig.members()) {
         read(rig.connectProxy(node), node, past, recorder);
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException | AssertionError e) {
       complain("a read of the end was not answered: " + e);
     }
   }
