@@ -46,6 +46,12 @@ final class NodeMutants {
             "OnceToken token = reply == nobody ? null : CommandHeader.token(payload, offset);"));
     all.add(
         node(
+            "a command that comes back loses its token",
+            SERVER + "dispatch/UnexecutedCommand.java",
+            "CommandHeader.token(bytes, offset)",
+            "null"));
+    all.add(
+        node(
             "an expired token is taken for new",
             SERVER + "command/once/OnceExecutor.java",
             "token.timeMillis() < OnceTokens.floorMillis(keyspace)",
