@@ -87,6 +87,25 @@ class TlsPeersTest {
   }
 
   @Test
+  void entriesAreCompressedBeforeTheyAreEncrypted() {
+    String[] flags = own.flags("--tls-peers", "require", "--peer-compression", "lz4");
+    try (LocalCluster cluster = LocalCluster.of(2, flags)) {
+      cluster.awaitVersion();
+      int leader = cluster.awaitLeader();
+
+      cluster.call(leader, "SET", "k", "x".repeat(1_000_000));
+
+      assertThat(cluster.info(leader, "stats"))
+          .hasEntrySatisfying(
+              "total_net_repl_uncompressed_bytes",
+              bytes -> assertThat(Long.parseLong(bytes)).isGreaterThan(1_000_000))
+          .hasEntrySatisfying(
+              "total_net_repl_output_bytes",
+              bytes -> assertThat(Long.parseLong(bytes)).isLessThan(500_000));
+    }
+  }
+
+  @Test
   void nodeWithAForeignCertificateIsRefusedInBothDirections() {
     try (LocalCluster cluster = LocalCluster.of(3, own.flags("--tls-peers", "require"))) {
       int outsider = cluster.follower();
