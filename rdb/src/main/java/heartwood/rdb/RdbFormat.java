@@ -9,6 +9,11 @@ public enum RdbFormat {
   PORTABLE(10, "REDIS0010"),
   /** For Redis 7.4 and later. */
   REDIS(12, "REDIS0012"),
+  /**
+   * For Redis 8.8 and later. Only such a file can have streams that fail {@link
+   * StreamWriter#canWrite}.
+   */
+  REDIS_8_8(14, "REDIS0014"),
   /** For Valkey 9.0 and later. */
   VALKEY(Dialect.VALKEY_VERSION, "VALKEY080");
 

@@ -26,8 +26,14 @@ import org.jspecify.annotations.Nullable;
  * change.
  */
 public final class RdbWriter {
-  /** The version of Redis 8.8. Every Redis that accepts it reads the newer form of listpacks. */
-  private static final int NEWER_LISTPACKS_VERSION = 14;
+  /** A file's version cannot express a stream: see {@link RdbFormat#REDIS_8_8}. */
+  public static final class UnportableStream extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    UnportableStream() {
+      super("a stream's field or value has no portable form");
+    }
+  }
 
   private final RdbOutput output;
   private final RdbFormat format;
@@ -129,7 +135,7 @@ public final class RdbWriter {
       beginCounted(Codes.HASH, size);
     } else if (format == RdbFormat.VALKEY) {
       beginCounted(Codes.VALKEY_HASH_2, size);
-    } else if (format == RdbFormat.REDIS) {
+    } else if (format != RdbFormat.PORTABLE) {
       beginValue(Codes.HASH_METADATA);
       output.littleEndian(1, 8); // With this base, a field's distance equals its expiry.
       output.number(expected.begin(size));
@@ -142,7 +148,7 @@ public final class RdbWriter {
     if (expiry != NO_EXPIRY && !hasFieldExpiries) {
       throw new IllegalArgumentException("a field expires in a hash that was begun without");
     }
-    if (hasFieldExpiries && format == RdbFormat.REDIS) {
+    if (hasFieldExpiries && format != RdbFormat.VALKEY) {
       output.number(expiry);
     }
     output.string(field);
@@ -159,10 +165,10 @@ public final class RdbWriter {
   }
 
   private void requireNewerListpacks() {
-    if (isFile) { // Its version is already written.
-      throw new IllegalArgumentException("a stream's field or value has no portable form");
+    if (isFile && format != RdbFormat.REDIS_8_8) { // Its version is already written.
+      throw new UnportableStream();
     }
-    payloadVersion = Math.max(payloadVersion, NEWER_LISTPACKS_VERSION);
+    payloadVersion = Math.max(payloadVersion, RdbFormat.REDIS_8_8.version);
   }
 
   /** Writes the footer. It neither flushes nor closes the stream. */

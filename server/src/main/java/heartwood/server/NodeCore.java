@@ -27,6 +27,7 @@ import heartwood.server.directory.StateScrub;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
+import heartwood.server.export.NodeExports;
 import heartwood.server.founding.ProbeResponder;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.net.ClientService;
@@ -87,6 +88,7 @@ final class NodeCore {
   final Tracer tracer;
   final LeadershipTransfer transfer;
   final BackupService backups;
+  final NodeExports exports;
 
   private final Outboxes replies;
   private final NotificationFeed notifications;
@@ -141,6 +143,7 @@ final class NodeCore {
     backups = new BackupService(data, node, raftLoop, engine, diskSpace, config, clock);
     node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
+    exports = newExports();
     notifications = new NotificationFeed(engine, node, config);
   }
 
@@ -167,6 +170,17 @@ final class NodeCore {
   private @Nullable String refusalOfData() {
     String ofDisk = diskSpace.refusal();
     return ofDisk != null ? ofDisk : quota.refusal();
+  }
+
+  private NodeExports newExports() {
+    return new NodeExports(
+        data.directory(),
+        engine.state(),
+        threads.apply(),
+        diskSpace::disk,
+        BuildInfo.CURRENT.version(),
+        clock,
+        this::onStateFailure);
   }
 
   private StateScrub newScrub(String name) {
@@ -396,6 +410,7 @@ final class NodeCore {
 
   /** Stops the sockets and threads. Only the data stays open. */
   void stop() {
+    exports.close();
     diskSpace.close();
     scrub.close();
     network.close();

@@ -97,6 +97,7 @@ final class Observability {
         core.config,
         core.slowLog,
         new NodeControls(core.observer, core.engine.pause(), shutdown),
+        core.exports,
         password,
         core.engine.logins(),
         core.clock);

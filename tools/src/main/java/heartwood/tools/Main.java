@@ -15,6 +15,7 @@ import heartwood.tools.cluster.StatusCommand;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Subcommand;
+import heartwood.tools.export.ExportCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.LogSettings;
@@ -52,6 +53,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       WatchCommand.class,
       BenchCommand.class,
       ImportCommand.class,
+      ExportCommand.class,
       BackupCommand.class,
       ArchiveCommand.class,
       RestoreCommand.class,

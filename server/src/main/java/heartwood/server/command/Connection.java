@@ -72,6 +72,14 @@ public interface Connection extends Caller {
     throw new CommandException("ERR MONITOR is not available on this connection");
   }
 
+  /**
+   * Gives the socket to the caller, who must close it. The command then writes no reply, and no
+   * further request is read. The command needs the trait {@code starts_pushes}.
+   */
+  default RawOutput takeOver() {
+    throw new CommandException("ERR this command is not available on this connection");
+  }
+
   /** Ends MULTI, WATCH, subscriptions and similar modes. RESET calls it. */
   void leaveModes();
 

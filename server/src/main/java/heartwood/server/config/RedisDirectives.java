@@ -45,7 +45,7 @@ final class RedisDirectives {
           "tls-ciphers", "only ECDHE with AES-GCM or ChaCha20 is used",
           "daemonize", "the node runs in the foreground",
           "syslog-enabled", "messages go to the logfile or to standard output",
-          "dbfilename", "Redis data files are not read",
+          "dbfilename", "SAVE writes dump.rdb, and only heartwood import reads such files",
           "masterauth", "peers need no password",
           "maxmemory", "data is on disk and not limited by memory",
           "appendonly", "every write is logged");

@@ -70,6 +70,15 @@ public final class Databases {
     return counted.keys() + uncounted - due;
   }
 
+  /**
+   * Whether this moment of the past may lack keys of the selected database: see {@link
+   * MomentGuard}.
+   */
+  public boolean mayHideKeys() {
+    MomentGuard guard = keyspace.guard();
+    return guard != null && guard.hidesSomeOf(selectedCounts.namespace);
+  }
+
   /** The number of directory rows in the selected database, including those of expired keys. */
   long rowCount() {
     return namespaces().counted(selected, keyspace.reads()).keys();

@@ -9,6 +9,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
+import heartwood.server.command.RawOutput;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.HeldPushes;
@@ -76,6 +77,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   private long overSoftSinceMillis;
 
   private boolean isClosing;
+  private boolean isTakenOver;
 
   /** Whether the client has ever been authenticated, as far as {@link #hasLoggedIn} has seen. */
   private volatile boolean hasLoggedIn;
@@ -141,7 +143,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   }
 
   private void sendPush(Consumer<ReplySink> push) {
-    if (!isGone()) {
+    if (!isGone() && !isTakenOver) {
       ReplyBuffer scratch = context.pushScratch();
       push.accept(scratch.begin(this));
       write(scratch.bytes(), 0, scratch.length());
@@ -388,7 +390,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
       statistics.onOutputLimit();
       cut("unread replies exceeded the soft client-output-buffer-limit for too long");
     }
-    if (unansweredCount() > 0 || waiting > 0 || handler.isHeld()) {
+    if (unansweredCount() > 0 || waiting > 0 || handler.isHeld() || isTakenOver) {
       lastOwedMillis = nowMillis;
     }
     if (idleMillis > 0
@@ -444,7 +446,13 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   }
 
   boolean isClosing() {
-    return isClosing;
+    return isClosing || isTakenOver;
+  }
+
+  @Override
+  public RawOutput takeOver() {
+    isTakenOver = true;
+    return new SocketOutput(channel);
   }
 
   private void maybeClose() {

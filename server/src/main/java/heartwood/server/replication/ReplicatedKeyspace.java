@@ -33,6 +33,7 @@ import heartwood.storage.version.VersionedStore;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -67,6 +68,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final CommitListeners listeners;
   private final Arguments arguments = new Arguments();
   private final ReplySink nobody = new SilentSink();
+  private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
 
@@ -152,6 +154,18 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Ends the reads on other threads, before the store is closed. */
   public void endLongReads() {
     longReads.endAll();
+    views.forEach(StateView::end);
+  }
+
+  /**
+   * Opens the current state for another thread, between two entries.
+   *
+   * @param check runs regularly on that thread while it reads, and may throw
+   */
+  public StateView openView(Runnable check) {
+    StateView view = new StateView(state, check, views::remove);
+    views.add(view);
+    return view;
   }
 
   @Override

@@ -43,7 +43,10 @@ class FileImportTest extends MigrationRig {
       redis.client.writeLargeKeys();
       redis.client.run("SAVE");
 
-      String report = importing(directory.resolve("dump.rdb")).expect(0);
+      heartwood.run("ACL SETUSER mover on >secret ~* +@all -@pubsub");
+
+      String report =
+          importing(directory.resolve("dump.rdb"), "--user", "mover", "-a", "secret").expect(0);
 
       assertThat(report).contains("Imported 18 keys and 1 function library", "Compared 18 keys");
       assertSameAs(redis);

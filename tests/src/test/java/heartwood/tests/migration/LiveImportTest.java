@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.storage.Directories;
 import heartwood.tests.process.Await;
+import heartwood.tests.process.FreePorts;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -81,7 +83,8 @@ class LiveImportTest extends MigrationRig {
     try (Redis redis = new Redis(directory)) {
       redis.client.writeEveryType();
       redis.client.writeLargeKeys();
-      redis.client.run("ACL SETUSER guest on >p@ss ~* +@all -psync -sync -replconf");
+      redis.client.run(
+          "ACL SETUSER guest on >p@ss ~* +info +select +memory|usage +function|list +@read");
       String url = redis.url().replace("//", "//guest:p%40ss@");
 
       assertThat(importing(url.replace("ss@", "@")).expect(1)).contains("WRONGPASS");
@@ -153,6 +156,72 @@ class LiveImportTest extends MigrationRig {
         assertThat(Replied.text(three.call(survivor, "GET", "n"))).isEqualTo("301");
       }
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aReplicaCanBeTheSourceAndKeepsItsSelectedDatabase() throws IOException {
+    try (Redis master = new Redis(directory);
+        Redis replica =
+            new Redis(
+                Files.createDirectory(directory.resolve("replica")),
+                "--replicaof",
+                "127.0.0.1",
+                "" + master.client.port)) {
+      Await.until(
+          "the replica is linked",
+          Client.BOUND,
+          () -> replica.client.info("replication").contains("master_link_status:up"));
+      master.client.run("SELECT 5", "INCR n", "WAIT 1 0");
+      try (ToolRun follower = importing(replica.url(), "--follow")) {
+        follower.awaitOutput("Caught up");
+        master.client.run("INCR n", "WAIT 1 0");
+      }
+      replica.client.run("REPLICAOF NO ONE", "SELECT 5", "INCR n");
+
+      importing(replica.url()).expect(0);
+
+      assertThat(replica.client.info("stats")).contains("sync_full:1\r");
+      assertSameAs(replica);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void itFollowsEveryShardOfARedisClusterUntilASlotMoves() throws IOException {
+    List<Integer> busPorts = FreePorts.find(2);
+    try (Redis first = shard(busPorts.get(0), "0 8000");
+        Redis second = shard(busPorts.get(1), "8001 16383")) {
+      first.client.run("CLUSTER MEET 127.0.0.1 " + second.client.port + " " + busPorts.get(1));
+      for (Redis each : List.of(first, second)) {
+        Await.until(
+            "the cluster is up",
+            Client.BOUND,
+            () -> Replied.text(each.client.call("CLUSTER", "INFO")).contains("cluster_state:ok"));
+      }
+      first.client.run("INCR b");
+      second.client.run("INCR a");
+      try (ToolRun follower = importing(first.url(), "--follow")) {
+        follower.awaitOutput("Caught up");
+        first.client.run("INCR b");
+        second.client.run("INCRBY a 2");
+
+        String target = Replied.text(first.client.call("CLUSTER", "MYID"));
+        second.client.run("CLUSTER SETSLOT 9000 MIGRATING " + target);
+        assertThat(follower.expect(1)).contains("slots of the Redis Cluster are moving");
+      }
+      second.client.run("CLUSTER SETSLOT 9000 STABLE");
+
+      assertThat(importing(first.url()).expect(0)).contains("2 shards", "Compared 2 keys");
+      assertThat(Replied.texts(heartwood.call("MGET", "a", "b"))).containsExactly("3", "2");
+    }
+  }
+
+  private Redis shard(int busPort, String slots) throws IOException {
+    Path own = Files.createDirectory(directory.resolve("shard" + busPort));
+    Redis shard = new Redis(own, "--cluster-enabled", "yes", "--cluster-port", "" + busPort);
+    shard.client.tryCall(("CLUSTER ADDSLOTSRANGE " + slots).split(" ", -1));
+    return shard;
   }
 
   private void followAndStop(Redis redis) {

@@ -33,6 +33,8 @@ class ClientProtocolTest {
           "quit",
           "reset",
           "monitor",
+          "sync",
+          "export",
           "shutdown",
           "failover",
           "client",

@@ -3,6 +3,7 @@ package heartwood.tools.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.resp.Reply;
+import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,22 @@ public final class RedisClient implements AutoCloseable {
   /** Creates a client without notices. */
   public RedisClient(ClientOptions options) {
     this(options, notice -> {}, push -> {});
+  }
+
+  /**
+   * Creates a client that is connected.
+   *
+   * @throws Failure if the server refuses the login
+   */
+  public static RedisClient logIn(ClientOptions options) throws IOException {
+    List<String> refusals = new ArrayList<>();
+    RedisClient client = new RedisClient(options, refusals::add, push -> {});
+    client.connect();
+    if (!refusals.isEmpty()) {
+      client.close();
+      throw Failure.failed(options.address() + ": " + refusals.get(0));
+    }
+    return client;
   }
 
   /** The current options: redirects change the address, SELECT the database. */

@@ -9,6 +9,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.console.Failure;
@@ -52,7 +53,6 @@ final class ReplicationLink implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int END_MARK_BYTES = 40;
-  private static final int MAX_LINE_BYTES = 1024;
   private static final long ACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -112,7 +112,7 @@ final class ReplicationLink implements AutoCloseable {
 
   private void receiveAll() {
     while (!isClosed && failure == null) {
-      try (RedisClient client = Server.logIn(options)) {
+      try (RedisClient client = RedisClient.logIn(options.withTimeout(Server.TIMEOUT))) {
         connection = client.connection();
         if (!isClosed) {
           receive(requireNonNull(connection));
@@ -147,7 +147,7 @@ final class ReplicationLink implements AutoCloseable {
             ? Words.of("PSYNC", "?", -1)
             : Words.of("PSYNC", spool.replicationId(), spool.endOffset() + 1));
     InputStream in = new BufferedInputStream(server.rawInput());
-    String answer = readLine(in);
+    String answer = RawLines.read(in);
     Matcher full = FULL_RESYNC.matcher(answer);
     if (full.matches() && isFirst) {
       receiveSnapshot(in);
@@ -173,7 +173,7 @@ final class ReplicationLink implements AutoCloseable {
 
   /** The snapshot has a length, or ends with a random mark. Nothing follows that before an ACK. */
   private void receiveSnapshot(InputStream in) throws IOException {
-    String header = readLine(in);
+    String header = RawLines.read(in);
     boolean hasMark = header.startsWith("$EOF:");
     if (!hasMark && !header.matches("\\$\\d{1,18}")) {
       throw Failure.failed(options.address() + " sends no snapshot: " + header.substring(1));
@@ -197,21 +197,6 @@ final class ReplicationLink implements AutoCloseable {
         snapshotBytes = received;
       }
     }
-  }
-
-  /** Skips the empty lines that a server sends while it prepares the snapshot. */
-  private String readLine(InputStream in) throws IOException {
-    StringBuilder line = new StringBuilder();
-    byte[] next = new byte[1];
-    while (line.length() < MAX_LINE_BYTES) {
-      read(in, next, 1);
-      if (next[0] == '\n' && !line.isEmpty()) {
-        break;
-      } else if (next[0] != '\n' && next[0] != '\r') {
-        line.append((char) (next[0] & 0xff));
-      }
-    }
-    return line.toString();
   }
 
   private static int read(InputStream in, byte[] target, int length) throws IOException {

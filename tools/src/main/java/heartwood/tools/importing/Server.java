@@ -90,18 +90,6 @@ final class Server implements AutoCloseable {
     }
   }
 
-  /** A client that has logged in. */
-  static RedisClient logIn(ClientOptions options) throws IOException {
-    List<String> refusals = new ArrayList<>();
-    RedisClient fresh = new RedisClient(options.withTimeout(TIMEOUT), refusals::add, push -> {});
-    fresh.connect();
-    if (!refusals.isEmpty()) {
-      fresh.close();
-      throw Failure.failed(options.address() + ": " + refusals.get(0));
-    }
-    return fresh;
-  }
-
   ClientOptions options() {
     return addresses.get(current);
   }
@@ -109,7 +97,7 @@ final class Server implements AutoCloseable {
   /** A connection for the caller's own pipeline, which must end before the next call here. */
   RespConnection connection() throws IOException {
     if (client == null) {
-      client = logIn(options());
+      client = RedisClient.logIn(options().withTimeout(TIMEOUT));
       selectedDatabase = 0;
     }
     return client.connection();

@@ -41,7 +41,8 @@ final class InfoCommand {
     NodeSections ofNode = new NodeSections(node);
     ClusterSections ofCluster = new ClusterSections(node);
     StatisticsSections statistics =
-        new StatisticsSections(node.statistics(), () -> node.cluster().raft().logBytes());
+        new StatisticsSections(
+            node.statistics(), node.exports(), () -> node.cluster().raft().logBytes());
     sections =
         List.of(
             new NamedSection("Server", true, ofNode::server),

@@ -33,6 +33,7 @@ public final class NodeCommands {
     new InfoCommand(node).register(table);
     new ConfigCommands(node).register(table);
     new ServerCommands(node).register(table);
+    new SaveCommands(node.exports()).register(table);
     WaitCommand.register(table);
     new SlowLogCommands(node.slowLog(), node.logins().users()).register(table);
     new LatencyCommands(node).register(table);

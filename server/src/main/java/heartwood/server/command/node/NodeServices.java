@@ -21,12 +21,23 @@ public record NodeServices(
     LiveConfig config,
     SlowLog slowLog,
     NodeControls controls,
+    Exports exports,
     SharedPassword password,
     Logins logins,
     Clock clock) {
   /** Returns a copy with another port's client registry. */
   public NodeServices withClients(ClientRegistry others) {
     return new NodeServices(
-        identity, cluster, statistics, others, config, slowLog, controls, password, logins, clock);
+        identity,
+        cluster,
+        statistics,
+        others,
+        config,
+        slowLog,
+        controls,
+        exports,
+        password,
+        logins,
+        clock);
   }
 }

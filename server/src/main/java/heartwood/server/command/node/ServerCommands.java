@@ -103,8 +103,9 @@ final class ServerCommands {
     return followers;
   }
 
-  /** LASTSAVE: replies with the time of the last checkpoint. */
+  /** LASTSAVE: replies with the time of the last save: see {@link Exports#lastSaveMillis}. */
   private void lastSave(Arguments args, Connection connection, ReplySink reply) {
-    reply.integer(node.statistics().storage().lastCheckpointMillis() / 1000);
+    long checkpointMillis = node.statistics().storage().lastCheckpointMillis();
+    reply.integer(node.exports().lastSaveMillis(checkpointMillis) / 1000);
   }
 }

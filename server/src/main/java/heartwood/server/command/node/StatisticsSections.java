@@ -65,9 +65,11 @@ final class StatisticsSections {
           "dump_payload_sanitizations");
 
   private final NodeStatistics statistics;
+  private final Exports exports;
   private final LongSupplier logBytes;
 
-  StatisticsSections(NodeStatistics statistics, LongSupplier logBytes) {
+  StatisticsSections(NodeStatistics statistics, Exports exports, LongSupplier logBytes) {
+    this.exports = exports;
     this.statistics = statistics;
     this.logBytes = logBytes;
   }
@@ -110,9 +112,9 @@ final class StatisticsSections {
     lines.put("loading", storage.isLoading());
     lines.put("async_loading", false);
     lines.put("rdb_changes_since_last_save", storage.changesSinceCheckpoint());
-    lines.put("rdb_bgsave_in_progress", storage.isCheckpointing());
-    lines.put("rdb_last_save_time", storage.lastCheckpointMillis() / 1000);
-    lines.put("rdb_last_bgsave_status", status);
+    lines.put("rdb_bgsave_in_progress", storage.isCheckpointing() || exports.isSaving());
+    lines.put("rdb_last_save_time", exports.lastSaveMillis(storage.lastCheckpointMillis()) / 1000);
+    lines.put("rdb_last_bgsave_status", exports.hasLastSaveFailed() ? "err" : status);
     lines.put("rdb_last_bgsave_time_sec", -1);
     lines.put("rdb_current_bgsave_time_sec", -1);
     lines.put("rdb_saves", storage.checkpoints());

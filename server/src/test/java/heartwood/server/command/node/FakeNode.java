@@ -108,7 +108,17 @@ public final class FakeNode
     controls.observer().latency().follow(config);
     ports =
         new NodeServices(
-            identity, this, this, this, config, slowLog, controls, this, logins, clock);
+            identity,
+            this,
+            this,
+            this,
+            config,
+            slowLog,
+            controls,
+            new NoExports(),
+            this,
+            logins,
+            clock);
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     BackupCommands.register(table, new FakeBackups());

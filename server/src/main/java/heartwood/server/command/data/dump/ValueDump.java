@@ -9,7 +9,6 @@ import heartwood.rdb.StreamWriter;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.HashValue;
 import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ListValue;
 import heartwood.server.keyspace.SetValue;
@@ -24,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Writes a value as a payload, in the oldest format that can express it. Stateless. */
 public final class ValueDump {
@@ -32,22 +32,40 @@ public final class ValueDump {
   private ValueDump() {}
 
   public static byte[] payloadOf(Keyspace keyspace, KeyEntry entry) {
-    KeyType type = requireNonNull(entry.type());
-    boolean hasExpiries = entry.mayElementsExpire() && hasExpiries(keyspace.hash(entry));
+    boolean hasExpiries = hasFieldExpiries(keyspace, entry);
     FoundBytes found = new FoundBytes(keyspace);
     Chunks chunks = new Chunks(found);
     RdbWriter writer =
         RdbWriter.ofPayload(chunks, hasExpiries ? RdbFormat.REDIS : RdbFormat.PORTABLE);
-    switch (type) {
+    write(keyspace, entry, hasExpiries, writer, chunks::willBuffer);
+    writer.finish();
+    return chunks.join();
+  }
+
+  public static boolean hasFieldExpiries(Keyspace keyspace, KeyEntry entry) {
+    return entry.mayElementsExpire() && hasExpiries(keyspace.hash(entry));
+  }
+
+  /**
+   * Writes a value element by element.
+   *
+   * @param hasExpiries see {@link #hasFieldExpiries}
+   * @param willBuffer hears of bytes that the writer holds before they reach its stream
+   */
+  public static void write(
+      Keyspace keyspace,
+      KeyEntry entry,
+      boolean hasExpiries,
+      RdbWriter writer,
+      LongConsumer willBuffer) {
+    switch (requireNonNull(entry.type())) {
       case STRING -> write(keyspace.string(entry), writer);
       case LIST -> write(keyspace.list(entry), writer);
       case SET -> write(keyspace.set(entry), writer);
       case SORTED_SET -> write(keyspace.sortedSet(entry), writer);
       case HASH -> write(keyspace.hash(entry), hasExpiries, writer);
-      case STREAM -> write(keyspace.stream(entry), writer, chunks);
+      case STREAM -> write(keyspace.stream(entry), writer, willBuffer);
     }
-    writer.finish();
-    return chunks.join();
   }
 
   private static void write(StringValue string, RdbWriter writer) {
@@ -90,14 +108,14 @@ public final class ValueDump {
             writer.field(field, value, hasExpiries ? hash.expiry(field) : KeyEntry.NO_EXPIRY));
   }
 
-  private static void write(StreamValue stream, RdbWriter writer, Chunks chunks) {
+  private static void write(StreamValue stream, RdbWriter writer, LongConsumer willBuffer) {
     StreamWriter out = writer.beginStream(stream.size());
     stream.forEach(
         StreamId.ZERO,
         StreamId.MAX,
         false,
         entry -> {
-          chunks.willBuffer(entry.byteCount());
+          willBuffer.accept(entry.byteCount());
           out.entry(idOf(entry.id()), entry.parts());
           return true;
         });

@@ -1,0 +1,186 @@
+package heartwood.server.export;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.rdb.RdbFormat;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.node.Exports;
+import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.StateView;
+import heartwood.server.report.NodeStatistics.Disk;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one export to a file on the node's own disk. A slow client then does not keep the store's
+ * snapshot open, which would make the state's file grow. Confined to the export's thread.
+ */
+final class Staging {
+  /**
+   * The parts of the node that exports use. All are thread-safe.
+   *
+   * @param apply the apply thread
+   * @param turn held while a snapshot is open, since each may keep two overlays in memory
+   * @param isStopping whether the node is stopping
+   */
+  record Parts(
+      ReplicatedKeyspace state,
+      Executor apply,
+      Supplier<Disk> disk,
+      String version,
+      Semaphore turn,
+      BooleanSupplier isStopping) {}
+
+  private static final long POLL_MILLIS = 10;
+  private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  /** Syncing gigabytes at once would delay the log, which is on the same disk. */
+  private static final long SYNC_BYTES = 4 << 20;
+
+  /** The free space is sampled, so an export stops well before the node must refuse writes. */
+  private static final long MIN_HEADROOM_BYTES = 128 << 20;
+
+  private final Parts parts;
+  private final Exports.Request request;
+  private final Consumer<String> onProgress;
+  private @Nullable RdbExport export;
+  private long reportedNanos = System.nanoTime();
+
+  /**
+   * @param onProgress receives {@link RdbExport#progress} a few times a second, and may throw
+   */
+  Staging(Parts parts, Exports.Request request, Consumer<String> onProgress) {
+    this.parts = parts;
+    this.request = request;
+    this.onProgress = onProgress;
+  }
+
+  /**
+   * Returns the number of keys.
+   *
+   * @throws CommandException with the reason if it cannot write the export
+   */
+  long writeTo(FileChannel file) throws IOException, InterruptedException {
+    awaitRevision();
+    while (!parts.turn().tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      check();
+    }
+    try (StateView view = openView()) {
+      RdbExport begun = new RdbExport(view.begin(), request);
+      export = begun;
+      write(begun, file, Objects.requireNonNullElse(request.format(), RdbFormat.PORTABLE));
+      onProgress.accept(begun.progress());
+      return begun.doneKeys();
+    } catch (UncheckedIOException e) {
+      throw requireNonNull(e.getCause());
+    } finally {
+      parts.turn().release();
+    }
+  }
+
+  private void awaitRevision() throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    while (parts.state().applied().present().revision() < request.moment().revision()) {
+      if (System.nanoTime() - beganNanos > CATCH_UP_NANOS) {
+        throw new CommandException("FUTURE this node is too far behind its leader");
+      }
+      check();
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** A failed apply thread runs no task. So whoever comes second to the result closes the view. */
+  private StateView openView() throws InterruptedException {
+    CompletableFuture<StateView> opened = new CompletableFuture<>();
+    parts
+        .apply()
+        .execute(
+            () -> {
+              StateView view = parts.state().openView(this::check);
+              if (!opened.complete(view)) {
+                view.close();
+              }
+            });
+    try {
+      while (!opened.isDone()) {
+        check();
+        Thread.sleep(1);
+      }
+      return opened.join();
+    } catch (RuntimeException | InterruptedException e) {
+      if (!opened.cancel(false)) {
+        opened.join().close();
+      }
+      throw e;
+    }
+  }
+
+  private void write(RdbExport begun, FileChannel file, RdbFormat format) throws IOException {
+    OutputStream out = new BufferedOutputStream(new FileOutput(file), BUFFER_BYTES);
+    try {
+      begun.write(out, format, parts.version());
+      out.flush();
+    } catch (RdbExport.NeedsNewerFormat e) {
+      if (request.format() != null) {
+        throw new CommandException(String.valueOf(e.getMessage()));
+      }
+      write(begun, file.truncate(0), e.format);
+    }
+  }
+
+  private void check() {
+    if (parts.isStopping().getAsBoolean()) {
+      throw new CommandException("ERR the node is stopping");
+    }
+    long now = System.nanoTime();
+    if (now - reportedNanos >= REPORT_NANOS) {
+      reportedNanos = now;
+      onProgress.accept(export == null ? "0 0 0" : export.progress());
+    }
+  }
+
+  private final class FileOutput extends OutputStream {
+    private final FileChannel file;
+    private long unsyncedBytes;
+
+    FileOutput(FileChannel file) {
+      this.file = file;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      Disk disk = parts.disk().get();
+      if (disk.isLow() || disk.headroomBytes() < Math.min(MIN_HEADROOM_BYTES, file.position())) {
+        throw new CommandException("MISCONF this node's disk is too full for a copy of the data");
+      }
+      for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
+        unsyncedBytes += file.write(rest);
+      }
+      if (unsyncedBytes >= SYNC_BYTES) {
+        file.force(false);
+        unsyncedBytes = 0;
+      }
+      check();
+    }
+  }
+}

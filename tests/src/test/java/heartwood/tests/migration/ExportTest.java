@@ -1,0 +1,192 @@
+package heartwood.tests.migration;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Installed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class ExportTest extends MigrationRig {
+  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+
+  @Override
+  LocalCluster cluster() {
+    return CLUSTER;
+  }
+
+  @Test
+  void redisLoadsAnExportWithEveryTypeAndItsOrder() throws IOException {
+    heartwood.writeEveryType();
+    heartwood.writeLargeKeys();
+
+    assertThat(exporting().expect(0)).contains("Exported 18 keys");
+
+    try (Redis redis = new Redis(directory)) {
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
+  void anExportOfThePastHasTheDataOfThatMoment() throws IOException {
+    heartwood.writeEveryType();
+    Map<String, String> then = heartwood.contents();
+    String moment = now();
+    heartwood.run("HDEL user name", "XACK events workers 2-1", "FLUSHALL", "SET later 1");
+
+    assertThat(exporting("--at", moment).expect(0)).contains("as of " + moment);
+
+    try (Redis redis = new Redis(directory)) {
+      assertThat(redis.client.contents()).isEqualTo(then);
+    }
+  }
+
+  @Test
+  void keysWithoutHistoryAreLeftOutOnlyOnRequest() throws IOException {
+    heartwood.run("CONFIG SET history-exclude-pattern cache:*", "SET cache:1 v", "SET k v");
+    try {
+      String moment = now();
+      heartwood.run("SET k w");
+
+      assertThat(exporting("--at", moment).expect(1)).contains("--allow-missing");
+      assertThat(directory).isEmptyDirectory();
+      assertThat(exporting("--at", moment, "--allow-missing").expect(0)).contains("1 key ");
+      assertThat(exporting("--force").expect(0)).contains("2 keys");
+    } finally {
+      heartwood.run("CONFIG SET history-exclude-pattern ");
+    }
+  }
+
+  @Test
+  void expiringFieldsNeedAServerAndSurviveTheWayBack() throws IOException {
+    heartwood.run("HSET h b 1 a 2", "HPEXPIREAT h 4000000000000 FIELDS 1 a");
+    Map<String, String> before = heartwood.contents();
+    assertThat(exporting().expect(1)).contains("key \"h\"", "--for redis");
+
+    for (String server : List.of("redis", "valkey")) {
+      exporting("--for", server, "--force").expect(0);
+      heartwood.run("FLUSHALL");
+      importing(file()).expect(0);
+
+      assertThat(header(file())).isEqualTo(server.equals("redis") ? "REDIS0012" : "VALKEY080");
+      assertThat(heartwood.contents()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aStreamEntryThatServersStoreDifferentlyNeedsTheNewestVersion() throws IOException {
+    heartwood.run("XADD s 1-1 f " + "x".repeat(16_378), "HSETEX h PXAT 4000000000000 FIELDS 1 f v");
+    Map<String, String> before = heartwood.contents();
+    assertThat(exporting("--for", "redis").expect(1)).contains("key \"s\"", "--for redis8.8");
+
+    exporting("--for", "redis8.8").expect(0);
+    heartwood.run("FLUSHALL");
+    importing(file()).expect(0);
+
+    assertThat(header(file())).isEqualTo("REDIS0014");
+    assertThat(heartwood.contents()).isEqualTo(before);
+  }
+
+  @Test
+  void aFailedExportLeavesNoFileAndReplacesNone() throws IOException {
+    assertThat(exporting("--at", "#absent").expect(1)).contains("no such pin");
+    assertThat(exporting("--at", "yesterday").expect(1)).contains("yesterday");
+    assertThat(directory).isEmptyDirectory();
+
+    Files.writeString(file(), "precious");
+    assertThat(exporting().expect(1)).contains("--force");
+    assertThat(file()).hasContent("precious");
+  }
+
+  @Test
+  void redisCliFetchesASnapshotButAReplicaIsRefused() throws Exception {
+    Installed.require("redis-cli");
+    heartwood.writeEveryType();
+    assertThat(RawConnection.errorOf(heartwood.tryCall("SYNC"))).contains("no Redis replicas");
+
+    Process cli =
+        new ProcessBuilder(
+                "redis-cli", "-h", "127.0.0.1", "-p", "" + heartwood.port, "--rdb", "" + file())
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(new String(cli.getInputStream().readAllBytes(), UTF_8)).contains("with success");
+    try (Redis redis = new Redis(directory)) {
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
+  void saveWritesAFileThatLastsaveReportsButSparesAForeignOne() throws IOException {
+    Path saved = Path.of(Replied.texts(heartwood.call("CONFIG", "GET", "dir")).get(1), "dump.rdb");
+    heartwood.run("SET k v");
+    Files.writeString(saved, "REDIS0010 and the only copy");
+    assertThat(RawConnection.errorOf(heartwood.tryCall("SAVE"))).contains("another program");
+    assertThat(heartwood.info("persistence")).contains("rdb_last_bgsave_status:err");
+    Files.delete(saved);
+
+    heartwood.run("SAVE");
+    assertThat(header(saved)).isEqualTo("REDIS0010");
+
+    Reply before = heartwood.call("LASTSAVE");
+    CLUSTER.clock(1).advance(Duration.ofSeconds(2));
+    heartwood.run("HSETEX h PXAT 4000000000000 FIELDS 1 f v", "BGSAVE");
+    Await.until("the save ends", Client.BOUND, () -> !heartwood.call("LASTSAVE").equals(before));
+    assertThat(header(saved)).isEqualTo("REDIS0012");
+    assertThat(heartwood.info("persistence")).contains("rdb_last_bgsave_status:ok");
+    heartwood.run("FLUSHALL");
+    assertThat(importing(saved).expect(0)).contains("Imported 2 keys");
+  }
+
+  @Test
+  @Tag("long")
+  void aFollowersExportHasTheLatestWriteAndAStalledClientDoesNotDelayAStop() throws IOException {
+    try (LocalCluster three = LocalCluster.of(3)) {
+      three.awaitVersion();
+      int follower = three.follower();
+      int port = three.address(follower).proxyPort();
+      for (int i = 1; i <= 10; i++) {
+        three.call(three.awaitLeader(), "SETRANGE", "k" + i, "3000000", "x");
+        assertThat(new ToolRun("export", "--to", file(), "--force", "-p", port).expect(0))
+            .contains("Exported " + i + " key");
+      }
+      try (RawConnection stalled = three.connect(follower)) {
+        stalled.call("EXPORT");
+        three.stop(follower);
+      }
+    }
+  }
+
+  private ToolRun exporting(Object... arguments) {
+    List<Object> words = new ArrayList<>(List.of("export", "--to", file(), "-p", heartwood.port));
+    words.addAll(List.of(arguments));
+    return new ToolRun(words.toArray());
+  }
+
+  private Path file() {
+    return directory.resolve("dump.rdb");
+  }
+
+  private String now() {
+    return "@" + Replied.number(Replied.elements(heartwood.call("TIMELINE", "NOW")).get(0));
+  }
+
+  private static String header(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), 0, 9, ISO_8859_1);
+  }
+}

@@ -1,0 +1,287 @@
+package heartwood.tests.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.rdb.RdbFormat;
+import heartwood.rdb.RdbWriter;
+import heartwood.resp.Reply;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.ClusterRig;
+import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Installed;
+import heartwood.tools.Main;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Import and export at full size, with real processes. The tool has a heap of 256 MB. {@code
+ * -Dredis.server=PATH} names the source; {@code -Dmigration.keys} and {@code -Dmigration.fields}
+ * set the sizes.
+ */
+@Tag("slow")
+class MigrationSoak {
+  private static final int KEYS = Integer.getInteger("migration.keys", 1_000_000);
+  private static final int FIELDS = Integer.getInteger("migration.fields", 5_000_000);
+  private static final int STEP = 20_000;
+  private static final Duration BOUND = Duration.ofHours(1);
+  private static final String[] REDIS_FLAGS = {
+    "--repl-backlog-size", "256mb", "--enable-debug-command", "local"
+  };
+
+  /** Writes the keys ARGV[1] to ARGV[2], or changes them if they exist. */
+  private static final String WRITE =
+      """
+      for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
+        local key, kind, word = 'key:' .. i, i % 6, ARGV[3]
+        if kind == 0 then redis.call('APPEND', key, word)
+        elseif kind == 1 then redis.call('RPUSH', key, word, i)
+        elseif kind == 2 then redis.call('SADD', key, word, i)
+        elseif kind == 3 then redis.call('ZINCRBY', key, i / 7, word)
+        elseif kind == 4 then
+          redis.call('HSET', key, word, i, 'name', word)
+          if i % 5 == 0 then redis.pcall('HEXPIRE', key, 90000, 'FIELDS', 1, word) end
+        else
+          redis.call('XADD', key, '*', 'f', word)
+          redis.pcall('XGROUP', 'CREATE', key, 'g', '0')
+          redis.call('XREADGROUP', 'GROUP', 'g', word, 'STREAMS', key, '>')
+        end
+        if i % 7 == 0 then redis.call('EXPIRE', key, 90000) end
+      end""";
+
+  /** DEBUG DIGEST notes only whether a key expires. */
+  private static final String SUM_OF_EXPIRIES =
+      """
+      local sum, cursor = 0, '0'
+      repeat
+        local page = redis.call('SCAN', cursor, 'COUNT', 1000)
+        for _, key in ipairs(page[2]) do sum = sum + redis.call('PEXPIRETIME', key) % 1000003 end
+        cursor = page[1]
+      until cursor == '0'
+      return sum""";
+
+  @SuppressWarnings("NullAway.Init") // JUnit sets it.
+  @TempDir
+  Path directory;
+
+  private final List<Process> processes = new ArrayList<>();
+
+  @AfterEach
+  void stopProcesses() {
+    processes.forEach(Process::destroyForcibly);
+  }
+
+  @Test
+  void aBusySourceArrivesThoughTheImporterAndTheLeaderAreKilled() throws Exception {
+    try (Redis source = new Redis(directory, REDIS_FLAGS);
+        ClusterRig rig = ClusterRig.start(3)) {
+      fill(source.client);
+      rig.awaitVersion();
+      int leader = rig.awaitLeader();
+      int follower = rig.follower();
+      String port = "" + rig.address(leader).proxyPort();
+      AtomicBoolean isStopped = new AtomicBoolean();
+      CompletableFuture<Long> writes =
+          CompletableFuture.supplyAsync(() -> writeUntil(isStopped, source.client.port));
+      long began = System.nanoTime();
+      try (Client observer = new Client(rig.address(follower).proxyPort())) {
+        Process first = tool("import", source.url(), "-p", port, "--follow");
+        awaitKeys(observer, KEYS / 4, first);
+        first.destroyForcibly().waitFor();
+        Process second = tool("import", source.url(), "-p", port, "--follow");
+        awaitKeys(observer, KEYS / 2, second);
+        Await.until("it resumes", BOUND, () -> log().contains("Resuming"));
+        rig.kill(rig.awaitLeader());
+        rig.restart(leader);
+        Await.until("it catches up", BOUND, () -> log().contains("Caught up") || !second.isAlive());
+        assertThat(second.isAlive()).as(log()).isTrue();
+        isStopped.set(true);
+        System.out.println("rounds of writes: " + writes.join());
+        second.destroy();
+        second.waitFor();
+      } finally {
+        isStopped.set(true);
+      }
+      System.out.printf("caught up after %.1f s%n", secondsSince(began));
+      System.out.printf("the switch took %.1f s%n", run("import", source.url(), "-p", port));
+      assertThat(source.client.info("stats")).contains("sync_full:1\r");
+      requireEqualExport(source, port);
+      rig.requireEqualDigests();
+      System.out.println(log());
+    }
+  }
+
+  private static void fill(Client redis) {
+    for (int i = 0; i < KEYS; i += STEP) {
+      redis.call("EVAL", WRITE, "0", "" + i, "" + (Math.min(KEYS, i + STEP) - 1), "first");
+    }
+    String fields =
+        "for i = ARGV[1] + 1, ARGV[2] + 0 do redis.call('HSET', 'huge', 'f' .. i, i) end";
+    for (int i = 0; i < FIELDS; i += STEP) {
+      redis.call("EVAL", fields, "0", "" + i, "" + Math.min(FIELDS, i + STEP));
+    }
+  }
+
+  /** Up to 100 rounds a second, of about 15 writes each. */
+  private static long writeUntil(AtomicBoolean isStopped, int port) {
+    Random random = new Random(1);
+    try (Client redis = new Client(port)) {
+      long round = 0;
+      for (; !isStopped.get(); round++) {
+        int key = random.nextInt(KEYS);
+        redis.call("EVAL", WRITE, "0", "" + key, "" + (key + 5), "w" + round);
+        redis.run("INCR rounds", "HINCRBY huge f" + random.nextInt(FIELDS) + " 1");
+        redis.run("DEL key:" + random.nextInt(KEYS));
+        // A lagging import must not let this key expire.
+        redis.run("MULTI", "INCR lease", "PEXPIRE lease 3000", "EXEC");
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      }
+      redis.run("PERSIST lease");
+      return round;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void awaitKeys(Client node, int count, Process importer) {
+    Await.until(
+        count + " keys",
+        BOUND,
+        () -> {
+          assertThat(importer.isAlive()).as(this::log).isTrue();
+          return node.tryCall("DBSIZE") instanceof Reply.IntegerReply size && size.value() >= count;
+        });
+  }
+
+  /** Lets the source's own program judge: it loads an export, and both compute their digests. */
+  private void requireEqualExport(Redis source, String port) throws Exception {
+    Path copy = Files.createDirectory(directory.resolve("copy"));
+    List<String> words = new ArrayList<>(List.of("export", "--to", copy + "/dump.rdb", "-p", port));
+    if (source.client.hasFieldExpiry()) {
+      words.addAll(
+          List.of("--for", source.client.info("server").contains("valkey_") ? "valkey" : "redis"));
+    }
+    System.out.printf("the export took %.1f s%n", run(words.toArray(String[]::new)));
+    try (Redis loaded = new Redis(copy, REDIS_FLAGS)) {
+      assertThat(loaded.client.call("DEBUG", "DIGEST"))
+          .isEqualTo(source.client.call("DEBUG", "DIGEST"));
+      assertThat(loaded.client.call("EVAL", SUM_OF_EXPIRIES, "0"))
+          .isEqualTo(source.client.call("EVAL", SUM_OF_EXPIRIES, "0"));
+    }
+  }
+
+  /** Prints the times of small strings through the importer and through redis-cli, interleaved. */
+  @Test
+  void smallStringsArriveThroughImportAndThroughAPipe() throws Exception {
+    Installed.require("redis-cli");
+    Path commands = directory.resolve("commands");
+    Path rdb = directory.resolve("strings.rdb");
+    writeStrings(commands, rdb);
+    try (ClusterRig rig = ClusterRig.start(3)) {
+      rig.awaitVersion();
+      String port = "" + rig.address(rig.awaitLeader()).proxyPort();
+      try (Client leader = new Client(Integer.parseInt(port))) {
+        for (int round = 0; round < Integer.getInteger("migration.rounds", 3); round++) {
+          ProcessBuilder pipe =
+              new ProcessBuilder("redis-cli", "-h", "127.0.0.1", "-p", port, "--pipe");
+          double piped = time(pipe.redirectInput(commands.toFile()));
+          flushFull(leader);
+          double imported = run("import", "" + rdb, "-p", port, "--no-compare");
+          flushFull(leader);
+          double compared = run("import", "" + rdb, "-p", port);
+          flushFull(leader);
+          System.out.printf(
+              "%d keys: pipe %.1f s, import %.1f s, with the comparison %.1f s%n",
+              KEYS, piped, imported, compared);
+        }
+      }
+    }
+  }
+
+  private static void flushFull(Client leader) {
+    assertThat(Replied.number(leader.call("DBSIZE"))).isEqualTo(KEYS);
+    leader.run("FLUSHALL");
+  }
+
+  private static void writeStrings(Path commands, Path rdb) throws IOException {
+    try (OutputStream text = new BufferedOutputStream(Files.newOutputStream(commands));
+        OutputStream file = new BufferedOutputStream(Files.newOutputStream(rdb))) {
+      RdbWriter writer = RdbWriter.ofFile(file, RdbFormat.PORTABLE);
+      for (int i = 0; i < KEYS; i++) {
+        String word = "key:" + (1_000_000_000 + i);
+        text.write(
+            ("*3\r\n$3\r\nSET\r\n$14\r\n" + word + "\r\n$14\r\n" + word + "\r\n").getBytes(UTF_8));
+        writer.key(0, word.getBytes(UTF_8), 0);
+        writer.beginString(word.length());
+        writer.stringPart(ByteBuffer.wrap(word.getBytes(UTF_8)));
+      }
+      writer.finish();
+    }
+  }
+
+  /** Runs the tool to its end, and returns the seconds. */
+  private double run(String... arguments) throws Exception {
+    return time(toolBuilder(arguments));
+  }
+
+  private double time(ProcessBuilder builder) throws Exception {
+    long began = System.nanoTime();
+    assertThat(start(builder).waitFor()).as(this::log).isZero();
+    return secondsSince(began);
+  }
+
+  private Process tool(String... arguments) throws IOException {
+    return start(toolBuilder(arguments));
+  }
+
+  private static ProcessBuilder toolBuilder(String... arguments) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command = new ArrayList<>(List.of(java, "-Xmx256m", "-XX:+UseSerialGC"));
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+    command.add(Main.class.getName());
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command);
+  }
+
+  private Process start(ProcessBuilder builder) throws IOException {
+    Process process =
+        builder
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
+            .start();
+    processes.add(process);
+    return process;
+  }
+
+  private String log() {
+    try {
+      return Files.readString(directory.resolve("log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+}

@@ -1,0 +1,191 @@
+package heartwood.tools.export;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.rdb.RdbChecksum;
+import heartwood.storage.FileFault;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.RawLines;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RespConnection;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Output;
+import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Progress;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code heartwood export}. Confined to the main thread. */
+@Command(
+    name = "export",
+    description = "Writes a cluster's data as an RDB file that Redis and Valkey load.",
+    mixinStandardHelpOptions = true)
+public final class ExportCommand implements Callable<Integer> {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int CHUNK_BYTES = 64 << 10;
+  private static final Pattern KEYS = Pattern.compile("\\+keys (\\d+) (\\d+) (\\d+)");
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "FILE",
+      description = "The file to write, or - for standard output.")
+  private String target = "";
+
+  @Option(
+      names = {"-p", "--ports"},
+      split = ",",
+      required = true,
+      paramLabel = "[HOST:]PORT",
+      description = "The node that does the work, preferably a follower: the first that answers.")
+  private List<String> addresses = List.of();
+
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
+  @Option(
+      names = "--at",
+      paramLabel = "MOMENT",
+      description = "The data as of a moment, such as -10m or @48213. Default: now.")
+  private String moment = "now";
+
+  @Option(
+      names = "--for",
+      paramLabel = "redis|redis8.8|valkey",
+      description =
+          "The oldest server to load it: Redis 7.4, Redis 8.8 or Valkey 9. Needed if fields expire.")
+  private String server = "";
+
+  @Option(
+      names = "--allow-missing",
+      description = "With --at: leave out keys whose history was excluded, trimmed or purged.")
+  private boolean allowsMissing;
+
+  @Option(names = "--force", description = "Replace the file if it exists.")
+  private boolean mayReplace;
+
+  private long keyCount;
+  private long revision;
+
+  @Override
+  public Integer call() throws IOException {
+    if (!server.matches("|redis|redis8\\.8|valkey")) {
+      throw Failure.usage("--for " + server + " (expected: redis, redis8.8 or valkey)");
+    }
+    boolean isStandard = target.equals("-");
+    long bytes;
+    try (Output output =
+            isStandard ? OutputFile.standard() : OutputFile.create(Path.of(target), mayReplace);
+        RedisClient client = connectToFirst()) {
+      RespConnection connection = client.connection();
+      connection.send(request());
+      InputStream in = new BufferedInputStream(connection.rawInput());
+      bytes = awaitFile(in);
+      copy(in, bytes, output.stream());
+      output.commit();
+    }
+    CommandLine line = requireNonNull(spec).commandLine();
+    PrintWriter report = isStandard ? line.getErr() : line.getOut();
+    report.printf(
+        Locale.ROOT,
+        "Exported %,d %s as of @%d to %s (%s).%n",
+        keyCount,
+        keyCount == 1 ? "key" : "keys",
+        revision,
+        isStandard ? "standard output" : target,
+        Progress.bytesText(bytes));
+    report.flush();
+    return ExitCode.OK;
+  }
+
+  private RedisClient connectToFirst() {
+    List<String> problems = new ArrayList<>();
+    for (ClientOptions options : addresses.stream().map(connect::to).toList()) {
+      try {
+        return RedisClient.logIn(options.withTimeout(TIMEOUT));
+      } catch (IOException e) {
+        problems.add(options.address() + ": " + FileFault.told(e));
+      }
+    }
+    throw Failure.failed("cannot connect to " + String.join("; ", problems));
+  }
+
+  private List<byte[]> request() {
+    List<String> words = new ArrayList<>(List.of("EXPORT", "AT", moment));
+    if (!server.isEmpty()) {
+      words.addAll(List.of("FOR", server));
+    }
+    if (allowsMissing) {
+      words.add("ALLOWMISSING");
+    }
+    return words.stream().map(word -> word.getBytes(UTF_8)).toList();
+  }
+
+  /** Shows the node's progress until it has written the file, and returns the file's size. */
+  private long awaitFile(InputStream in) throws IOException {
+    String line = RawLines.read(in);
+    while (line.equals("+keys 0 0 0")) { // The node has not begun.
+      line = RawLines.read(in);
+    }
+    Matcher keys = KEYS.matcher(line);
+    long total = keys.matches() ? Long.parseLong(keys.group(2)) : 0;
+    try (Progress progress = Progress.beginKeys("exporting", total)) {
+      for (; keys.reset(line).matches(); line = RawLines.read(in)) {
+        progress.add(Long.parseLong(keys.group(1)) - keyCount);
+        keyCount = Long.parseLong(keys.group(1));
+        revision = Long.parseLong(keys.group(3));
+      }
+    }
+    if (line.matches("\\$\\d{1,18}")) {
+      return Long.parseLong(line.substring(1));
+    }
+    String error = line.replaceFirst("^-(ERR )?", "");
+    if (error.startsWith("unknown command")) {
+      throw Failure.failed("the server is no Heartwood node, or is too old to export.");
+    }
+    throw error.startsWith("CLUSTERDOWN") ? Failure.unhealthy(error) : Failure.failed(error + ".");
+  }
+
+  /** Verifies the checksum on the way. */
+  private static void copy(InputStream in, long bytes, OutputStream out) throws IOException {
+    RdbChecksum checksum = new RdbChecksum();
+    try (Progress progress = Progress.begin("copying", bytes)) {
+      for (long done = 0; done < bytes; ) {
+        byte[] chunk = in.readNBytes((int) Math.min(CHUNK_BYTES, bytes - done));
+        if (chunk.length == 0) {
+          throw Failure.failed(
+              "the node closed the connection at offset " + done + " of " + bytes + ".");
+        }
+        checksum.add(chunk);
+        out.write(chunk);
+        done += chunk.length;
+        progress.add(chunk.length);
+      }
+    }
+    if (!checksum.isRight()) {
+      throw Failure.failed("the file was damaged on its way: wrong checksum.");
+    }
+  }
+}
