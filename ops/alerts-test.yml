@@ -267,3 +267,17 @@ tests:
         expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="HeartwoodArchiveBehind", severity="warning", cluster="a"}', value: 1 }
+
+  - name: a certificate that expires soon and unusable TLS files are warnings, but TLS that is off is not
+    interval: 1m
+    input_series:
+      - { series: 'heartwood_tls_certificate_expiry_timestamp_seconds{instance="a1"}', values: 86400x30 }
+      - { series: 'heartwood_tls_certificate_expiry_timestamp_seconds{instance="a2"}', values: 0x30 }
+      - { series: 'heartwood_tls_certificate_expiry_timestamp_seconds{instance="a3"}', values: 8640000x30 }
+      - { series: 'heartwood_tls_reload_failed{instance="a3"}', values: 1x30 }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance=~"a."})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodCertificateExpiring", instance="a1"}', value: 1 }
+          - { labels: '{alertname="HeartwoodTlsReloadFailed", instance="a3"}', value: 1 }

@@ -132,6 +132,20 @@ groups:
         annotations:
           summary: "The archive of cluster {{ $labels.cluster }} is {{ $value }} s behind."
           action: "Start heartwood archive, or read its output. If you no longer archive, run RAFT ARCHIVED 0."
+      - alert: HeartwoodCertificateExpiring
+        expr: (heartwood_tls_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 24 * 3600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} expires within two weeks."
+          action: "Replace its files. The node reloads them by itself."
+      - alert: HeartwoodTlsReloadFailed
+        expr: heartwood_tls_reload_failed == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its changed TLS files, and may not start again."
+          action: "Read tls_reload_error in INFO tls, and repair the files."
       - alert: HeartwoodHistoryShort
         expr: heartwood_history_horizon_age_seconds < 0.8 * heartwood_history_retention_seconds and increase(heartwood_history_horizon_revision[1h]) > 0
         for: 30m

@@ -16,6 +16,21 @@ auth:
   existingSecret: ""
   passwordKey: password
   adminTokenKey: admin-token
+  # The key of that Secret with an ACL file, for the users of a new cluster. Empty: only the default user.
+  usersKey: ""
+
+# docs/tls.md explains the modes, and the steps for a running cluster.
+tls:
+  # A Secret with the keys tls.crt, tls.key and ca.crt, as cert-manager writes it. Empty: no TLS.
+  existingSecret: ""
+  # "off", allow or require. Peers also have prefer.
+  clients: require
+  admin: require
+  peers: require
+  # Whether clients need a certificate: "yes", "no" or optional.
+  authClients: "no"
+  # The DNS name that marks the certificate of a peer.
+  peerName: heartwood-peer
 
 # Further directives, the same on all nodes. For example: {log-format: json, read-mode: lease}
 config: {}
@@ -54,7 +69,7 @@ antiAffinity:
   topologyKey: kubernetes.io/hostname
 
 networkPolicy:
-  # Peers have no TLS and no password. The policy lets only this release's pods reach the peer port.
+  # Lets only this release's pods reach the peer port. Without TLS, nothing else protects it.
   enabled: true
 
 serviceMonitor:

@@ -19,6 +19,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- required "auth.existingSecret is required: create a Secret with the keys password and admin-token, and set its name" .Values.auth.existingSecret | quote -}}
 {{- end -}}
 
+{{/* How to reach the admin port: http or https. */}}
+{{- define "heartwood.adminScheme" -}}
+{{- and (not (empty .Values.tls.existingSecret)) (eq .Values.tls.admin "require") | ternary "https" "http" -}}
+{{- end -}}
+
 {{/* A node's ports by name, as YAML. */}}
 {{- define "heartwood.ports" -}}
 redirect: 6379
@@ -46,7 +51,22 @@ sentinel: 26379
 cluster-id: {{ printf "%s.%s" $name $namespace | quote }}
 cluster-peers: {{ join " " $peers | quote }}
 node-id: auto
-peer-insecure: "yes"
+peer-insecure: {{ and (not (empty .Values.tls.existingSecret)) (eq .Values.tls.peers "require") | ternary "no" "yes" | quote }}
+{{- with .Values.tls }}
+{{- if .existingSecret }}
+tls-cert-file: /etc/heartwood/tls/tls.crt
+tls-key-file: /etc/heartwood/tls/tls.key
+tls-ca-cert-file: /etc/heartwood/tls/ca.crt
+tls-clients: {{ .clients | quote }}
+tls-admin: {{ .admin | quote }}
+tls-peers: {{ .peers | quote }}
+tls-auth-clients: {{ .authClients | quote }}
+tls-peer-name: {{ .peerName | quote }}
+{{- end }}
+{{- end }}
+{{- if .Values.auth.usersKey }}
+aclfile: /etc/heartwood/users/users.acl
+{{- end }}
 # The root of a volume belongs to root, and may hold lost+found.
 dir: /data/node
 bind: "* -::*"

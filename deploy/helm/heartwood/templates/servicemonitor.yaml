@@ -20,6 +20,14 @@ spec:
     - port: admin
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
+      {{- if eq (include "heartwood.adminScheme" .) "https" }}
+      scheme: https
+      tlsConfig:
+        # Prometheus connects to the pod's address, which no certificate names.
+        serverName: {{ include "heartwood.name" . }}.{{ .Release.Namespace }}.svc
+        ca:
+          secret: {name: {{ .Values.tls.existingSecret | quote }}, key: ca.crt}
+      {{- end }}
       authorization:
         credentials:
           name: {{ include "heartwood.secret" . }}

@@ -31,7 +31,11 @@ spec:
   selector:
     {{- include "heartwood.selector" . | nindent 4 }}
   ports:
+    {{- if eq (include "heartwood.adminScheme" .) "https" }}
+    - {name: https, port: 443, targetPort: admin}
+    {{- else }}
     - {name: http, port: 80, targetPort: admin}
+    {{- end }}
 ---
 # Gives each pod its name. Peers must find each other before they are ready.
 apiVersion: v1

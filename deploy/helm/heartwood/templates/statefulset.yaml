@@ -1,4 +1,5 @@
 {{- $name := include "heartwood.name" . }}
+{{- $scheme := include "heartwood.adminScheme" . | upper }}
 {{- $directives := include "heartwood.directives" . | fromYaml }}
 {{- range $directive, $value := .Values.config }}
 {{- if or (hasKey $directives $directive) (has $directive (list "cluster-self" "requirepass" "admin-token")) }}
@@ -96,19 +97,19 @@ spec:
               containerPort: {{ $number }}
             {{- end }}
           startupProbe:
-            httpGet: {path: /livez, port: admin}
+            httpGet: {path: /livez, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: {{ div .Values.startupSeconds 2 }}
           # /livez does not depend on the other nodes, so a lost quorum restarts no pod.
           livenessProbe:
-            httpGet: {path: /livez, port: admin}
+            httpGet: {path: /livez, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           # An election fails /readyz on all nodes, but for less than three periods.
           readinessProbe:
-            httpGet: {path: /readyz, port: admin}
+            httpGet: {path: /readyz, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 3
@@ -130,6 +131,17 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            {{- if .Values.tls.existingSecret }}
+            # The kubelet updates these files, and the node reloads them. A subPath would prevent that.
+            - name: tls
+              mountPath: /etc/heartwood/tls
+              readOnly: true
+            {{- end }}
+            {{- if .Values.auth.usersKey }}
+            - name: users
+              mountPath: /etc/heartwood/users
+              readOnly: true
+            {{- end }}
       {{- if .Values.restore.from }}
       # The other nodes wait for the first, because founding needs an answer from every peer.
       initContainers:
@@ -153,6 +165,20 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- with .Values.tls.existingSecret }}
+        - name: tls
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 288 # 0440
+        {{- end }}
+        {{- if .Values.auth.usersKey }}
+        - name: users
+          secret:
+            secretName: {{ include "heartwood.secret" . }}
+            defaultMode: 288
+            items:
+              - {key: {{ .Values.auth.usersKey | quote }}, path: users.acl}
+        {{- end }}
   # Kubernetes forbids any change to these, so they have no label with a version.
   volumeClaimTemplates:
     - metadata:

@@ -17,13 +17,14 @@ import java.util.zip.ZipFile;
  */
 final class Licenses {
   private static final Pattern LICENSE_FILE =
-      Pattern.compile("(META-INF/)?[^/]*(LICENSE|NOTICE|COPYING)[^/]*");
+      Pattern.compile("(META-INF/(license/)?)?[^/]*(LICENSE|NOTICE|COPYING)[^/]*");
 
   private static final String HEADER =
       """
       Heartwood is under the MIT licence. It comes with the libraries below, unchanged.
       The other files in this directory have the texts of their licences, and their notices.
 
+      The jars of netty-tcnative hold BoringSSL, whose licence is in their directories.
       Some jars hold other works: native has LMDB (LMDB.txt), jffi has libffi (libffi.txt),
       lz4-java has LZ4 and xxHash as native code that is never loaded (LZ4.txt), and
       the JavaScript in simulator has parts of TeaVM's class library (Apache-2.0.txt).

@@ -64,6 +64,7 @@ class PackagesTest {
             "natives.jar",
             "org/lmdbjava/native/x86_64-linux-gnu.so",
             "org/lmdbjava/native/x86_64-linux-musl.so",
+            "META-INF/native/libnetty_tcnative_linux_x86_64.so",
             "META-INF/native/libnetty_transport_native_epoll_aarch_64.so");
     FileTree tree = new FileTree();
 
@@ -71,13 +72,19 @@ class PackagesTest {
 
     assertThat(tree.below("lib/native").files())
         .containsOnlyKeys(
-            "Linux-amd64/liblmdb.so", "Linux-aarch64/libnetty_transport_native_epoll_aarch_64.so");
+            "Linux-amd64/libnetty_tcnative_linux_x86_64.so",
+            "Linux-amd64/liblmdb.so",
+            "Linux-aarch64/libnetty_transport_native_epoll_aarch_64.so");
     assertThat(tree.content("lib/native/Linux-amd64/liblmdb.so")).asString(UTF_8).contains("gnu");
   }
 
   @Test
   void aLibraryInheritsTheLicenceOfItsParentPom() throws IOException {
-    Path jar = jar("org/example/child/1/child-1.jar", "META-INF/NOTICE");
+    Path jar =
+        jar(
+            "org/example/child/1/child-1.jar",
+            "META-INF/NOTICE",
+            "META-INF/license/LICENSE.inner.txt");
     write(
         "org/example/child/1/child-1.pom",
         "<project><parent><groupId>org</groupId><artifactId>top</artifactId><version>2</version></parent><groupId>org.example</groupId></project>");
@@ -90,7 +97,8 @@ class PackagesTest {
     assertThat(licenses.content("THIRD-PARTY.txt"))
         .asString(UTF_8)
         .endsWith("child-1.jar\n    MIT\n");
-    assertThat(licenses.files()).containsKey("child-1/NOTICE");
+    assertThat(licenses.files())
+        .containsKeys("child-1/NOTICE", "child-1/license/LICENSE.inner.txt");
   }
 
   @Test
