@@ -4,6 +4,7 @@
 
 It starts three nodes, and switches them between the two modes, so that the runs are interleaved.
 """
+import signal
 import statistics
 import subprocess
 import sys
@@ -14,9 +15,9 @@ base, rounds, heartwood = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:]
 PORTS = [base + 101, base + 102, base + 103]
 WARM_UP_ROUNDS = 3
 LOADS = {
-    "SET, 50 clients": "-t set -n 40000",
-    "GET, 50 clients": "-t get -n 60000",
-    "SET, 50 clients x 16": "-t set -n 200000 -P 16",
+    "SET, 50 clients": "-t set -n 20000",
+    "GET, 50 clients": "-t get -n 30000",
+    "SET, 50 clients x 16": "-t set -n 100000 -P 16",
 }
 
 
@@ -44,6 +45,7 @@ def per_second(load, options):
     return float(table.splitlines()[-1].split(",")[1].strip('"'))
 
 
+signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # The nodes are stopped then too.
 with tempfile.TemporaryDirectory() as directory:
     tls = ["--tls", "--cacert", directory + "/tls/ca.crt"]
     results = {(name, mode): [] for name in LOADS for mode in ("prefer", "allow")}
@@ -55,6 +57,7 @@ with tempfile.TemporaryDirectory() as directory:
                 set_peers(mode)
                 for name, load in LOADS.items():
                     results[name, mode].append(per_second(load, tls if mode == "prefer" else []))
+                    print(number, mode, name, results[name, mode][-1], file=sys.stderr)
     finally:
         run(*heartwood, "cluster", "stop", "--dir", directory)
 
