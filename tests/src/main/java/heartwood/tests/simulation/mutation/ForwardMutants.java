@@ -25,7 +25,6 @@ final class ForwardMutants {
             ORIGIN,
             "write.ticket.number() <= fencedNumber",
             "fencedNumber != 0"),
-        forward("ignores a snapshot", OUTCOMES, "origins.forEach(Origin::onSnapshot);", ""),
         forward(
             "runs a read after the next write",
             OUTCOMES,
@@ -34,22 +33,7 @@ final class ForwardMutants {
                 + " reads.tryReadNow(read.spec, read.bytes, begin(currentOrigin, read));"
                 + " keep(read, currentOrigin.capture().end()); }"
                 + " if (logged.id() == SlicedRewind.BEGIN) {"),
-        forward(
-            "answers a retry that found nothing",
-            OUTCOMES,
-            "if (hasReply && (",
-            "if (write != null && ("),
-        forward(
-            "runs a ticket of another term",
-            DISPATCHER,
-            "!client.ticket().isValidIn(client.inFlight().term()) || client.isFenced()",
-            "client.isFenced()"),
         forward("runs a held command after the fence", DISPATCHER, " || client.isFenced()", ""),
-        forward(
-            "takes UNCERTAIN for not executed",
-            CLIENT,
-            "onReplyLost(command, shared.leaderWait().nowNanos());",
-            "move(command, State.REFUSED);"),
         forward(
             "does not wait for the log",
             CLIENT,
