@@ -109,8 +109,10 @@ class MigrationSoak {
         Process second = tool("import", source.url(), "-p", port, "--follow");
         awaitKeys(observer, KEYS / 2, second);
         Await.until("it resumes", BOUND, () -> log().contains("Resuming"));
-        rig.kill(rig.awaitLeader());
-        rig.restart(leader);
+        int killed = rig.awaitLeader();
+        rig.kill(killed);
+        rig.restart(killed);
+        rig.awaitAllAnswering();
         Await.until("it catches up", BOUND, () -> log().contains("Caught up") || !second.isAlive());
         assertThat(second.isAlive()).as(log()).isTrue();
         isStopped.set(true);
