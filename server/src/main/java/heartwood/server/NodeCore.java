@@ -140,7 +140,8 @@ final class NodeCore {
     network = newNetwork();
     node = newRaftNode(nodeClock, seed, gossip);
     engine.attachTo(node);
-    backups = new BackupService(data, node, raftLoop, engine, diskSpace, config, clock);
+    backups =
+        new BackupService(data, node, raftLoop, threads.apply(), engine, diskSpace, config, clock);
     node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
     exports = newExports();

@@ -42,6 +42,7 @@ public final class BackupService implements Backups, LogHold {
   private final NodeData data;
   private final RaftNode node;
   private final Executor raftLoop;
+  private final Executor apply;
   private final ReplicatedKeyspace state;
   private final Logins logins;
   private final DiskSpace diskSpace;
@@ -65,6 +66,7 @@ public final class BackupService implements Backups, LogHold {
       NodeData data,
       RaftNode node,
       Executor raftLoop,
+      Executor apply,
       CommandEngine engine,
       DiskSpace diskSpace,
       LiveConfig config,
@@ -72,6 +74,7 @@ public final class BackupService implements Backups, LogHold {
     this.data = data;
     this.node = node;
     this.raftLoop = raftLoop;
+    this.apply = apply;
     this.state = engine.state();
     this.logins = engine.logins();
     this.diskSpace = diskSpace;
@@ -152,7 +155,13 @@ public final class BackupService implements Backups, LogHold {
 
   @Override
   public CompletableFuture<byte[]> readCopy(long connectionId, int maxBytes) {
-    return copies.read(connectionId, maxBytes);
+    return announced(copies.read(connectionId, maxBytes));
+  }
+
+  /** Without this, an idle node would look at the held command only ten times a second. */
+  private CompletableFuture<byte[]> announced(CompletableFuture<byte[]> chunk) {
+    chunk.thenRunAsync(state.applied()::announce, apply);
+    return chunk;
   }
 
   @Override
@@ -161,8 +170,9 @@ public final class BackupService implements Backups, LogHold {
     if (!origin.equals(origin())) {
       throw new CommandException("ASOF this node belongs to another cluster: " + origin());
     }
-    return CompletableFuture.supplyAsync(this::lastReadableIndex, raftLoop)
-        .thenApplyAsync(last -> entries(fromIndex, Math.min(last, toIndex), maxBytes), reader);
+    return announced(
+        CompletableFuture.supplyAsync(this::lastReadableIndex, raftLoop)
+            .thenApplyAsync(last -> entries(fromIndex, Math.min(last, toIndex), maxBytes), reader));
   }
 
   /** Beyond this index the disk may hold entries of an old leader, even if the state is further. */

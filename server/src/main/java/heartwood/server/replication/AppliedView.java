@@ -91,6 +91,13 @@ public final class AppliedView {
     listeners.forEach(Runnable::run);
   }
 
+  /**
+   * Calls the listeners without a new entry, so that held commands are tried again. Apply thread.
+   */
+  public void announce() {
+    listeners.forEach(Runnable::run);
+  }
+
   /** The listener is called on the apply thread after each entry. */
   public void onProgress(Runnable listener) {
     listeners.add(listener);

@@ -7,7 +7,6 @@ import java.util.concurrent.locks.LockSupport;
 final class Throttle {
   private static final int MIN_CHUNK_BYTES = 16 << 10;
 
-  /** An idle node answers a request for a chunk at its next tick, 100 times a second. */
   private static final int CHUNKS_PER_SECOND = 80;
 
   private final long bytesPerSecond;
