@@ -15,20 +15,24 @@ import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
 final class DebianPackage {
   private static final String DOC = "usr/share/doc/heartwood/";
 
+  /** Debian requires an address. The domain invalid is reserved, so mail to it reaches no one. */
+  static final String NO_MAINTAINER = "Unspecified maintainer <unspecified@maintainer.invalid>";
+
   private DebianPackage() {}
 
-  static byte[] of(Checkout checkout, FileTree installation) throws IOException {
-    FileTree data = data(checkout, installation);
+  static byte[] of(Checkout checkout, FileTree installation, String maintainer) throws IOException {
+    FileTree data = data(checkout, installation, maintainer);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ArArchiveOutputStream ar = new ArArchiveOutputStream(bytes)) {
       add(ar, "debian-binary", "2.0\n".getBytes(UTF_8), checkout);
-      add(ar, "control.tar.gz", archive(control(checkout, data), checkout), checkout);
+      add(ar, "control.tar.gz", archive(control(checkout, data, maintainer), checkout), checkout);
       add(ar, "data.tar.gz", archive(data, checkout), checkout);
     }
     return bytes.toByteArray();
   }
 
-  private static FileTree data(Checkout checkout, FileTree installation) throws IOException {
+  private static FileTree data(Checkout checkout, FileTree installation, String maintainer)
+      throws IOException {
     FileTree data = new FileTree();
     data.addTree("usr/lib/heartwood/bin", installation.below("bin"));
     data.addTree("usr/lib/heartwood/lib", installation.below("lib"));
@@ -45,19 +49,22 @@ final class DebianPackage {
     data.addFile(
         "usr/" + Installation.MAN_PAGE + ".gz",
         FileTree.gzip(installation.content(Installation.MAN_PAGE)));
-    data.addFile(DOC + "changelog.gz", FileTree.gzip(checkout.template("deb/changelog")));
+    data.addFile(
+        DOC + "changelog.gz",
+        FileTree.gzip(signed(checkout, "deb/changelog", maintainer).getBytes(UTF_8)));
     data.addFile(DOC + "copyright", installation.content("LICENSE"));
     data.addFile(DOC + "NEWS.gz", FileTree.gzip(installation.content("CHANGELOG.md")));
     for (String name : List.of("README.md", "SECURITY.md", "API.md")) {
       data.addFile(DOC + name, installation.content(name));
     }
-    for (String name : List.of("docs", "ops", "licenses")) {
+    for (String name : List.of("docs", "ops", "deploy", "licenses")) {
       data.addTree(DOC + name, installation.below(name));
     }
     return data;
   }
 
-  private static FileTree control(Checkout checkout, FileTree data) throws IOException {
+  private static FileTree control(Checkout checkout, FileTree data, String maintainer)
+      throws IOException {
     StringBuilder sums = new StringBuilder();
     StringBuilder conffiles = new StringBuilder();
     long kilobytes = 0;
@@ -72,13 +79,17 @@ final class DebianPackage {
     }
     FileTree control = new FileTree();
     control.addText(
-        "control",
-        new String(checkout.template("deb/control"), UTF_8).replace("@size@", "" + kilobytes));
+        "control", signed(checkout, "deb/control", maintainer).replace("@size@", "" + kilobytes));
     control.addText("md5sums", sums.toString()).addText("conffiles", conffiles.toString());
     for (String script : List.of("postinst", "prerm", "postrm")) {
       control.addFile(script, checkout.template("deb/" + script), FileTree.EXECUTABLE);
     }
     return control;
+  }
+
+  private static String signed(Checkout checkout, String template, String maintainer)
+      throws IOException {
+    return new String(checkout.template(template), UTF_8).replace("@maintainer@", maintainer);
   }
 
   private static byte[] archive(FileTree tree, Checkout checkout) throws IOException {

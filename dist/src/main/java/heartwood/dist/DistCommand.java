@@ -1,6 +1,7 @@
 package heartwood.dist;
 
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
 import heartwood.tools.console.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,8 +40,17 @@ public final class DistCommand implements Subcommand {
       description = "Some of tar, deb and image. The image needs Linux and a JDK with jlink.")
   private List<Format> formats = new ArrayList<>();
 
+  @Option(
+      names = "--maintainer",
+      paramLabel = "'NAME <ADDRESS>'",
+      description = "The maintainer of the Debian package. Default: unspecified.")
+  private String maintainer = DebianPackage.NO_MAINTAINER;
+
   @Override
   public Integer call() throws IOException {
+    if (!maintainer.matches("[^<>,\\p{Cntrl}]+ <[^<>@\\s]+@[^<>@\\s]+>")) {
+      throw Failure.usage("--maintainer: " + maintainer + " (expected: NAME <ADDRESS>)");
+    }
     Checkout checkout = Checkout.ofThisClass();
     FileTree installation = Installation.of(checkout);
     String name = "heartwood-" + checkout.version();
@@ -52,7 +62,8 @@ public final class DistCommand implements Subcommand {
     }
     if (wants(Format.DEB)) {
       write(
-          "heartwood_" + checkout.version() + "_all.deb", DebianPackage.of(checkout, installation));
+          "heartwood_" + checkout.version() + "_all.deb",
+          DebianPackage.of(checkout, installation, maintainer));
     }
     if (wants(Format.IMAGE)) {
       write(name + "-image.tar", OciImage.of(checkout, installation, ImageSystem.of(installation)));

@@ -62,6 +62,16 @@ final class Installation {
         List.of("LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "API.md", "docs", "ops")) {
       tree.addCopy(name, checkout.root().resolve(name));
     }
+    tree.addTree("deploy", deployment(checkout));
+    return tree;
+  }
+
+  /** The chart and the recipes that the manual names, without the checks, which need a checkout. */
+  static FileTree deployment(Checkout checkout) throws IOException {
+    FileTree tree = new FileTree().addFile("compose.yaml", checkout.template("image/compose.yaml"));
+    for (String name : List.of("helm/heartwood", "proxy")) {
+      tree.addCopy(name, checkout.root().resolve("deploy").resolve(name));
+    }
     return tree;
   }
 

@@ -124,20 +124,28 @@ class PackagesTest {
             "API.md")) {
       installation.addText(name, name);
     }
+    installation.addTree("deploy", Installation.deployment(checkout));
 
     Map<String, byte[]> parts =
         entries(
             new ArArchiveInputStream(
-                new ByteArrayInputStream(DebianPackage.of(checkout, installation))));
+                new ByteArrayInputStream(
+                    DebianPackage.of(checkout, installation, "A Team <team@example.org>"))));
 
     assertThat(parts.keySet()).containsExactly("debian-binary", "control.tar.gz", "data.tar.gz");
     Map<String, byte[]> control = untar(gunzip(requireNonNull(parts.get("control.tar.gz"))));
-    assertThat(control.get("./control")).asString(UTF_8).contains("Version: " + checkout.version());
+    assertThat(control.get("./control"))
+        .asString(UTF_8)
+        .contains("Version: " + checkout.version(), "Maintainer: A Team <team@example.org>\n");
     assertThat(control.get("./conffiles"))
         .asString(UTF_8)
         .contains("/etc/heartwood/heartwood.conf\n");
     assertThat(untar(gunzip(requireNonNull(parts.get("data.tar.gz")))).keySet())
-        .contains("./usr/lib/heartwood/bin/heartwood")
+        .contains(
+            "./usr/lib/heartwood/bin/heartwood",
+            "./usr/share/doc/heartwood/deploy/compose.yaml",
+            "./usr/share/doc/heartwood/deploy/proxy/haproxy.cfg",
+            "./usr/share/doc/heartwood/deploy/helm/heartwood/Chart.yaml")
         .noneMatch(name -> name.startsWith("./var"));
   }
 
