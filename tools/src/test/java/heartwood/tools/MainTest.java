@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,56 @@ class MainTest {
   void anUnknownDirectiveEndsAServerBeforeItStarts() {
     assertThat(run("server", "--prot", "1")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString()).contains("--prot: unknown directive");
+  }
+
+  @Test
+  void oneRunReportsMistakesOfEveryKindAndCreatesNothing() throws IOException {
+    String file = Files.writeString(directory.resolve("file"), "").toString();
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String port = String.valueOf(taken.getLocalPort());
+
+      int exitCode =
+          run(
+              "server",
+              "--maxclients",
+              "many",
+              "--dir",
+              file,
+              "--logfile",
+              file + "/log",
+              "--port",
+              port,
+              "--heartbeat-ms",
+              "9999");
+
+      assertThat(exitCode).isEqualTo(ExitCode.USAGE);
+      assertThat(err.toString())
+          .contains(
+              "--maxclients: ",
+              "cannot write to logfile",
+              "dir " + file,
+              "port " + port,
+              "twice heartbeat-ms");
+      assertThat(directory.toFile().list()).containsExactly("file");
+    }
+  }
+
+  @Test
+  void aWrongValueCausesNoComplaintAboutTheDefault() {
+    String data = directory.resolve("data").toString();
+
+    run(
+        "server",
+        "--dir",
+        data,
+        "--port",
+        "0",
+        "--heartbeat-ms",
+        "500",
+        "--election-timeout-ms",
+        "5s");
+
+    assertThat(err.toString()).contains("--election-timeout-ms: ").doesNotContain("twice");
   }
 
   @Test

@@ -60,6 +60,10 @@ public final class ConfigReader {
   /** The Redis directives in the input that this server does not have. */
   private final List<Given> foreign = new ArrayList<>();
 
+  /** The names that were given, but not with a valid value. */
+  private final Set<String> wrong = new HashSet<>();
+
+  private boolean lacksFile;
   private ServerConfig config = ServerConfig.defaults();
 
   /** A line of a file, a variable, or a flag. */
@@ -111,7 +115,12 @@ public final class ConfigReader {
     reader.maybeNameSelf(environment.getOrDefault("HOSTNAME", ""));
     reader.judgeForeign();
     if (!reader.mistakes.isEmpty()) {
-      throw new ConfigException(reader.allMistakes());
+      throw new ConfigException(
+          reader.allMistakes(),
+          "",
+          reader.lacksFile
+              ? null
+              : new ConfigException.Partial(reader.config, Set.copyOf(reader.wrong)));
     }
     reader.remarks.forEach(onRemark);
     return TlsDirectives.complete(reader.config);
@@ -158,9 +167,11 @@ public final class ConfigReader {
       lines = TextFile.lines(file);
     } catch (CharacterCodingException e) {
       mistakes.add(blame + file + ": " + FileFault.told(e));
+      lacksFile = true;
       return;
     } catch (IOException e) {
       mistakes.add(blame + "cannot be read: " + FileFault.told(e));
+      lacksFile = true;
       return;
     }
     open.add(real);
@@ -181,8 +192,8 @@ public final class ConfigReader {
 
   private void line(Path file, Place place, String line) {
     List<String> words;
+    String name = line.split("\\s+", 2)[0].toLowerCase(Locale.ROOT);
     try {
-      String name = line.split("\\s+", 2)[0].toLowerCase(Locale.ROOT);
       // In a user's rules, # begins a password's hash.
       words =
           RedisDirectives.isList(name)
@@ -190,6 +201,7 @@ public final class ConfigReader {
               : ConfigWords.splitWithoutComment(line);
     } catch (ConfigException e) {
       mistakes.add(place + ": " + e.reason());
+      wrong.add(name);
       return;
     }
     if (words.get(0).equalsIgnoreCase("include")) {
@@ -248,6 +260,7 @@ public final class ConfigReader {
           isOneWord ? List.of(value) : ConfigWords.split(value));
     } catch (ConfigException e) {
       mistakes.add(variable + ": " + e.reason());
+      wrong.add(name);
     }
   }
 
@@ -298,6 +311,7 @@ public final class ConfigReader {
         onGiven(directive, new Given(place, lower, words));
       } catch (ConfigException e) {
         mistakes.add(place + ": " + e.reason());
+        wrong.add(lower);
       }
     }
   }

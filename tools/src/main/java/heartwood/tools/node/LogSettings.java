@@ -14,7 +14,9 @@ import heartwood.storage.PrivateFiles;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Sets what is logged, where, and in which format. Stateless. */
@@ -35,6 +37,27 @@ public final class LogSettings {
       }
     }
     applyLevel(config);
+  }
+
+  /** Why the logfile cannot be written, or null. Creates nothing. */
+  static @Nullable String problemOf(ServerConfig config) {
+    String name = config.get(Directives.LOGFILE);
+    if (name.isEmpty()) {
+      return null;
+    }
+    Path file = Path.of(name).toAbsolutePath();
+    Path existing = file;
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    String blame = "cannot write to logfile: " + existing;
+    if (Files.isDirectory(file)) {
+      return blame + ": is a directory, not a file";
+    }
+    if (!existing.equals(file) && !Files.isDirectory(existing)) {
+      return blame + ": is a file, not a directory";
+    }
+    return Files.isWritable(existing) ? null : blame + ": not writable";
   }
 
   /** Applies the directive loglevel. All nodes of this process share one level. */

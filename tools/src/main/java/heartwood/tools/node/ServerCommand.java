@@ -1,6 +1,7 @@
 package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
+import heartwood.server.StartCheck;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.ConfigReader;
@@ -14,6 +15,7 @@ import heartwood.tools.trace.OtlpExporter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,10 +102,29 @@ public final class ServerCommand implements Callable<Integer> {
 
   private ServerConfig config(List<String> remarks) {
     try {
-      return ConfigReader.read(arguments, System.getenv(), remarks::add);
+      ServerConfig config = ConfigReader.read(arguments, System.getenv(), remarks::add);
+      if (LogSettings.problemOf(config) != null) {
+        throw Failure.failed(String.join("\n", problemsOf(config, Set.of())));
+      }
+      return config;
     } catch (ConfigException e) {
-      throw Failure.usage("*** FATAL CONFIG ERROR ***\n" + e.reason());
+      List<String> lines = new ArrayList<>(List.of("*** FATAL CONFIG ERROR ***", e.reason()));
+      ConfigException.Partial partial = e.partial();
+      if (partial != null) {
+        lines.addAll(problemsOf(partial.config(), partial.wrong()));
+      }
+      throw Failure.usage(String.join("\n", lines));
     }
+  }
+
+  /** The operator should learn in one run what the next start would refuse. */
+  private static List<String> problemsOf(ServerConfig config, Set<String> wrong) {
+    List<String> problems = new ArrayList<>(StartCheck.furtherProblems(config, wrong));
+    String logfile = LogSettings.problemOf(config);
+    if (logfile != null) {
+      problems.add(0, logfile);
+    }
+    return problems;
   }
 
   /**
