@@ -106,7 +106,7 @@ s3:
   # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   existingSecret: ""
 
-# Time for the replay of the log, and for a new node's wait for its peers. Then the kubelet restarts the node.
+# Time for the replay of the log, and for the pod's name to appear in DNS. Then the kubelet restarts the node.
 startupSeconds: 1800
 
 termination:

@@ -2,6 +2,7 @@ package heartwood.server;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Configuration;
+import heartwood.server.admin.WaitingAdminServer;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
@@ -31,12 +32,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the peers before a node creates its data. With {@code cluster-peers} it runs the rounds of
- * {@link Founding}. Confined to the starting thread, except for {@link #state}.
+ * {@link Founding}. Confined to the starting thread, except for its volatile fields.
  */
 final class FirstStart {
   private static final Logger logger = LoggerFactory.getLogger(FirstStart.class);
 
   private static final int PAUSE_MILLIS = 200;
+  private static final int MAX_PAUSE_MILLIS = 10_000;
   private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private record Place(NodeIdentity identity, Configuration configuration) {}
@@ -50,8 +52,11 @@ final class FirstStart {
   /** The listener answers with it. Invariant: its records are durable. */
   private volatile Answer.Empty state;
 
-  private String loggedReason = "";
+  /** The admin port answers with it. */
+  private volatile String loggedReason = "it is asking its peers";
+
   private long loggedNanos;
+  private int pauseMillis = PAUSE_MILLIS;
 
   private FirstStart(ServerConfig config, MemberAddress address) {
     List<PeerAddress> peers = config.get(Directives.CLUSTER_PEERS);
@@ -127,7 +132,10 @@ final class FirstStart {
       FirstStart start = new FirstStart(config, own);
       ProbeListener listener = ProbeListener.open(own.host(), port, start.tls, () -> start.state);
       try (listener) {
-        return start.runRounds();
+        WaitingAdminServer admin = WaitingAdminServer.open(config, () -> start.loggedReason);
+        try (admin) {
+          return start.runRounds();
+        }
       }
     } catch (IOException e) {
       throw new StartException(
@@ -141,6 +149,11 @@ final class FirstStart {
     while (true) {
       Map<PeerAddress, Answer> answers =
           ProbeClient.ask(others, new Probe.Survey(Directives.AUTO), tls);
+      // Release 0.1.0 logs a warning for each probe, so such a peer is asked less and less often.
+      pauseMillis =
+          answers.containsValue(ProbeClient.NOT_UNDERSTOOD)
+              ? Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis)
+              : PAUSE_MILLIS;
       Step step = founding.decide(state, answers, random.nextLong());
       if (step instanceof Step.Prepare prepare) {
         file.write(prepare.state());
@@ -176,6 +189,6 @@ final class FirstStart {
       logger.warn("still waiting to found or join a cluster reason=\"{}\"", reason);
       loggedNanos = System.nanoTime();
     }
-    Thread.sleep(PAUSE_MILLIS);
+    Thread.sleep(pauseMillis);
   }
 }

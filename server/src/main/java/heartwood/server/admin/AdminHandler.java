@@ -350,7 +350,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     return response(HttpResponseStatus.OK, type, text);
   }
 
-  private static FullHttpResponse response(HttpResponseStatus status, String type, String text) {
+  static FullHttpResponse response(HttpResponseStatus status, String type, String text) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,

@@ -11,6 +11,7 @@ import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.Directories;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -87,6 +88,16 @@ class ClusterPeersTest {
     Await.until(this::processLog, BOUND, () -> processLog().contains("but no leader that can add"));
     assertThat(directoryOf(0)).doesNotExist();
     assertThat(directoryOf(1)).doesNotExist();
+  }
+
+  @Test
+  void aNodeThatWaitsForItsPeersIsLiveAndSaysWhyItIsNotReady() throws Exception {
+    startInBackground(0);
+
+    String missing = "missing: " + addresses.get(1).peer();
+    Await.until(() -> get(0, "/readyz"), BOUND, () -> get(0, "/readyz").contains(missing));
+    assertThat(get(0, "/readyz")).startsWith("503 [-]cluster failed: ");
+    assertThat(get(0, "/livez")).isEqualTo("200 ok\n");
   }
 
   @Test
@@ -173,16 +184,28 @@ class ClusterPeersTest {
   }
 
   private boolean isReady(int peer) {
-    URI uri = URI.create("http://127.0.0.1:" + adminPorts.get(peer) + "/readyz");
+    return get(peer, "/readyz").startsWith("200 ");
+  }
+
+  /** The status code and the body, or the error while the port is closed. */
+  private String get(int peer, String path) {
+    URI uri = URI.create("http://127.0.0.1:" + adminPorts.get(peer) + path);
     try {
       HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
       try {
-        return request.getResponseCode() == HttpURLConnection.HTTP_OK;
+        int status = request.getResponseCode();
+        InputStream body =
+            status == HttpURLConnection.HTTP_OK
+                ? request.getInputStream()
+                : request.getErrorStream();
+        return status
+            + " "
+            + (body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
       } finally {
         request.disconnect();
       }
     } catch (IOException e) {
-      return false; // The port opens when the node has data.
+      return e.toString();
     }
   }
 

@@ -24,6 +24,11 @@ import javax.net.ssl.SSLException;
 
 /** Sends a probe to several peers at once, each from a thread of its own. Stateless. */
 public final class ProbeClient {
+  /** The peer has closed the connection, and has probably logged a warning. */
+  public static final Answer NOT_UNDERSTOOD =
+      new Answer.Failed(
+          "no valid answer: not a peer port, a release before 0.2.0, or one that requires TLS");
+
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final int ANSWER_TIMEOUT_MILLIS = 3000;
 
@@ -65,8 +70,7 @@ public final class ProbeClient {
     } catch (UnknownHostException e) {
       return new Answer.Failed("its name does not resolve");
     } catch (EOFException | MalformedException e) {
-      return new Answer.Failed(
-          "no valid answer: not a peer port, a release before 0.2.0, or one that requires TLS");
+      return NOT_UNDERSTOOD;
     } catch (SSLException e) {
       return new Answer.Failed(TlsFailures.explain(e));
     } catch (IOException e) {
