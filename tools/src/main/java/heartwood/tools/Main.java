@@ -1,5 +1,6 @@
 package heartwood.tools;
 
+import heartwood.tools.history.RewindCommand;
 import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
 import heartwood.storage.FileFault;
@@ -58,6 +59,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ArchiveCommand.class,
       RestoreCommand.class,
       CertsCommand.class,
+      RewindCommand.class,
       RecoverCommand.class
     },
     footer = {
