@@ -54,7 +54,7 @@ class LiveImportTest extends MigrationRig {
   }
 
   @Test
-  void itResumesWithoutItsSpoolAndStartsAgainAfterAGap() throws IOException {
+  void itResumesWithoutItsSpoolAndKeepsItsCopyAfterAGap() throws IOException {
     try (Redis redis =
         new Redis(directory, "--repl-diskless-sync", "no", "--repl-backlog-size", "1")) {
       redis.client.run("SET deleted 1", "SET n 1");
@@ -73,7 +73,10 @@ class LiveImportTest extends MigrationRig {
             return info.matches("(?s).*repl_backlog_first_byte_offset:\\d{6}.*");
           });
 
-      assertThat(importing(redis.url()).expect(0)).contains("Starting again with a new snapshot");
+      assertThat(importing(redis.url()).expect(1)).contains("--restart deletes the imported keys");
+      assertThat(heartwood.call("EXISTS", "deleted")).isEqualTo(new Reply.IntegerReply(1));
+
+      importing(redis.url(), "--restart").expect(0);
       assertSameAs(redis);
     }
   }

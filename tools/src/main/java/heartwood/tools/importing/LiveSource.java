@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import java.util.concurrent.TimeUnit;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
@@ -15,6 +16,9 @@ import java.util.stream.IntStream;
 /** A running Redis or Valkey, or all shards of a Redis Cluster. Confined to the main thread. */
 final class LiveSource implements Source {
   private static final int MAX_RESTARTS = 3;
+
+  /** Before a switch, the source must get no write for this long. */
+  private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Shards shards;
   private final Server cluster;
@@ -107,6 +111,10 @@ final class LiveSource implements Source {
         if (!writer.confirmed().wasEmpty()) {
           throw Failure.failed(
               gap + ". --restart copies everything again, but keeps the keys that it has deleted.");
+        } else if (writer.confirmed().followed()) {
+          // The source may have restarted without its data. Then the cluster has the only copy.
+          throw Failure.failed(
+              gap + ". Check its data: --restart deletes the imported keys, and copies it again.");
         } else if (restarts == MAX_RESTARTS) {
           throw Failure.failed(
               gap + ". Raise its repl-backlog-size and client-output-buffer-limit.");
@@ -133,11 +141,15 @@ final class LiveSource implements Source {
     }
     catchUp(writer, lag);
     long clientWrites = clientWriteCount();
+    long quietUntilNanos = System.nanoTime() + (writer.confirmed().followed() ? QUIET_NANOS : 0);
     compare(
         writer,
         IntStream.range(0, replicas.size())
             .mapToObj(i -> new ChangedKeys(replicas.get(i), writer.mark(i)))
             .toList());
+    while (System.nanoTime() - quietUntilNanos < 0 && clientWriteCount() == clientWrites) {
+      advance(writer, lag);
+    }
     catchUp(writer, lag);
     shards.requireSameSlots();
     if (clientWriteCount() > clientWrites) {

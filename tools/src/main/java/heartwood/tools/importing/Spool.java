@@ -174,10 +174,18 @@ final class Spool implements AutoCloseable {
     clear();
     Files.deleteIfExists(directory.resolve("lock"));
     for (Path each : List.of(directory, requireNonNull(directory.getParent()))) {
-      if (Directories.list(each).isEmpty()) {
+      if (Directories.list(each).isEmpty() && canDelete(each)) {
         Files.deleteIfExists(each);
       }
     }
+  }
+
+  /** False for a mounted volume, and for a directory in another user's. */
+  private static boolean canDelete(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    return parent != null
+        && Files.isWritable(parent)
+        && Files.getFileStore(parent).equals(Files.getFileStore(directory));
   }
 
   private Path originFile() {

@@ -279,6 +279,21 @@ class BackupTest {
   }
 
   @Test
+  void passwordInTheConfigurationOfARestoredNodeWins() throws Exception {
+    try (TestNode node = new TestNode(source)) {
+      node.run("CONFIG SET requirepass old");
+      backUp(node, "-a", "old");
+    }
+    Path config = Files.writeString(restored.resolveSibling("new.conf"), "requirepass new\n");
+    succeeding("restore", file, "--dir", restored, "--config", config);
+
+    try (TestNode node = new TestNode(restored, "--requirepass", "new")) {
+      assertThat(node.call("AUTH", "old")).startsWith("(error) WRONGPASS");
+      node.run("AUTH new");
+    }
+  }
+
+  @Test
   void wrongOptionsAreUsageErrors() {
     ToolRun.of("backup", "--to", file, "-p", "none").requireExit(ExitCode.USAGE);
     ToolRun.of("backup", "--to", file, "-p", "none", "--rate", "fast").requireExit(ExitCode.USAGE);
