@@ -1,5 +1,6 @@
 """The job, the producers and the RQ worker for failover.py. A job writes its number to a file."""
 
+import importlib
 import os
 import select
 import sys
@@ -50,5 +51,5 @@ if __name__ == "__main__":
     elif sys.argv[1] == "rq-producer":
         produce(lambda number: queue.enqueue("jobs.record", number))
     else:
-        import jobs  # noqa: F401. Each forked work horse would import it again.
+        importlib.import_module("jobs")  # Each forked work horse would import it again.
         rq.Worker([queue], connection=queue.connection).work()

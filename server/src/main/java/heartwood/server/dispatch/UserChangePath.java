@@ -104,7 +104,8 @@ final class UserChangePath {
     client.userState().isInitializing = false;
     if (result != null) {
       String error = result.error();
-      return error == null ? null : answers.reject(client, spec, error);
+      // NOPERM shows that another client has logged the users first.
+      return error == null || error.startsWith("NOPERM") ? null : answers.reject(client, spec, error);
     }
     Arguments load =
         UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins.requirepass());

@@ -28,6 +28,11 @@ public interface Rights {
     return true;
   }
 
+  /** The rights of the same user for a read of history. They may be fewer. */
+  default Rights inHistory() {
+    return this;
+  }
+
   /** Whether a request may read keys that it does not name. */
   default boolean mayReadAnyKey(Request request) {
     return true;

@@ -88,7 +88,7 @@ final class HistoryReader {
         args,
         database,
         txn,
-        new CommandContext(at.millis(), seed, at.revision()).as(rights),
+        new CommandContext(at.millis(), seed, at.revision()).as(rights.inHistory()),
         reply);
   }
 

@@ -129,7 +129,7 @@ final class LongRead {
       read.loadPast(present, view, moment.revision());
       then =
           new CommandContext(moment.millis(), context.seed(), moment.revision())
-              .as(context.rights());
+              .as(context.rights().inHistory());
     }
     read.budget().watchSteps(limit);
     CommandExecutor executor = new CommandExecutor(read);

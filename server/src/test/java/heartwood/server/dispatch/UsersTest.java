@@ -261,6 +261,20 @@ class UsersTest {
   }
 
   @Test
+  void scriptAndSortInHistoryReadOnlyKeysWhoseHistoryIsAllowed() {
+    ScriptedClient alice = alice("~a:* +@all");
+    ok("ACL SETUSER alice (%R~* +@read)");
+    ok("SET b:1 deleted");
+    ask(admin, "RPUSH a:list 1");
+    String at = "AT " + revision();
+    ask(admin, "DEL b:1");
+
+    assertThat(ask(alice, at + " EVAL_RO return(redis.call('GET','b:1')) 0")).startsWith("-");
+    assertThat(ask(alice, at + " SORT_RO a:list GET b:*")).startsWith("-");
+    assertThat(ask(alice, at + " EVAL_RO return(redis.call('LLEN','a:list')) 0")).isEqualTo(":1");
+  }
+
+  @Test
   void historyCategoryAloneAllowsNoWriteAndNoOtherRead() {
     ScriptedClient alice = alice("~* +@history +get");
     ok("SET k v");

@@ -65,7 +65,7 @@ public final class Users {
    */
   public Rights rightsOf(int number, @Nullable Caller caller) {
     User user = numbered(number);
-    return user.isUnrestricted() ? Rights.ALL : new Restricted(user, caller);
+    return user.isUnrestricted() ? Rights.ALL : new Restricted(user, caller, false);
   }
 
   /**
@@ -124,20 +124,29 @@ public final class Users {
     private final User user;
     private final @Nullable Caller caller;
 
-    Restricted(User user, @Nullable Caller caller) {
+    /** Whether only the selectors count that allow AT. */
+    private final boolean isInHistory;
+
+    Restricted(User user, @Nullable Caller caller, boolean isInHistory) {
       this.user = user;
       this.caller = caller;
+      this.isInHistory = isInHistory;
+    }
+
+    @Override
+    public Rights inHistory() {
+      return new Restricted(user, caller, true);
     }
 
     @Override
     public @Nullable String refusal(Request request, Place place) {
-      Denial denial = check(user, request, false);
+      Denial denial = check(user, request, isInHistory);
       return denial == null ? null : refuse(denial, place);
     }
 
     @Override
     public boolean allows(Request request) {
-      return check(user, request, false) == null;
+      return check(user, request, isInHistory) == null;
     }
 
     @Override
@@ -154,6 +163,7 @@ public final class Users {
     private Stream<Selector> selectorsAllowing(Request request) {
       CommandSpec command = commands.called(request);
       return user.selectors().stream()
+          .filter(selector -> !isInHistory || selector.checkCommand(commands.at(), request) == null)
           .filter(selector -> command != null && selector.check(command, request) == null);
     }
 
