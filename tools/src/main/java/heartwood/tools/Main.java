@@ -1,6 +1,5 @@
 package heartwood.tools;
 
-import heartwood.tools.history.RewindCommand;
 import heartwood.server.BuildInfo;
 import heartwood.server.StartException;
 import heartwood.storage.FileFault;
@@ -17,6 +16,7 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.export.ExportCommand;
+import heartwood.tools.history.RewindCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.LogSettings;

@@ -82,8 +82,8 @@ public final class PasswordFile {
 
   /**
    * Gives a restored node the last change of the cluster that was backed up. Without it, a password
-   * of ACL SETUSER that this change had replaced would be valid again. A password in
-   * the configuration wins: if it differs, the node's start takes it for an edit.
+   * of ACL SETUSER that this change had replaced would be valid again. A password in the
+   * configuration wins: if it differs, the node's start takes it for an edit.
    */
   public static void restore(Path directory, PasswordChange change, ServerConfig config) {
     String configured = PasswordHash.hashed(config.get(Directives.REQUIREPASS));

@@ -105,7 +105,9 @@ final class UserChangePath {
     if (result != null) {
       String error = result.error();
       // NOPERM shows that another client has logged the users first.
-      return error == null || error.startsWith("NOPERM") ? null : answers.reject(client, spec, error);
+      return error == null || error.startsWith("NOPERM")
+          ? null
+          : answers.reject(client, spec, error);
     }
     Arguments load =
         UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins.requirepass());

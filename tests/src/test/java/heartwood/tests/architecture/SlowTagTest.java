@@ -12,7 +12,9 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Tags;
 import org.junit.jupiter.api.Test;
 
 /** The quick run of docs/testing.md leaves out what has the tag "slow": so tests must have it. */
@@ -40,10 +42,13 @@ class SlowTagTest {
     assertThat(starting).hasSizeGreaterThan(30);
     assertThat(starting)
         .allSatisfy(
-            each ->
-                assertThat(each.tryGetAnnotationOfType(Tag.class))
-                    .as("@Tag(\"%s\") of %s", TAG, each.getName())
-                    .hasValueSatisfying(tag -> assertThat(tag.value()).isEqualTo(TAG)));
+            each -> assertThat(tagsOf(each)).as("tags of %s", each.getName()).contains(TAG));
+  }
+
+  private static Stream<String> tagsOf(JavaClass test) {
+    Stream<Tag> several =
+        test.tryGetAnnotationOfType(Tags.class).stream().flatMap(all -> Stream.of(all.value()));
+    return Stream.concat(test.tryGetAnnotationOfType(Tag.class).stream(), several).map(Tag::value);
   }
 
   /** Of this module, and of tools, which lies beside it in a build. */

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code heartwood rewind}. The full size is {@code -Drewind.keys=200000 -Drewind.members=2000000}. */
+/**
+ * {@code heartwood rewind}. The full size is {@code -Drewind.keys=200000 -Drewind.members=2000000}.
+ */
 @Tag("slow")
 class RewindToolTest {
   private static final int KEYS = Integer.getInteger("rewind.keys", 3000);

@@ -1,11 +1,11 @@
 package heartwood.tools.history;
 
+import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
-import heartwood.rdb.KeyText;
 import java.util.List;
 import java.util.Locale;
 

@@ -152,7 +152,8 @@ public final class RewindCommand implements Callable<Integer> {
     say("If this is interrupted, resume it with:");
     say("  %s", commandLine(rewind.toRevision(), rewind.untilRevision(), isOnlyRewound));
     Tally done = pass(cluster, rewind, false, preview.count(Outcome.values()));
-    long end = Words.number(Words.list(require(cluster.call("TIMELINE", "NOW"), "TIMELINE")).get(0));
+    long end =
+        Words.number(Words.list(require(cluster.call("TIMELINE", "NOW"), "TIMELINE")).get(0));
     say("Changed %,d keys. To undo this rewind:", done.changed());
     say("  %s", commandLine(rewind.untilRevision(), end, true));
     return ExitCode.OK;

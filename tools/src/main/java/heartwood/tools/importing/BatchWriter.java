@@ -7,6 +7,8 @@ import heartwood.resp.netty.RequestEncoder;
 import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -34,7 +36,7 @@ final class BatchWriter {
 
   private record Batch(Position next, String text, ByteBuf request) {}
 
-  private final Server cluster;
+  private final RetryingClient cluster;
   private final Settings settings;
   private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
   private final List<Mark> marks;
@@ -50,7 +52,7 @@ final class BatchWriter {
   private @Nullable RespConnection connection;
   private boolean isTakenOver;
 
-  private BatchWriter(Server cluster, Settings settings, Position position) {
+  private BatchWriter(RetryingClient cluster, Settings settings, Position position) {
     this.cluster = cluster;
     this.settings = settings;
     marks = new ArrayList<>(position.marks());
@@ -59,7 +61,8 @@ final class BatchWriter {
   }
 
   /** Begins an import, or takes over the one that is running from the same source. */
-  static BatchWriter open(Server cluster, Settings settings, String source, int shardCount) {
+  static BatchWriter open(
+      RetryingClient cluster, Settings settings, String source, int shardCount) {
     String run = UUID.randomUUID().toString();
     List<Mark> start = Collections.nCopies(shardCount, Mark.START);
     for (int i = 0; i < MAX_TAKEOVER_ATTEMPTS; i++) {
@@ -82,7 +85,7 @@ final class BatchWriter {
   }
 
   /** The position of the running import, or null. */
-  static @Nullable String storedPosition(Server cluster) {
+  static @Nullable String storedPosition(RetryingClient cluster) {
     Reply reply = cluster.call("IMPORT", "STATUS");
     if (Words.error(reply) != null) {
       throw Failure.failed(cluster + " cannot import: " + Words.error(reply));
@@ -91,7 +94,7 @@ final class BatchWriter {
   }
 
   private static @Nullable Position tryBegin(
-      Server cluster, Settings settings, String source, String run, List<Mark> start) {
+      RetryingClient cluster, Settings settings, String source, String run, List<Mark> start) {
     Position position = new Position(source, run, 0, true, settings.follows(), start);
     Reply reply = cluster.call("IMPORT", "BEGIN", position.text());
     if (ImportCommands.NOT_EMPTY.equals(Words.error(reply))) {
@@ -107,7 +110,7 @@ final class BatchWriter {
   }
 
   private static @Nullable Position tryTakeOver(
-      Server cluster, Settings settings, String source, String run, String stored) {
+      RetryingClient cluster, Settings settings, String source, String run, String stored) {
     Position old = Position.parse(stored);
     if (!old.source().equals(source) && !settings.restarts()) {
       throw Failure.failed(
@@ -204,7 +207,7 @@ final class BatchWriter {
   }
 
   /** Ends the import of another process. */
-  static void abort(Server cluster) {
+  static void abort(RetryingClient cluster) {
     isDone(cluster.call("IMPORT", "END")); // It may just have ended by itself.
   }
 
@@ -249,7 +252,8 @@ final class BatchWriter {
       }
       if (error == null) {
         confirmOldest();
-      } else if (Server.isPassing(error) || error.startsWith(ImportCommands.WRONG_POSITION)) {
+      } else if (RetryingClient.isPassing(error)
+          || error.startsWith(ImportCommands.WRONG_POSITION)) {
         recover(error);
       } else {
         cluster.close(); // The replies to later batches are still on this connection.

@@ -1,6 +1,7 @@
 package heartwood.tools.importing;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import heartwood.tools.client.Words;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

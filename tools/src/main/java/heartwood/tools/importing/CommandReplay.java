@@ -2,6 +2,7 @@ package heartwood.tools.importing;
 
 import heartwood.rdb.KeyText;
 import heartwood.server.command.CommandTable;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package heartwood.tools.importing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

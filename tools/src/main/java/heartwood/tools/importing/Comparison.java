@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueVisitor;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -26,7 +27,7 @@ final class Comparison implements FileVisitor {
   /** How much the clocks of the source, the cluster and this tool may differ. */
   private static final long CLOCK_MARGIN_MILLIS = 5_000;
 
-  private final Server cluster;
+  private final RetryingClient cluster;
   private final Settings settings;
   private final List<byte[]> keys = new ArrayList<>();
   private final IdentityHashMap<byte[], ValueDigest> expected = new IdentityHashMap<>();
@@ -40,7 +41,7 @@ final class Comparison implements FileVisitor {
   private long differenceCount;
   private final List<String> differences = new ArrayList<>();
 
-  Comparison(Server cluster, Settings settings) {
+  Comparison(RetryingClient cluster, Settings settings) {
     this.cluster = cluster;
     this.settings = settings;
   }

@@ -1,5 +1,7 @@
 package heartwood.tools.importing;
 
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
@@ -12,7 +14,7 @@ import java.util.List;
 final class FileSource implements Source {
   private final Path path;
   private final List<SourceFile> files;
-  private final Server cluster;
+  private final RetryingClient cluster;
   private final Settings settings;
 
   /** Set by the check. */
@@ -23,7 +25,7 @@ final class FileSource implements Source {
 
   private long commandOffset;
 
-  FileSource(Path path, Server cluster, Settings settings) throws IOException {
+  FileSource(Path path, RetryingClient cluster, Settings settings) throws IOException {
     this.path = path;
     this.files = SourceFile.allOf(path);
     this.cluster = cluster;

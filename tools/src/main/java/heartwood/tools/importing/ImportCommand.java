@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -117,7 +118,8 @@ public final class ImportCommand implements Callable<Integer> {
             batchBytes,
             spool,
             out);
-    try (Server cluster = Server.connectToCluster(addresses.stream().map(connect::to).toList())) {
+    try (RetryingClient cluster =
+        RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
       if (aborts) {
         abort(cluster, settings);
         return ExitCode.OK;
@@ -151,7 +153,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Source opened, Server cluster, Settings settings) throws IOException {
+  private void run(Source opened, RetryingClient cluster, Settings settings) throws IOException {
     if (onlyChecks || opened.isCheckedFirst()) {
       SourceCheck check = new SourceCheck(settings, cluster);
       opened.check(check);
@@ -195,7 +197,7 @@ public final class ImportCommand implements Callable<Integer> {
         : Failure.failed(message);
   }
 
-  private static void abort(Server cluster, Settings settings) {
+  private static void abort(RetryingClient cluster, Settings settings) {
     if (BatchWriter.storedPosition(cluster) == null) {
       settings.report("No import is running.");
       return;

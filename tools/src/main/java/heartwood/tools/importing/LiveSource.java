@@ -1,7 +1,7 @@
 package heartwood.tools.importing;
 
-import java.util.concurrent.TimeUnit;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
@@ -21,11 +22,11 @@ final class LiveSource implements Source {
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Shards shards;
-  private final Server cluster;
+  private final RetryingClient cluster;
   private final Settings settings;
   private final List<Replica> replicas = new ArrayList<>();
 
-  LiveSource(ClientOptions options, Server cluster, Settings settings) {
+  LiveSource(ClientOptions options, RetryingClient cluster, Settings settings) {
     this.shards = Shards.connect(options);
     this.cluster = cluster;
     this.settings = settings;
@@ -50,7 +51,7 @@ final class LiveSource implements Source {
   @Override
   public void check(SourceCheck check) {
     shards.requireSameSlots();
-    for (Server server : shards.servers()) {
+    for (RetryingClient server : shards.servers()) {
       long total = RemoteValues.keyCount(server);
       try (Progress progress = Progress.beginKeys("checking", total)) {
         new RemoteValues(server).readAll(check, progress::add);
@@ -91,7 +92,7 @@ final class LiveSource implements Source {
       throw Failure.failed("this import uses SCAN, so it cannot follow. Leave out --follow.");
     }
     for (int i = 0; i < shardCount(); i++) {
-      Server server = shards.servers().get(i);
+      RetryingClient server = shards.servers().get(i);
       settings.report("Imported %s from %s.", ScanCopy.run(server, i, writer, unsupported), server);
     }
     compare(writer, List.of());
@@ -99,7 +100,7 @@ final class LiveSource implements Source {
   }
 
   private void replicateUntilDone(BatchWriter writer, Unsupported unsupported) throws IOException {
-    for (Server server : shards.servers()) {
+    for (RetryingClient server : shards.servers()) {
       replicas.add(new Replica(server, replicas.size(), settings.spool()));
     }
     for (int restarts = 0; ; restarts++) {

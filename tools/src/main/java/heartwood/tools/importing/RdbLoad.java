@@ -2,6 +2,7 @@ package heartwood.tools.importing;
 
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.ValueVisitor;
+import heartwood.tools.client.Words;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,8 @@ import heartwood.rdb.MemoryLimit;
 import heartwood.rdb.RdbException;
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +26,10 @@ final class RemoteValues {
   private static final long BYTES_AT_ONCE = 4 << 20;
   private static final int KEYS_A_PAGE = 1000;
 
-  private final Server server;
+  private final RetryingClient server;
   private final boolean hasExpireTime;
 
-  RemoteValues(Server server) {
+  RemoteValues(RetryingClient server) {
     this.server = server;
     String error = Words.error(server.call("PEXPIRETIME", "k"));
     hasExpireTime = error == null || error.startsWith("MOVED");
@@ -39,7 +41,7 @@ final class RemoteValues {
   }
 
   /** The number of keys in each database that has any. */
-  static Map<Integer, Long> keyCounts(Server server) {
+  static Map<Integer, Long> keyCounts(RetryingClient server) {
     Map<Integer, Long> counts = new TreeMap<>();
     server
         .info("keyspace")
@@ -51,12 +53,12 @@ final class RemoteValues {
     return counts;
   }
 
-  static long keyCount(Server server) {
+  static long keyCount(RetryingClient server) {
     return keyCounts(server).values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Adds a page of SCAN to a list, and returns the next cursor. */
-  static long scan(Server server, int database, long cursor, List<byte[]> keys) {
+  static long scan(RetryingClient server, int database, long cursor, List<byte[]> keys) {
     List<Reply> page =
         Words.list(
             server.callIn(database, "SCAN", Long.toUnsignedString(cursor), "COUNT", KEYS_A_PAGE));
@@ -140,7 +142,7 @@ final class RemoteValues {
 
   /** Like {@link #read}, with IMPORT READ: one command for many keys. */
   static void readFromCluster(
-      Server cluster, int database, List<byte[]> keys, FileVisitor visitor) {
+      RetryingClient cluster, int database, List<byte[]> keys, FileVisitor visitor) {
     for (int done = 0; done < keys.size(); ) {
       List<byte[]> command = Words.of("IMPORT", "READ");
       command.addAll(keys.subList(done, keys.size()));

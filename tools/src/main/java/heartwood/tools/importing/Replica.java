@@ -3,6 +3,7 @@ package heartwood.tools.importing;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.FileVisitor;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +18,7 @@ final class Replica implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 64 << 10;
 
-  private final Server server;
+  private final RetryingClient server;
   private final int shard;
   private final Spool spool;
   private final byte[] chunk = new byte[CHUNK_BYTES];
@@ -25,7 +26,7 @@ final class Replica implements AutoCloseable {
   private @Nullable CommandStream commands;
   private @Nullable CommandReplay replay;
 
-  Replica(Server server, int shard, Path spoolRoot) throws IOException {
+  Replica(RetryingClient server, int shard, Path spoolRoot) throws IOException {
     this.server = server;
     this.shard = shard;
     spool = new Spool(spoolRoot.resolve(server.toString().replaceAll("[^\\w.-]+", "-")));

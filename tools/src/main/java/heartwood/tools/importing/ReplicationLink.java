@@ -12,6 +12,8 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.io.BufferedInputStream;
@@ -112,7 +114,7 @@ final class ReplicationLink implements AutoCloseable {
 
   private void receiveAll() {
     while (!isClosed && failure == null) {
-      try (RedisClient client = RedisClient.logIn(options.withTimeout(Server.TIMEOUT))) {
+      try (RedisClient client = RedisClient.logIn(options.withTimeout(RetryingClient.TIMEOUT))) {
         connection = client.connection();
         if (!isClosed) {
           receive(requireNonNull(connection));
@@ -157,7 +159,8 @@ final class ReplicationLink implements AutoCloseable {
       throw new Gap();
     } else if (answer.startsWith("+CONTINUE ")) {
       onDisk(() -> spool.setReplicationId(answer.substring("+CONTINUE ".length())));
-    } else if (answer.startsWith("-NOMASTERLINK") || Server.isPassing(answer.substring(1))) {
+    } else if (answer.startsWith("-NOMASTERLINK")
+        || RetryingClient.isPassing(answer.substring(1))) {
       throw new IOException(answer.substring(1));
     } else if (!answer.equals("+CONTINUE")) {
       throw new Refused(answer.substring(1));

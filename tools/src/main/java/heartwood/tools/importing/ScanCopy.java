@@ -1,6 +1,8 @@
 package heartwood.tools.importing;
 
 import heartwood.resp.Reply;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Progress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ final class ScanCopy {
   private ScanCopy() {}
 
   /** Returns a summary of what it has imported. */
-  static String run(Server server, int shard, BatchWriter writer, Unsupported unsupported) {
+  static String run(RetryingClient server, int shard, BatchWriter writer, Unsupported unsupported) {
     // A page is repeated as a whole after a crash, so no records count as done.
     Mark start = writer.mark(shard);
     writer.setMark(shard, Mark.startOf(ORIGIN, start.part()).at(start.offset(), start.database()));
@@ -31,7 +33,7 @@ final class ScanCopy {
     return load.summary();
   }
 
-  private static void copyKeys(Server server, int shard, BatchWriter writer, RdbLoad load) {
+  private static void copyKeys(RetryingClient server, int shard, BatchWriter writer, RdbLoad load) {
     RemoteValues values = new RemoteValues(server);
     Mark start = writer.mark(shard);
     Map<Integer, Long> counts = RemoteValues.keyCounts(server);
@@ -51,7 +53,7 @@ final class ScanCopy {
     }
   }
 
-  private static List<byte[]> libraries(Server server) {
+  private static List<byte[]> libraries(RetryingClient server) {
     Reply reply = server.call("FUNCTION", "LIST", "WITHCODE");
     if (String.valueOf(Words.error(reply)).startsWith("ERR unknown command")) {
       return List.of();

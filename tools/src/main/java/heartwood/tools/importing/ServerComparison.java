@@ -2,6 +2,8 @@ package heartwood.tools.importing;
 
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Progress;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,16 +11,19 @@ import java.util.stream.IntStream;
 
 /** Compares running servers with the cluster, in both directions. Confined to one thread. */
 final class ServerComparison {
-  private final List<Server> servers;
+  private final List<RetryingClient> servers;
   private final List<ChangedKeys> changes;
-  private final Server cluster;
+  private final RetryingClient cluster;
   private final Comparison comparison;
 
   /**
    * @param changes for each server what it has changed since the copy; empty if that is not known
    */
   ServerComparison(
-      List<Server> servers, List<ChangedKeys> changes, Server cluster, Settings settings) {
+      List<RetryingClient> servers,
+      List<ChangedKeys> changes,
+      RetryingClient cluster,
+      Settings settings) {
     this.servers = servers;
     this.changes = changes;
     this.cluster = cluster;
@@ -56,7 +61,7 @@ final class ServerComparison {
           List<byte[]> keys = new ArrayList<>();
           cursor = RemoteValues.scan(cluster, database, cursor, keys);
           progress.add(keys.size());
-          for (Server server : servers) {
+          for (RetryingClient server : servers) {
             keys = absentAt(server, database, keys);
           }
           for (byte[] key : keys) {
@@ -69,7 +74,7 @@ final class ServerComparison {
   }
 
   /** A shard answers MOVED for the keys of other shards. */
-  private static List<byte[]> absentAt(Server server, int database, List<byte[]> keys) {
+  private static List<byte[]> absentAt(RetryingClient server, int database, List<byte[]> keys) {
     List<Reply> replies =
         server.callAll(database, keys.stream().map(key -> Words.of("EXISTS", key)).toList());
     return IntStream.range(0, keys.size())

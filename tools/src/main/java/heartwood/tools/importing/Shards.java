@@ -1,6 +1,8 @@
 package heartwood.tools.importing;
 
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,20 +14,20 @@ final class Shards implements AutoCloseable {
   private static final int FIRST_SLOT_WORD = 8;
 
   private final String url;
-  private final Server first;
-  private final List<Server> servers = new ArrayList<>();
+  private final RetryingClient first;
+  private final List<RetryingClient> servers = new ArrayList<>();
 
   /** The slots of each master, by its address. Empty if the source is no cluster. */
   private final Map<String, String> slots;
 
-  private Shards(String url, Server first, Map<String, String> slots) {
+  private Shards(String url, RetryingClient first, Map<String, String> slots) {
     this.url = url;
     this.first = first;
     this.slots = slots;
   }
 
   static Shards connect(ClientOptions options) {
-    Server first = Server.connect(List.of(options));
+    RetryingClient first = RetryingClient.connect(List.of(options));
     String url = (options.tls() == null ? "redis://" : "rediss://") + options.address();
     Shards shards = new Shards(url, first, new TreeMap<>());
     try {
@@ -47,7 +49,7 @@ final class Shards implements AutoCloseable {
       int colon = address.lastIndexOf(':');
       int port = Integer.parseInt(address.substring(colon + 1));
       String host = colon == 0 ? first.options().host() : address.substring(0, colon);
-      servers.add(Server.connect(List.of(first.options().at(host, port))));
+      servers.add(RetryingClient.connect(List.of(first.options().at(host, port))));
     }
   }
 
@@ -70,7 +72,7 @@ final class Shards implements AutoCloseable {
         : String.format("%s (%d shards, layout %08x)", url, slots.size(), slots.hashCode());
   }
 
-  List<Server> servers() {
+  List<RetryingClient> servers() {
     return servers;
   }
 
@@ -80,7 +82,7 @@ final class Shards implements AutoCloseable {
       return;
     }
     boolean isMoving = false;
-    for (Server each : servers) { // A node reports only its own migrations.
+    for (RetryingClient each : servers) { // A node reports only its own migrations.
       isMoving |= Words.text(each.call("CLUSTER", "NODES")).matches("(?s).* \\[\\d+-[<>]-.*");
     }
     if (isMoving || !readSlots().equals(slots)) {
@@ -93,6 +95,6 @@ final class Shards implements AutoCloseable {
   @Override
   public void close() {
     first.close();
-    servers.forEach(Server::close);
+    servers.forEach(RetryingClient::close);
   }
 }

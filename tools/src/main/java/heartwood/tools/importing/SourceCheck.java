@@ -7,6 +7,8 @@ import heartwood.rdb.FileVisitor;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.util.HashSet;
@@ -34,7 +36,7 @@ final class SourceCheck implements FileVisitor {
   /**
    * @param cluster gives the limit for the size of an element
    */
-  SourceCheck(Settings settings, Server cluster) {
+  SourceCheck(Settings settings, RetryingClient cluster) {
     this.settings = settings;
     long budgetBytes = Long.parseLong(cluster.info("all").getOrDefault("raft_command_budget", "0"));
     long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;

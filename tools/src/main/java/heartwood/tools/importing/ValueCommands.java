@@ -5,6 +5,7 @@ import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.data.importing.ImportCommands;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
+import heartwood.tools.client.Words;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

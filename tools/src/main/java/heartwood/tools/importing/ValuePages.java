@@ -5,6 +5,8 @@ import heartwood.rdb.FileVisitor;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,7 +20,7 @@ final class ValuePages {
   private static final int MAX_PAGE_ELEMENTS = 2000;
   private static final int PAGE_BYTES = 1 << 20;
 
-  private final Server server;
+  private final RetryingClient server;
   private final int database;
   private final byte[] key;
 
@@ -28,7 +30,7 @@ final class ValuePages {
   private long pageBytes;
   private boolean hasFieldExpiries = true;
 
-  ValuePages(Server server, int database, byte[] key) {
+  ValuePages(RetryingClient server, int database, byte[] key) {
     this.server = server;
     this.database = database;
     this.key = key;

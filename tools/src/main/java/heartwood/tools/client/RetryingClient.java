@@ -1,11 +1,7 @@
-package heartwood.tools.importing;
+package heartwood.tools.client;
 
 import heartwood.resp.Reply;
 import heartwood.storage.FileFault;
-import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.Redirect;
-import heartwood.tools.client.RedisClient;
-import heartwood.tools.client.RespConnection;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,13 +15,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The source or the cluster, for commands that may be repeated. It repeats them after a lost
- * connection or a passing error, at the next address that it knows. Confined to one thread.
+ * A client for commands that may be repeated. It repeats them after a lost connection or a passing
+ * error, at the next address that it knows. Confined to one thread.
  */
-final class Server implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(90);
+public final class RetryingClient implements AutoCloseable {
+  public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  /** How long a server may be unavailable before the import stops. */
+  /** How long a server may be unavailable before the client gives up. */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -44,13 +40,13 @@ final class Server implements AutoCloseable {
   private boolean isFailing;
   private long failingSinceNanos;
 
-  private Server(List<ClientOptions> given) {
+  private RetryingClient(List<ClientOptions> given) {
     addresses.addAll(given);
   }
 
   /** Connects to the first address that answers. */
-  static Server connect(List<ClientOptions> addresses) {
-    Server server = new Server(addresses);
+  public static RetryingClient connect(List<ClientOptions> addresses) {
+    RetryingClient server = new RetryingClient(addresses);
     for (; ; server.current++) {
       try {
         server.connection();
@@ -64,8 +60,8 @@ final class Server implements AutoCloseable {
   }
 
   /** Connects to a Heartwood node, and learns the addresses of the other members. */
-  static Server connectToCluster(List<ClientOptions> addresses) {
-    Server server = connect(addresses);
+  public static RetryingClient connectToCluster(List<ClientOptions> addresses) {
+    RetryingClient server = connect(addresses);
     try {
       server.learnMembers();
       return server;
@@ -90,12 +86,12 @@ final class Server implements AutoCloseable {
     }
   }
 
-  ClientOptions options() {
+  public ClientOptions options() {
     return addresses.get(current);
   }
 
   /** A connection for the caller's own pipeline, which must end before the next call here. */
-  RespConnection connection() throws IOException {
+  public RespConnection connection() throws IOException {
     if (client == null) {
       client = RedisClient.logIn(options().withTimeout(TIMEOUT));
       selectedDatabase = 0;
@@ -103,16 +99,16 @@ final class Server implements AutoCloseable {
     return client.connection();
   }
 
-  Reply call(Object... words) {
+  public Reply call(Object... words) {
     return callIn(selectedDatabase, words);
   }
 
-  Reply callIn(int database, Object... words) {
+  public Reply callIn(int database, Object... words) {
     return callAll(database, List.of(Words.of(words))).get(0);
   }
 
   /** The fields of a section of INFO. */
-  Map<String, String> info(String section) {
+  public Map<String, String> info(String section) {
     Reply reply = call("INFO", section);
     if (Words.error(reply) != null) {
       throw Failure.failed(this + " refuses INFO: " + Words.error(reply));
@@ -127,7 +123,7 @@ final class Server implements AutoCloseable {
     return fields;
   }
 
-  List<Reply> callAll(int database, List<List<byte[]>> commands) {
+  public List<Reply> callAll(int database, List<List<byte[]>> commands) {
     List<Reply> replies = new ArrayList<>(commands.size());
     while (replies.size() < commands.size()) {
       int end = replies.size();
@@ -182,12 +178,12 @@ final class Server implements AutoCloseable {
   }
 
   /** Whether a command may succeed if it is sent again. */
-  static boolean isPassing(String error) {
+  public static boolean isPassing(String error) {
     return PASSING_ERRORS.contains(error.split(" ", 2)[0]);
   }
 
   /** Drops the connection and waits a little. Fails once the trouble has lasted too long. */
-  void onTrouble(String cause) {
+  public void onTrouble(String cause) {
     close();
     if (!isFailing) {
       isFailing = true;
@@ -198,7 +194,7 @@ final class Server implements AutoCloseable {
     LockSupport.parkNanos(RETRY_NANOS);
   }
 
-  void requirePatience(long sinceNanos, String cause) {
+  public void requirePatience(long sinceNanos, String cause) {
     if (System.nanoTime() - sinceNanos > PATIENCE_NANOS) {
       String message = (isCluster ? "the cluster" : this) + " has failed for two minutes: " + cause;
       throw isCluster ? Failure.unhealthy(message) : Failure.failed(message);

@@ -1,4 +1,4 @@
-package heartwood.tools.importing;
+package heartwood.tools.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,11 +12,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Builds commands, and takes replies apart. Stateless. */
-final class Words {
+public final class Words {
   private Words() {}
 
   /** A command that may be extended. An array is a word as it is, anything else as its text. */
-  static List<byte[]> of(Object... words) {
+  public static List<byte[]> of(Object... words) {
     List<byte[]> command = new ArrayList<>(words.length + 2);
     for (Object word : words) {
       command.add(word instanceof byte[] array ? array : word(word));
@@ -24,41 +24,41 @@ final class Words {
     return command;
   }
 
-  static byte[] word(Object text) {
+  public static byte[] word(Object text) {
     return text.toString().getBytes(UTF_8);
   }
 
   /** The name of a command, in lower case. */
-  static String name(List<byte[]> command) {
+  public static String name(List<byte[]> command) {
     return new String(command.get(0), ISO_8859_1).toLowerCase(Locale.ROOT);
   }
 
   /** The message of an error reply, or null for any other reply. */
-  static @Nullable String error(Reply reply) {
+  public static @Nullable String error(Reply reply) {
     return reply instanceof Reply.SimpleError error ? error.message() : null;
   }
 
-  static byte[] bytes(Reply reply) {
+  public static byte[] bytes(Reply reply) {
     if (reply instanceof Reply.BulkString bulk) {
       return bulk.value().toArray();
     }
     throw unexpected(reply);
   }
 
-  static String text(Reply reply) {
+  public static String text(Reply reply) {
     return reply instanceof Reply.SimpleString simple
         ? simple.text()
         : new String(bytes(reply), UTF_8);
   }
 
-  static long number(Reply reply) {
+  public static long number(Reply reply) {
     if (reply instanceof Reply.IntegerReply integer) {
       return integer.value();
     }
     throw unexpected(reply);
   }
 
-  static List<Reply> list(Reply reply) {
+  public static List<Reply> list(Reply reply) {
     if (reply instanceof Reply.Array array) {
       return array.elements();
     }
@@ -66,7 +66,7 @@ final class Words {
   }
 
   /** The value after a name in an array of names and values; the null reply if there is none. */
-  static Reply field(Reply pairs, String name) {
+  public static Reply field(Reply pairs, String name) {
     List<Reply> elements = list(pairs);
     for (int i = 0; i + 1 < elements.size(); i += 2) {
       if (text(elements.get(i)).equals(name)) {
