@@ -63,7 +63,7 @@ export class CommandBar {
     if (words.length === 0) {
       return;
     }
-    if (words[0].toUpperCase() === 'AUTH') {
+    if (/^(AUTH|ACL SETUSER)( |$)/i.test(words.join(' '))) {
       this.#line.value = '';
     }
     this.#tell('waits for the reply');

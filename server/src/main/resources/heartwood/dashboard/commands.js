@@ -1,8 +1,9 @@
 // Commands to the node that sent the page. Each runs on a connection of its own, so the page keeps
-// the database and the password, and refuses commands that need any other state of a connection.
+// the database and the login, and refuses commands that need any other state of a connection.
 
 import { hexOf, readable } from './bytes.js';
 
+const USER = 'heartwood-user';
 const PASSWORD = 'heartwood-password';
 const DATABASE = 'heartwood-database';
 
@@ -42,8 +43,10 @@ export async function run(words, at = null) {
     return reply;
   }
   await stateChange;
-  return send(words, { at, database: database(), password: sessionStorage.getItem(PASSWORD) });
+  return send(words, { at, database: database(), ...login() });
 }
+
+const login = () => ({ user: sessionStorage.getItem(USER), password: sessionStorage.getItem(PASSWORD) });
 
 /**
  * @param {string} name
@@ -53,8 +56,8 @@ function needsConnection(name, words) {
   if (name === 'CLIENT') {
     return words.length > 1 && !STATELESS_CLIENT.has(words[1].toUpperCase());
   }
-  // Another user name may carry a moment, which freezes the connection.
-  return NEED_CONNECTION.has(name) || (name === 'AUTH' && words.length > 2 && words[1] !== 'default');
+  // A moment after the user's name would freeze the connection.
+  return NEED_CONNECTION.has(name) || (name === 'AUTH' && words.length > 2 && words[1].includes('~'));
 }
 
 /**
@@ -64,7 +67,10 @@ function needsConnection(name, words) {
  * @param {string[]} words
  */
 async function changeState(name, words) {
-  const reply = await send(words, { password: name === 'SELECT' ? sessionStorage.getItem(PASSWORD) : null });
+  const reply = await send(words, name === 'SELECT' ? login() : {});
+  if (name !== 'SELECT') {
+    sessionStorage.setItem(USER, words.length > 2 ? words[1] : '');
+  }
   if (name === 'RESET') {
     sessionStorage.removeItem(DATABASE);
     sessionStorage.removeItem(PASSWORD);
@@ -95,7 +101,7 @@ async function send(words, fields) {
   }
   const { reply, error } = await response.json();
   if (error?.startsWith('NOAUTH')) {
-    throw new Error('The data has a password: type AUTH and the password into the line at the foot of the page.');
+    throw new Error('The data has a password: type AUTH and the password, or a user and its password, into the line at the foot of the page.');
   }
   if (fields.password && error?.startsWith('ERR AUTH <password> called without')) {
     sessionStorage.removeItem(PASSWORD);

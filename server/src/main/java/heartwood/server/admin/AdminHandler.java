@@ -215,6 +215,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           "The command must be a form such as word=GET&word=key.\n");
       return;
     }
+    if (wanted.logsInAsRescue()) {
+      answer(context, request, HttpResponseStatus.FORBIDDEN, "The user rescue cannot log in through the admin port.\n");
+      return;
+    }
     commands
         .apply(wanted)
         .whenCompleteAsync(

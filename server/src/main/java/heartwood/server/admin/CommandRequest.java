@@ -1,5 +1,6 @@
 package heartwood.server.admin;
 
+import heartwood.server.command.acl.User;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.resp.Bytes;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to {@code POST /v1/command}. It is a form: {@code word=GET&word=key}, with optional
- * fields {@code database}, {@code at} (a moment), {@code password} (the password for Redis clients)
+ * fields {@code database}, {@code at} (a moment), {@code user} and {@code password} (as for Redis clients)
  * and {@code reply=exact}. Words are bytes, and need not be UTF-8. Immutable.
  *
  * @param commands the commands to run in this order; the reply is that of the last one
@@ -26,7 +27,7 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
   private static final long MAX_SAFE_INTEGER = (1L << 53) - 1;
 
   /** Callers may separate fields with a semicolon. Any other semicolon belongs to a value. */
-  private static final Pattern SEPARATOR = Pattern.compile(";(?=(?:word|database|at|password)=)");
+  private static final Pattern SEPARATOR = Pattern.compile(";(?=(?:word|database|at|user|password)=)");
 
   /** Parses a request. Returns null if it is not a form or contains no command. */
   static @Nullable CommandRequest of(FullHttpRequest request) {
@@ -45,7 +46,12 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
       return null;
     }
     List<List<String>> commands = new ArrayList<>();
-    first(fields, "password").forEach(password -> commands.add(List.of("AUTH", password)));
+    List<String> password = first(fields, "password");
+    if (first(fields, "user").isEmpty()) {
+      password.forEach(given -> commands.add(List.of("AUTH", given)));
+    } else {
+      commands.add(List.of("AUTH", first(fields, "user").get(0), String.join("", password)));
+    }
     first(fields, "database").forEach(database -> commands.add(List.of("SELECT", database)));
     List<String> command = new ArrayList<>();
     first(fields, "at").forEach(moment -> command.addAll(List.of("AT", moment)));
@@ -54,6 +60,19 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
     return new CommandRequest(
         commands.stream().map(CommandRequest::bytesOf).toList(),
         first(fields, "reply").contains("exact"));
+  }
+
+  /**
+   * Whether a command tries {@code rescue-password}. It must not work here: the node would take the
+   * admin port's own connection for a local client.
+   */
+  boolean logsInAsRescue() {
+    return commands.stream()
+        .map(words -> words.stream().map(word -> new String(word, ISO_8859_1)).toList())
+        .anyMatch(
+            words ->
+                (words.get(0).equalsIgnoreCase("auth") || words.get(0).equalsIgnoreCase("hello"))
+                    && words.contains(User.RESCUE.name()));
   }
 
   private static List<byte[]> bytesOf(List<String> words) {

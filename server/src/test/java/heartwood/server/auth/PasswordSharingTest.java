@@ -80,6 +80,33 @@ class PasswordSharingTest {
   }
 
   @Test
+  void editOfTheConfigFileWinsOverPasswordsFromSetUser() throws Exception {
+    replacedChange = 0;
+    try (PasswordSharing sharing = start("old")) {
+      sharing.onUsersChanged();
+    }
+
+    try (PasswordSharing unedited = start("old")) {
+      assertThat(unedited.present().number()).isEqualTo(replacedChange);
+    }
+    try (PasswordSharing edited = start("new")) {
+      assertThat(edited.told()).isEqualTo(new PasswordChange(1, NOW, 1, hashed("new")));
+    }
+  }
+
+  /** A restored cluster has the users of the old one, but no file PASSWORD. */
+  @Test
+  void changeIsLaterThanTheOneThatSetUserHasReplaced() throws Exception {
+    replacedChange = 5;
+
+    set("old", "secret");
+
+    try (PasswordSharing restarted = start("old")) {
+      assertThat(restarted.present().number()).isEqualTo(6);
+    }
+  }
+
+  @Test
   void configRewriteDoesNotCountAsAChange() throws Exception {
     Path file = Files.writeString(directory.resolve("node.conf"), "port 0\n");
     config = new LiveConfig(ConfigReader.read(List.of("--port", "0")), file);

@@ -112,6 +112,17 @@ class CommandBarTest {
   }
 
   @Test
+  void tabKeepsTheUserThatHasLoggedIn() {
+    assertThat(type("ACL SETUSER viewer on >look ~* +@all -set")).isEqualTo("OK");
+    assertThat(browser.evaluate("document.querySelector('#line').value")).isEmpty();
+
+    assertThat(type("AUTH viewer look")).isEqualTo("OK");
+    assertThat(type("SET k v")).contains("NOPERM User viewer");
+    assertThat(type("RESET")).isEqualTo("RESET");
+    assertThat(type("ACL WHOAMI")).isEqualTo("default");
+  }
+
+  @Test
   void wrongPasswordIsNeitherKeptNorLeftInTheLine() {
     assertThat(type("AUTH wrong")).contains("without any password configured");
 

@@ -45,6 +45,18 @@ class AdminCommandTest {
   }
 
   @Test
+  void commandHasTheRightsOfItsUser() throws Exception {
+    cluster = LocalCluster.of(1, "--admin-port", "" + port, "--rescue-password", "last");
+    cluster.call(1, "ACL", "SETUSER", "alice", "on", ">pw", "~a:*", "+get");
+
+    assertThat(post("word=GET&word=a:1&user=alice&password=pw").body()).contains("\"reply\":null");
+    assertThat(post("word=GET&word=b:1&user=alice&password=pw").body()).contains("NOPERM");
+    assertThat(post("word=GET&word=a:1&user=alice").body()).contains("WRONGPASS");
+    assertThat(post("word=GET&word=b:1&user=rescue&password=last").statusCode()).isEqualTo(403);
+    assertThat(post("word=AUTH&word=rescue&word=last").statusCode()).isEqualTo(403);
+  }
+
+  @Test
   void argumentsAreBinarySafe() throws Exception {
     cluster = LocalCluster.of(1, "--admin-port", "" + port);
 
