@@ -216,7 +216,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return;
     }
     if (wanted.logsInAsRescue()) {
-      answer(context, request, HttpResponseStatus.FORBIDDEN, "The user rescue cannot log in through the admin port.\n");
+      answer(
+          context,
+          request,
+          HttpResponseStatus.FORBIDDEN,
+          "The user rescue cannot log in through the admin port.\n");
       return;
     }
     commands

@@ -1,10 +1,10 @@
 package heartwood.server.admin;
 
-import heartwood.server.command.acl.User;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
+import heartwood.server.command.acl.User;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to {@code POST /v1/command}. It is a form: {@code word=GET&word=key}, with optional
- * fields {@code database}, {@code at} (a moment), {@code user} and {@code password} (as for Redis clients)
- * and {@code reply=exact}. Words are bytes, and need not be UTF-8. Immutable.
+ * fields {@code database}, {@code at} (a moment), {@code user} and {@code password} (as for Redis
+ * clients) and {@code reply=exact}. Words are bytes, and need not be UTF-8. Immutable.
  *
  * @param commands the commands to run in this order; the reply is that of the last one
  * @param isExact whether the reply must lose nothing in JavaScript: its strings have one character
@@ -27,7 +27,8 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
   private static final long MAX_SAFE_INTEGER = (1L << 53) - 1;
 
   /** Callers may separate fields with a semicolon. Any other semicolon belongs to a value. */
-  private static final Pattern SEPARATOR = Pattern.compile(";(?=(?:word|database|at|user|password)=)");
+  private static final Pattern SEPARATOR =
+      Pattern.compile(";(?=(?:word|database|at|user|password)=)");
 
   /** Parses a request. Returns null if it is not a form or contains no command. */
   static @Nullable CommandRequest of(FullHttpRequest request) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The leader's end of a forward link. It runs commands of another node's clients as if the clients
  * were its own. Confined to the loop of the connection.
  */
-final class ForwardServer {
+final class ForwardServer implements ForwardFormat.RecordVisitor {
   private static final Logger logger = LoggerFactory.getLogger(ForwardServer.class);
 
   /** From this size on, replies are sent before the loop's turn is over. */
@@ -53,10 +53,20 @@ final class ForwardServer {
   }
 
   void onCommands(ByteBuffer body) {
-    ForwardFormat.readRecords(body, this::onCommand);
+    ForwardFormat.readRecords(body, this);
   }
 
-  private void onCommand(long clientId, int flags, Ticket ticket, byte[] command) {
+  @Override
+  public void onCaller(long clientId, String address, String name) {
+    clientOf(clientId).introduce(address, name);
+  }
+
+  private ForwardedClient clientOf(long clientId) {
+    return clients.computeIfAbsent(clientId, id -> new ForwardedClient(id, this, context));
+  }
+
+  @Override
+  public void onRecord(long clientId, int flags, Ticket ticket, byte[] command) {
     if ((flags & ForwardFormat.GONE) != 0) {
       ForwardedClient gone = clients.remove(clientId);
       if (gone != null) {
@@ -76,9 +86,7 @@ final class ForwardServer {
     } else if (command.length != ForwardFormat.TRACE_BYTES) {
       throw new MalformedException("trace record: " + command.length + " bytes");
     }
-    clients
-        .computeIfAbsent(clientId, id -> new ForwardedClient(id, this, context))
-        .receive(flags, ticket, command);
+    clientOf(clientId).receive(flags, ticket, command);
   }
 
   private void requireWhole(byte[] command) {

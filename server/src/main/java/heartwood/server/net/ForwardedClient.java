@@ -35,6 +35,7 @@ final class ForwardedClient extends NettyClient {
 
   private int commandId;
   private volatile int userNumber;
+  private volatile @Nullable String address;
 
   /** The forwarding node's span for the next command; null if that is not traced. */
   private @Nullable SpanIds forwardSpan;
@@ -199,10 +200,17 @@ final class ForwardedClient extends NettyClient {
     return true;
   }
 
-  /** The address of the other node, which does not pass on the addresses of its clients. */
+  /** Takes the address and the name that the client has on its own node. */
+  void introduce(String ownAddress, String name) {
+    address = ownAddress;
+    state.name(name);
+  }
+
+  /** Before cluster version 3, only the address of the other node is known. */
   @Override
   public String address() {
-    return server.peerAddress();
+    String own = address;
+    return own == null ? server.peerAddress() : own;
   }
 
   @Override

@@ -105,7 +105,8 @@ class UserClientsTest {
   @Test
   void redisPyLogsInAndReadsTheAclCommands() throws Exception {
     Installed.require(PYTHON);
-    Installed.require(new ProcessBuilder(PYTHON, "-c", "import redis").start().waitFor() == 0, "python3-redis");
+    Installed.require(
+        new ProcessBuilder(PYTHON, "-c", "import redis").start().waitFor() == 0, "python3-redis");
     int port = cluster.address(create("py", "~p:* +@all")).proxyPort();
     String program =
         """
@@ -121,7 +122,8 @@ class UserClientsTest {
     Process python =
         new ProcessBuilder(PYTHON, "-c", program, "" + port).redirectErrorStream(true).start();
 
-    assertThat(new String(python.getInputStream().readAllBytes(), UTF_8)).isEqualTo("py ['~p:*'] py\n");
+    assertThat(new String(python.getInputStream().readAllBytes(), UTF_8))
+        .isEqualTo("py ['~p:*'] py\n");
   }
 
   @Test
@@ -157,10 +159,13 @@ class UserClientsTest {
           () -> Replied.text(cluster.call(follower, "CLIENT", "LIST")).contains("flags=b"));
 
       cluster.call(cluster.awaitLeader(), "ACL", "DELUSER", "gone");
-      cluster.call(cluster.awaitLeader(), "ACL", "SETUSER", "worker", "resetkeys", "resetchannels", "&kept");
+      cluster.call(
+          cluster.awaitLeader(), "ACL", "SETUSER", "worker", "resetkeys", "resetchannels", "&kept");
 
       for (RawConnection revoked : List.of(deleted, subscriber, blocked)) {
-        assertThatThrownBy(revoked::receive).isInstanceOf(IOException.class).isNotInstanceOf(java.net.SocketTimeoutException.class);
+        assertThatThrownBy(revoked::receive)
+            .isInstanceOf(IOException.class)
+            .isNotInstanceOf(java.net.SocketTimeoutException.class);
       }
       assertThat(Replied.texts(unaffected.call("PING"))).contains("pong");
     }
@@ -180,12 +185,33 @@ class UserClientsTest {
         shown.append(monitor.receive());
       }
     }
-    String hash = Replied.texts(Replied.elements(cluster.call(follower, "ACL", "GETUSER", "hidden")).get(3)).get(0);
+    String hash =
+        Replied.texts(Replied.elements(cluster.call(follower, "ACL", "GETUSER", "hidden")).get(3))
+            .get(0);
     for (int node = 1; node <= 3; node++) {
       slowLog(node).forEach(entry -> shown.append(Replied.texts(entry.get(3))));
     }
 
     assertThat(shown).contains("setuser, hidden").doesNotContain("hunter2", hash);
+  }
+
+  @Test
+  void slowLogOfTheLeaderNamesTheClientOfAFollower() throws IOException {
+    int follower = create("named", "~* +@all");
+    try (RawConnection client = connect(follower, "named")) {
+      client.call("INCR", "before");
+      client.call("CLIENT", "SETNAME", "billing");
+      client.call("INCR", "by-billing");
+      String line = Replied.text(client.call("CLIENT", "INFO"));
+
+      List<Reply> entry =
+          slowLog(cluster.awaitLeader())
+              .filter(each -> Replied.texts(each.get(3)).contains("by-billing"))
+              .findFirst()
+              .orElseThrow();
+      assertThat(line).contains(" addr=" + Replied.text(entry.get(4)) + " ");
+      assertThat(Replied.text(entry.get(5))).isEqualTo("billing user=named");
+    }
   }
 
   @Test
@@ -196,12 +222,14 @@ class UserClientsTest {
     try (RawConnection exporter = connect(follower, "exporter")) {
       assertThat(Replied.elements(exporter.call("SLOWLOG", "GET", "-1")))
           .isNotEmpty()
-          .allSatisfy(entry -> assertThat(Replied.texts(Replied.elements(entry).get(3))).hasSize(1));
+          .allSatisfy(
+              entry -> assertThat(Replied.texts(Replied.elements(entry).get(3))).hasSize(1));
       assertThat(RawConnection.errorOf(exporter.call("MONITOR"))).startsWith("NOPERM");
     }
   }
 
   private Stream<List<Reply>> slowLog(int node) {
-    return Replied.elements(cluster.call(node, "SLOWLOG", "GET", "-1")).stream().map(Replied::elements);
+    return Replied.elements(cluster.call(node, "SLOWLOG", "GET", "-1")).stream()
+        .map(Replied::elements);
   }
 }

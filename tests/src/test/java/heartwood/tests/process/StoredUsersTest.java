@@ -37,7 +37,10 @@ class StoredUsersTest {
   }
 
   private static void await(int port, String commands) {
-    Await.until(() -> commands + ": " + errorOf(port, commands), BOUND, () -> errorOf(port, commands) == null);
+    Await.until(
+        () -> commands + ": " + errorOf(port, commands),
+        BOUND,
+        () -> errorOf(port, commands) == null);
   }
 
   @Test
@@ -63,7 +66,8 @@ class StoredUsersTest {
 
   @Test
   void aclFileIsSavedAndLoadedAsAWhole(@TempDir Path directory) throws IOException {
-    Path file = Files.writeString(directory.resolve("users.acl"), "user old on >pw ~größe:* +get\n");
+    Path file =
+        Files.writeString(directory.resolve("users.acl"), "user old on >pw ~größe:* +get\n");
     try (LocalCluster cluster = LocalCluster.of(1, "--aclfile", file.toString())) {
       int port = cluster.address(1).proxyPort();
       cluster.call(1, "ACL", "SETUSER", "new", "on", ">hunter2", "(~a +get)");
@@ -81,7 +85,9 @@ class StoredUsersTest {
       assertThat(errorOf(port, "ACL LOAD")).contains("users.acl:2:", "+nosuch");
       assertThat(cluster.call(1, "ACL", "LIST")).isEqualTo(saved);
       cluster.stop(1);
-      assertThatThrownBy(() -> cluster.start(1)).isInstanceOf(StartException.class).hasMessageContaining("users.acl:2:");
+      assertThatThrownBy(() -> cluster.start(1))
+          .isInstanceOf(StartException.class)
+          .hasMessageContaining("users.acl:2:");
     }
   }
 
@@ -106,8 +112,11 @@ class StoredUsersTest {
   @Test
   void sentinelPortServesEveryEnabledUser() {
     int sentinel = FreePorts.find(1).get(0);
-    try (LocalCluster cluster = LocalCluster.of(1, "--sentinel-port", "" + sentinel, "--requirepass", "pw")) {
-      await(cluster.address(1).proxyPort(), "AUTH pw; ACL SETUSER app on >pw; ACL SETUSER former off >pw");
+    try (LocalCluster cluster =
+        LocalCluster.of(1, "--sentinel-port", "" + sentinel, "--requirepass", "pw")) {
+      await(
+          cluster.address(1).proxyPort(),
+          "AUTH pw; ACL SETUSER app on >pw; ACL SETUSER former off >pw");
 
       assertThat(errorOf(sentinel, "SENTINEL MASTERS")).startsWith("NOAUTH");
       assertThat(errorOf(sentinel, "AUTH former pw")).startsWith("WRONGPASS");

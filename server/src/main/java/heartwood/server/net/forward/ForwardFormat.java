@@ -7,6 +7,7 @@ import heartwood.server.trace.SpanIds;
 import io.netty.buffer.ByteBuf;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The format of forwarded commands and their replies in frame bodies. Big endian.
@@ -16,10 +17,11 @@ import java.nio.ByteBuffer;
  *   gone    = length(4) client(8) flags(1)                       the client has left
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
  *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
+ *   caller  = length(4) client(8) flags(1) name, a space, address   for the logs; version 3
  *   reply   = length(4) client(8) operations(4) bytes            the length counts what follows it
  *   resolved = length(4) client(8) 0(4) command id(2) …          its blocking read, with ids for $
  *
- *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket · 32 trace
+ *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket · 32 trace · 64 caller
  * </pre>
  *
  * From cluster version 3 on, every command has a ticket. Before that, only blocking writes have
@@ -47,6 +49,10 @@ public final class ForwardFormat {
   static final int UNBLOCK_PROTOCOL = 3;
 
   private static final int RESP3 = 1;
+  private static final int CALLER = 64;
+
+  /** The logs show less of a name than this. */
+  private static final int MAX_NAME_LENGTH = 256;
 
   /** Gets the records of a frame of commands. */
   public interface RecordVisitor {
@@ -54,6 +60,9 @@ public final class ForwardFormat {
      * @param command what follows the flags and the ticket
      */
     void onRecord(long clientId, int flags, Ticket ticket, byte[] command);
+
+    /** The client's own address and name. They precede its first command, and follow a new name. */
+    default void onCaller(long clientId, String address, String name) {}
   }
 
   private ForwardFormat() {}
@@ -91,11 +100,30 @@ public final class ForwardFormat {
         }
         byte[] command = new byte[end - body.position()];
         body.get(command);
-        visitor.onRecord(clientId, flags, ticket, command);
+        if ((flags & CALLER) == 0) {
+          visitor.onRecord(clientId, flags, ticket, command);
+        } else {
+          readCaller(clientId, command, visitor);
+        }
       }
     } catch (BufferUnderflowException e) {
       throw new MalformedException("forwarded commands are too short");
     }
+  }
+
+  private static void readCaller(long clientId, byte[] record, RecordVisitor visitor) {
+    String[] parts = new String(record, StandardCharsets.UTF_8).split(" ", 2);
+    if (parts.length < 2) {
+      throw new MalformedException("caller record without an address");
+    }
+    visitor.onCaller(clientId, parts[1], parts[0]);
+  }
+
+  static void writeCaller(ByteBuf frame, long clientId, String address, String name) {
+    String shortName = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    byte[] text = (shortName + " " + address).getBytes(StandardCharsets.UTF_8);
+    frame.writeInt(COMMAND_HEAD_BYTES - 4 + text.length).writeLong(clientId).writeByte(CALLER);
+    frame.writeBytes(text);
   }
 
   /** Writes what precedes the bytes of the replies to {@code count} commands. */

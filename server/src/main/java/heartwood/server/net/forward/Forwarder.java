@@ -5,6 +5,7 @@ import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Login;
 import heartwood.server.dispatch.CommandEngine;
@@ -23,6 +24,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +177,7 @@ public final class Forwarder implements Forwarding {
       links.add(link);
     }
     for (LeaderLink open : links) {
+      open.introduced.remove(client.id());
       if (open.wire.isConnected()) {
         ForwardFormat.writeFlags(frame, client.id(), ForwardFormat.GONE);
         writeFrame(open);
@@ -311,6 +314,9 @@ public final class Forwarder implements Forwarding {
         unsent.addLast(next);
         continue;
       }
+      if (isVersion3) {
+        open.maybeIntroduce(from.id(), from.caller());
+      }
       if (command.span != null && isVersion3) {
         ForwardFormat.writeTrace(frame, from.id(), command.span.ids());
       }
@@ -444,9 +450,20 @@ public final class Forwarder implements Forwarding {
 
     private boolean wasReady;
 
+    /** The name that the leader knows for each client, by the client's id. */
+    private final Map<Long, String> introduced = new HashMap<>();
+
     private LeaderLink(Member leader) {
       this.leader = leader;
       this.wire = transport.open(leader, this);
+    }
+
+    /** Sends a client's address and name, unless the leader has them. */
+    private void maybeIntroduce(long id, Caller client) {
+      String name = client.name();
+      if (!name.equals(introduced.put(id, name))) {
+        ForwardFormat.writeCaller(frame, id, client.address(), name);
+      }
     }
 
     private boolean takesCommands() {
@@ -463,6 +480,7 @@ public final class Forwarder implements Forwarding {
     @Override
     public void onReady() {
       wasReady = true;
+      introduced.clear(); // The leader knows no client of a new connection.
       if (link == this) {
         maybeSendFence(this);
         send();

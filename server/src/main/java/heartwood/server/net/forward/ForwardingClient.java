@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.raft.message.MalformedException;
 import heartwood.resp.EncodedReplies;
 import heartwood.resp.EncodedReply;
+import heartwood.server.command.Caller;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.dispatch.LeaderWait;
@@ -85,6 +86,10 @@ final class ForwardingClient {
 
   long id() {
     return client.id();
+  }
+
+  Caller caller() {
+    return client;
   }
 
   boolean isDone() {

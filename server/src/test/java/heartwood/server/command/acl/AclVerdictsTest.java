@@ -56,7 +56,8 @@ class AclVerdictsTest {
   void verdictsEqualThoseOfRedis() {
     Map<String, Integer> counts = new TreeMap<>();
     try (RealRedis redis = RealRedis.start()) {
-      List<CommandSpec> common = table.all().stream().filter(each -> isCommon(each, redis)).toList();
+      List<CommandSpec> common =
+          table.all().stream().filter(each -> isCommon(each, redis)).toList();
       for (int i = 0; i < USERS; i++) {
         favourites = Stream.generate(() -> any(common)).limit(6).toList();
         redis.send("ACL", "DELUSER", "u");
@@ -126,7 +127,7 @@ class AclVerdictsTest {
     String theirs = redis.send(words("ACL DRYRUN u", request));
     Arguments args = Arguments.of(request.toArray(String[]::new));
     if (!requireNonNull(table.called(args)).accepts(args.count())
- || theirs.contains("wrong number of arguments")) {
+        || theirs.contains("wrong number of arguments")) {
       return "ARITY"; // For example an option that this Redis lacks.
     }
     Denial denial = users.check(user, args, false);
