@@ -25,12 +25,21 @@ class RealRedisTest {
   private static final int TIPS = 7;
   private static final int KEY_SPECS = 8;
 
+  private static final List<String> ON_ALL_NODES =
+      List.of("request_policy:all_nodes", "response_policy:all_succeeded");
+
   /**
    * Tips that Redis 7.4 has changed, sorted. To split MSETNX among shards, as those of 7.0 allow,
    * would lose what it is for.
    */
   private static final Map<String, List<String>> TIPS_OF_REDIS_7_4 =
       Map.of(
+          "acl|deluser",
+          ON_ALL_NODES,
+          "acl|save",
+          ON_ALL_NODES,
+          "acl|setuser",
+          ON_ALL_NODES,
           "msetnx",
           List.of(),
           "randomkey",
@@ -131,6 +140,10 @@ class RealRedisTest {
       if (theirs.get(FLAGS) instanceof List<?> flags && flags.contains("+blocking")) {
         // Later versions of Redis let scripts call these, without a wait.
         theirs.set(FLAGS, flags.stream().filter(flag -> !flag.equals("+noscript")).toList());
+      }
+      if (name.equals("bgsave")) {
+        // Heartwood refuses it in a transaction.
+        theirs.set(FLAGS, List.of("+admin", "+no_async_loading", "+no_multi", "+noscript"));
       }
       if (ARITY_IS_THREE.contains(name)) {
         theirs.set(ARITY, -3L);
