@@ -357,6 +357,25 @@
 
   <profiles>
     <profile>
+      <!-- A test with the tag "long" runs only if -Dtest names it, or with the next profile. -->
+      <id>without-long</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- What CI runs: mvn verify -Plong -->
+      <id>long</id>
+      <properties>
+        <excludedGroups>nothing</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only the module tests has runs at full size: see its pom. -->
       <id>soak</id>
       <properties>

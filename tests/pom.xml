@@ -78,25 +78,6 @@
 
   <profiles>
     <profile>
-      <!-- A test with the tag "long" runs only if -Dtest names it, or with the next profile. -->
-      <id>without-long</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <properties>
-        <excludedGroups>long</excludedGroups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- What CI runs: mvn verify -Plong -->
-      <id>long</id>
-      <properties>
-        <excludedGroups>nothing</excludedGroups>
-      </properties>
-    </profile>
-    <profile>
       <!-- Runs at full size, too long for every build: mvn verify -Psoak. Other modules only compile. -->
       <id>soak</id>
       <build>

@@ -16,6 +16,7 @@ import picocli.CommandLine;
 
 /** {@code heartwood bench}, on a running server and beside a redis-server. */
 @Tag("slow")
+@Tag("long")
 class BenchCommandTest {
   private static final String ALL_LOADS =
       "ping,set,get,incr,mset,hset,hget,lpush,rpush,lpop,rpop,lrange,sadd,zadd,zrange,xadd,"

@@ -34,6 +34,7 @@ import redis.clients.jedis.JedisPooled;
  * ApplicationLoop}.
  */
 @Tag("slow")
+@Tag("long")
 @Order(1)
 class ClientLibraryTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -28,6 +28,7 @@ import redis.clients.jedis.JedisSentineled;
 
 /** Clients that know Redis Sentinel move to a living node by themselves when theirs dies. */
 @Tag("slow")
+@Tag("long")
 class SentinelClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration BOUND = Duration.ofMinutes(2);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * same fields asked again. How long others wait meanwhile is told by {@link BigDeleteBenchmark}.
  */
 @Tag("slow")
+@Tag("long")
 class BigDeleteTest {
   private static final int FIELDS = Integer.getInteger("big.fields", 50_000);
   private static final long SEED = Long.getLong("seed", System.nanoTime());

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The command budget in a cluster of processes whose heaps differ. */
 @Tag("slow")
+@Tag("long")
 class CommandBudgetOnNodesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

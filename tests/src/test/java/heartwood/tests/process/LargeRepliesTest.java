@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * order, and no node ends.
  */
 @Tag("slow")
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeRepliesTest {
   /** Several times the heap of a node. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A read of very many rows takes its time, and nobody else's. {@code -Dlong.rows=1000000}. */
 @Tag("slow")
+@Tag("long")
 class LongReadTest {
   private static final int ROWS = Integer.getInteger("long.rows", 100_000);
   private static final int ROWS_A_COMMAND = 200;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * a list, the others in a sorted set.
  */
 @Tag("slow")
+@Tag("long")
 @AlsoWithIoThreads
 class QueuesOnNodesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts on real processes: what all nodes must do alike, and what must survive them. */
 @Tag("slow")
+@Tag("long")
 class ScriptsOnNodesTest {
   /** Three nodes use up the budget of a script at the same time. */
   private static final Duration BUDGET_USED = Duration.ofMinutes(5);

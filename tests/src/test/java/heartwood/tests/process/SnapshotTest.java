@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * while clients write.
  */
 @Tag("slow")
+@Tag("long")
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class SnapshotTest {

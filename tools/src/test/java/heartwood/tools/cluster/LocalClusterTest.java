@@ -22,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Three real processes. */
 @Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class LocalClusterTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -28,6 +28,7 @@ import picocli.CommandLine;
 
 /** Two of three nodes are lost for good. Real processes. */
 @Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class RecoverCommandTest {
   private static final int KEYS = 200;
