@@ -112,6 +112,12 @@ final class PackedElements {
     return ByteBuffer.wrap(bytes).getDouble(nameEnd(position));
   }
 
+  /** Whether a member of a sorted set is before a point. */
+  boolean isBefore(int position, ScorePoint point) {
+    return point.isAfter(
+        score(position), ByteBuffer.wrap(bytes), position + HEAD_BYTES, bytes[position]);
+  }
+
   byte[] copyOfValue(int position) {
     return Arrays.copyOfRange(bytes, nameEnd(position), valueEnd(position));
   }

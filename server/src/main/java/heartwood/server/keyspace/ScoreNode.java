@@ -1,15 +1,14 @@
 package heartwood.server.keyspace;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link ScoreTree}. Confined to one command.
+ * A decoded node of a {@link ScoreTree}, for splits and other changes of many entries. {@link
+ * ScoreRow} makes the frequent changes. Confined to one command.
  *
  * <pre>
  *   leaf         format 1 (high four bits) │ 0 │ members
@@ -27,10 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class ScoreNode {
   private static final int FORMAT = 1 << 4;
   private static final int LEAF = FORMAT;
-  private static final int INNER = FORMAT | 1;
+  static final int INNER = FORMAT | 1;
   private static final int COUNTS = FORMAT | 2;
-
-  static final byte[] NOT_COMPARED = {};
 
   final long id;
 
@@ -43,9 +40,6 @@ final class ScoreNode {
   /** A child and the number of members below it. */
   record Child(long id, long count) {}
 
-  /** A step from an inner node to one of its children. */
-  record Step(int at, long child) {}
-
   ScoreNode(long id, List<ScoredMember> entries, @Nullable List<Child> children) {
     this.id = id;
     this.entries = entries;
@@ -55,21 +49,6 @@ final class ScoreNode {
   /** The number of members in this node and below it. */
   long count() {
     return children == null ? entries.size() : children.stream().mapToLong(Child::count).sum();
-  }
-
-  /** The number of members of a leaf that are before a point. */
-  int membersBefore(ScorePoint point) {
-    int from = 0;
-    int to = entries.size();
-    while (from < to) {
-      int middle = (from + to) >>> 1;
-      if (point.isAfter(entries.get(middle))) {
-        from = middle + 1;
-      } else {
-        to = middle;
-      }
-    }
-    return from;
   }
 
   /** Moves the entries at and after {@code place} to a new node. */
@@ -88,57 +67,10 @@ final class ScoreNode {
     return right;
   }
 
-  static boolean isInner(ByteBuffer row) {
-    return row.get(row.position()) == INNER;
-  }
-
-  // An inner node is searched directly in its row, to avoid allocating an object per child.
-
-  /** Finds the child that holds the members just before a point. */
-  static Step stepBefore(ScorePoint point, ByteBuffer inner) {
-    ByteBuffer in = afterFormat(inner);
-    long child = varint(in);
-    skip(in, 8);
-    skip(in, (int) varint(in));
-    int at = 0;
-    while (in.hasRemaining()) {
-      long next = varint(in);
-      double score = in.getDouble();
-      byte[] bytes = NOT_COMPARED;
-      int length = (int) varint(in);
-      if (point.comparesBytesAt(score)) {
-        bytes = new byte[length];
-        in.get(in.position(), bytes);
-      }
-      skip(in, length);
-      if (!point.isAfter(new ScoredMember(bytes, score))) {
-        break;
-      }
-      child = next;
-      at++;
-    }
-    return new Step(at, child);
-  }
-
-  static long[] childIds(ByteBuffer inner) {
-    ByteBuffer in = afterFormat(inner);
-    LongStream.Builder ids = LongStream.builder();
-    while (in.hasRemaining()) {
-      ids.add(varint(in));
-      skip(in, 8);
-      skip(in, (int) varint(in));
-    }
-    return ids.build().toArray();
-  }
-
   private static ByteBuffer afterFormat(ByteBuffer row) {
     ByteBuffer in = row.slice();
     in.get();
     return in;
-  }
-
-  private static void skip(ByteBuffer in, int bytes) {
-    in.position(in.position() + bytes);
   }
 
   static long[] decodeCounts(ByteBuffer row) {
@@ -146,7 +78,7 @@ final class ScoreNode {
     long[] counts = new long[in.remaining()];
     int size = 0;
     while (in.hasRemaining()) {
-      counts[size++] = varint(in);
+      counts[size++] = Varint.get(in);
     }
     return Arrays.copyOf(counts, size);
   }
@@ -160,10 +92,10 @@ final class ScoreNode {
     List<Child> children = counts == null ? null : new ArrayList<>();
     while (in.hasRemaining()) {
       if (counts != null && children != null) {
-        children.add(new Child(varint(in), counts[children.size()]));
+        children.add(new Child(Varint.get(in), counts[children.size()]));
       }
       double score = in.getDouble();
-      byte[] bytes = new byte[(int) varint(in)];
+      byte[] bytes = new byte[(int) Varint.get(in)];
       in.get(bytes);
       entries.add(new ScoredMember(bytes, score));
     }
@@ -171,48 +103,37 @@ final class ScoreNode {
   }
 
   byte[] encode() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(children == null ? LEAF : INNER);
+    int length = 1;
+    for (int i = 0; i < entries.size(); i++) {
+      length += encodedBytes(entries.get(i));
+      length += children == null ? 0 : Varint.length(children.get(i).id);
+    }
+    ByteBuffer out = ByteBuffer.allocate(length).put((byte) (children == null ? LEAF : INNER));
     for (int i = 0; i < entries.size(); i++) {
       if (children != null) {
-        putVarint(out, children.get(i).id);
+        Varint.put(out, children.get(i).id);
       }
-      ScoredMember entry = entries.get(i);
-      byte[] score = new byte[8];
-      KeyLayout.putLong(score, 0, Double.doubleToLongBits(entry.score()));
-      out.writeBytes(score);
-      putVarint(out, entry.member().length);
-      out.writeBytes(entry.member());
+      put(out, entries.get(i));
     }
-    return out.toByteArray();
+    return out.array();
+  }
+
+  static int encodedBytes(ScoredMember entry) {
+    return Double.BYTES + Varint.length(entry.member().length) + entry.member().length;
+  }
+
+  static void put(ByteBuffer out, ScoredMember entry) {
+    out.putDouble(entry.score());
+    Varint.put(out, entry.member().length);
+    out.put(entry.member());
   }
 
   static byte[] encodeCounts(long[] counts) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(COUNTS);
+    ByteBuffer out = ByteBuffer.allocate(1 + Varint.MAX_BYTES * counts.length).put((byte) COUNTS);
     for (long count : counts) {
-      putVarint(out, count);
+      Varint.put(out, count);
     }
-    return out.toByteArray();
-  }
-
-  private static long varint(ByteBuffer in) {
-    long value = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = in.get();
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return value;
-      }
-    }
-  }
-
-  private static void putVarint(ByteArrayOutputStream out, long value) {
-    long rest = value;
-    for (; rest > 0x7f; rest >>>= 7) {
-      out.write((int) rest | 0x80);
-    }
-    out.write((int) rest);
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   /** The shortest limit that separates two adjacent members: {@code left < limit <= right}. */

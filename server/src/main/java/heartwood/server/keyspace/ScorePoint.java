@@ -1,6 +1,6 @@
 package heartwood.server.keyspace;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +26,19 @@ public final class ScorePoint {
     return new ScorePoint(score, member, isAfter);
   }
 
-  /** Whether this point comes after a member. */
-  boolean isAfter(ScoredMember other) {
-    int order = Double.compare(other.score(), score);
-    if (order == 0 && member != null) {
-      order = Arrays.compareUnsigned(other.member(), member);
+  /** Whether this point comes after a member whose name lies in a row. */
+  boolean isAfter(double otherScore, ByteBuffer row, int nameOffset, int nameBytes) {
+    if (otherScore != score) {
+      return otherScore < score;
     }
+    int order = member == null ? 0 : compare(row, nameOffset, nameBytes, member);
     return order < 0 || (order == 0 && isAfter);
   }
 
-  /** Whether this point may be between two members with this score. */
-  boolean comparesBytesAt(double otherScore) {
-    return member != null && otherScore == score;
+  private static int compare(ByteBuffer row, int offset, int length, byte[] name) {
+    int same = row.slice(offset, length).mismatch(ByteBuffer.wrap(name));
+    return same < 0 || same == length || same == name.length
+        ? length - name.length
+        : Byte.compareUnsigned(row.get(offset + same), name[same]);
   }
 }

@@ -6,7 +6,6 @@ import heartwood.server.keyspace.ScoreNode.Child;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -105,28 +104,34 @@ final class ScoreTree {
 
   /** Adds a member below a node. */
   private @Nullable Split add(long id, ScoredMember member) {
-    ByteBuffer row = row(nodeKey(id));
-    if (!ScoreNode.isInner(row)) {
-      ScoreNode leaf = ScoreNode.decode(id, row, null);
-      int place = leaf.membersBefore(after(member));
-      leaf.entries.add(place, member);
-      return writeOrSplit(leaf, place);
+    ScoreRow row = node(id);
+    if (!row.isInner()) {
+      return addToLeaf(id, row, member);
     }
-    ScoreNode.Step step = ScoreNode.stepBefore(after(member), row);
+    ScoreRow.Step step = row.stepBefore(after(member));
     Split split = add(step.child(), member);
-    long[] counts = counts(id);
-    counts[step.at()]++;
     if (split == null) {
-      writeCounts(id, counts);
+      addToCount(id, step.at(), 1);
       return null;
     }
     ScoreNode node = read(id);
     List<Child> children = requireNonNull(node.children);
     long moved = split.right.count();
-    children.set(step.at(), new Child(step.child(), counts[step.at()] - moved));
+    children.set(step.at(), new Child(step.child(), children.get(step.at()).count() + 1 - moved));
     children.add(step.at() + 1, new Child(split.right.id, moved));
     node.entries.add(step.at() + 1, split.limit);
     return writeOrSplit(node, step.at() + 1);
+  }
+
+  private @Nullable Split addToLeaf(long id, ScoreRow leaf, ScoredMember member) {
+    byte[] grown = leaf.with(member);
+    // A row is never shorter than the bytes that count for a split.
+    if (grown.length <= MAX_LEAF_BYTES) {
+      putNode(id, grown);
+      return null;
+    }
+    int place = leaf.membersBefore(after(member));
+    return writeOrSplit(ScoreNode.decode(id, ByteBuffer.wrap(grown), null), place);
   }
 
   /**
@@ -176,23 +181,25 @@ final class ScoreTree {
    * node was deleted.
    */
   private boolean remove(long id, ScoredMember member) {
-    ByteBuffer row = row(nodeKey(id));
-    ScoreNode node;
-    if (ScoreNode.isInner(row)) {
-      ScoreNode.Step step = ScoreNode.stepBefore(after(member), row);
-      if (!remove(step.child(), member)) {
-        long[] counts = counts(id);
-        counts[step.at()]--;
-        writeCounts(id, counts);
-        return false;
+    ScoreRow row = node(id);
+    if (!row.isInner()) {
+      byte[] rest = row.without(member);
+      boolean isEmpty = rest.length == 1; // Only the format is left.
+      if (isEmpty) {
+        keyspace.writer().deleteElement(entry, nodeKey(id));
+      } else {
+        putNode(id, rest);
       }
-      node = read(id);
-      requireNonNull(node.children).remove(step.at());
-      node.entries.remove(step.at());
-    } else {
-      node = ScoreNode.decode(id, row, null);
-      node.entries.remove(node.membersBefore(after(member)) - 1);
+      return isEmpty;
     }
+    ScoreRow.Step step = row.stepBefore(after(member));
+    if (!remove(step.child(), member)) {
+      addToCount(id, step.at(), -1);
+      return false;
+    }
+    ScoreNode node = read(id);
+    requireNonNull(node.children).remove(step.at());
+    node.entries.remove(step.at());
     return writeOrDelete(node);
   }
 
@@ -207,15 +214,15 @@ final class ScoreTree {
 
   /** The ranks count within the node. Returns whether the node was deleted. */
   private boolean removeRanks(long id, long from, long to, Consumer<ScoredMember> visitor) {
-    ByteBuffer row = row(nodeKey(id));
-    if (!ScoreNode.isInner(row)) {
-      ScoreNode leaf = ScoreNode.decode(id, row, null);
+    ScoreRow row = node(id);
+    if (!row.isInner()) {
+      ScoreNode leaf = ScoreNode.decode(id, row.bytes(), null);
       List<ScoredMember> removed = leaf.entries.subList((int) from, (int) to);
       removed.forEach(visitor);
       removed.clear();
       return writeOrDelete(leaf);
     }
-    long[] children = ScoreNode.childIds(row);
+    long[] children = row.childIds();
     long[] counts = counts(id);
     List<Integer> emptied = new ArrayList<>();
     long begin = 0;
@@ -268,20 +275,17 @@ final class ScoreTree {
   /** Changes a member's score. Writes one row if the member stays in its leaf. */
   void move(ScoredMember from, ScoredMember to) {
     long id = ROOT;
-    ByteBuffer row = row(nodeKey(id));
-    while (ScoreNode.isInner(row)) {
-      id = ScoreNode.stepBefore(after(from), row).child();
-      if (id != ScoreNode.stepBefore(after(to), row).child()) {
+    ScoreRow row = node(id);
+    while (row.isInner()) {
+      id = row.stepBefore(after(from)).child();
+      if (id != row.stepBefore(after(to)).child()) {
         remove(from);
         add(to);
         return;
       }
-      row = row(nodeKey(id));
+      row = node(id);
     }
-    ScoreNode leaf = ScoreNode.decode(id, row, null);
-    leaf.entries.remove(leaf.membersBefore(after(from)) - 1);
-    leaf.entries.add(leaf.membersBefore(after(to)), to);
-    writeNode(leaf);
+    putNode(id, new ScoreRow(ByteBuffer.wrap(row.without(from))).with(to));
   }
 
   private static ScorePoint after(ScoredMember member) {
@@ -294,17 +298,14 @@ final class ScoreTree {
   long rank(ScorePoint point) {
     long rank = 0;
     long id = ROOT;
-    ByteBuffer row = row(nodeKey(id));
-    while (ScoreNode.isInner(row)) {
-      ScoreNode.Step step = ScoreNode.stepBefore(point, row);
-      long[] counts = counts(id);
-      for (int i = 0; i < step.at(); i++) {
-        rank += counts[i];
-      }
+    ScoreRow row = node(id);
+    while (row.isInner()) {
+      ScoreRow.Step step = row.stepBefore(point);
+      rank += countsRow(id).countBefore(step.at());
       id = step.child();
-      row = row(nodeKey(id));
+      row = node(id);
     }
-    return rank + ScoreNode.decode(id, row, null).membersBefore(point);
+    return rank + row.membersBefore(point);
   }
 
   /**
@@ -315,15 +316,15 @@ final class ScoreTree {
   long rankByName(Predicate<byte[]> isBefore) {
     long rank = 0;
     long id = ROOT;
-    ByteBuffer row = row(nodeKey(id));
-    while (ScoreNode.isInner(row)) {
-      long[] children = ScoreNode.childIds(row);
+    ScoreRow row = node(id);
+    while (row.isInner()) {
+      long[] children = row.childIds();
       int at = lastThatBeginsBefore(children, isBefore);
-      rank += Arrays.stream(counts(id), 0, at).sum();
+      rank += countsRow(id).countBefore(at);
       id = children[at];
-      row = row(nodeKey(id));
+      row = node(id);
     }
-    List<ScoredMember> members = ScoreNode.decode(id, row, null).entries;
+    List<ScoredMember> members = ScoreNode.decode(id, row.bytes(), null).entries;
     return rank + members.stream().map(ScoredMember::member).takeWhile(isBefore).count();
   }
 
@@ -343,10 +344,10 @@ final class ScoreTree {
   }
 
   private byte[] firstName(long id) {
-    ByteBuffer row = row(nodeKey(id));
-    return ScoreNode.isInner(row)
-        ? firstName(ScoreNode.childIds(row)[0])
-        : ScoreNode.decode(id, row, null).entries.get(0).member();
+    ScoreRow row = node(id);
+    return row.isInner()
+        ? firstName(row.childIds()[0])
+        : ScoreNode.decode(id, row.bytes(), null).entries.get(0).member();
   }
 
   /** Skips {@code passed} members from one end, then visits up to {@code count} members. */
@@ -368,12 +369,12 @@ final class ScoreTree {
     }
 
     void visit(long id) {
-      ByteBuffer row = row(nodeKey(id));
-      if (ScoreNode.isInner(row)) {
-        visitChildren(ScoreNode.childIds(row), counts(id));
+      ScoreRow row = node(id);
+      if (row.isInner()) {
+        visitChildren(row.childIds(), counts(id));
         return;
       }
-      List<ScoredMember> members = ScoreNode.decode(id, row, null).entries;
+      List<ScoredMember> members = ScoreNode.decode(id, row.bytes(), null).entries;
       for (int i = (int) passing; i < members.size() && left > 0; i++) {
         visitor.accept(members.get(isReverse ? members.size() - 1 - i : i));
         left--;
@@ -396,8 +397,16 @@ final class ScoreTree {
   // Rows.
 
   private ScoreNode read(long id) {
-    ByteBuffer row = row(nodeKey(id));
-    return ScoreNode.decode(id, row, ScoreNode.isInner(row) ? counts(id) : null);
+    ScoreRow row = node(id);
+    return ScoreNode.decode(id, row.bytes(), row.isInner() ? counts(id) : null);
+  }
+
+  private ScoreRow node(long id) {
+    return new ScoreRow(row(nodeKey(id)));
+  }
+
+  private ScoreRow countsRow(long id) {
+    return new ScoreRow(row(countsKey(id)));
   }
 
   private long[] counts(long id) {
@@ -420,7 +429,15 @@ final class ScoreTree {
   }
 
   private void writeNode(ScoreNode node) {
-    keyspace.writer().putElement(entry, nodeKey(node.id), node.encode());
+    putNode(node.id, node.encode());
+  }
+
+  private void putNode(long id, byte[] row) {
+    keyspace.writer().putElement(entry, nodeKey(id), row);
+  }
+
+  private void addToCount(long id, int child, long members) {
+    keyspace.writer().putElement(entry, countsKey(id), countsRow(id).withMore(child, members));
   }
 
   private void writeCounts(long id, long[] counts) {

@@ -49,6 +49,12 @@ public final class SortedSetValue implements Value {
   private final ScoreTree order;
   private final PackedLayout packed;
 
+  /** A member's row key and score. Valid until the next write of the revision. */
+  private record Lookup(byte[] member, byte[] rawKey, @Nullable Double score, long writeCount) {}
+
+  /** Commands read a score before they write one. This saves the second hash and search. */
+  private @Nullable Lookup lastLookup;
+
   SortedSetValue(Keyspace keyspace, KeyEntry entry) {
     this.keyspace = keyspace;
     this.entry = entry;
@@ -77,7 +83,18 @@ public final class SortedSetValue implements Value {
       int position = members.find(member);
       return position == PackedElements.NONE ? null : members.score(position);
     }
-    return entry.exists() ? score(rawKey(member), member) : null;
+    return entry.exists() ? lookUp(member).score() : null;
+  }
+
+  private Lookup lookUp(byte[] member) {
+    Lookup last = lastLookup;
+    long writeCount = keyspace.writer().writeCount();
+    if (last == null || last.writeCount() != writeCount || !Arrays.equals(last.member(), member)) {
+      byte[] rawKey = rawKey(member);
+      last = new Lookup(member, rawKey, score(rawKey, member), writeCount);
+      lastLookup = last;
+    }
+    return last;
   }
 
   private @Nullable Double score(byte[] rawKey, byte[] member) {
@@ -104,8 +121,9 @@ public final class SortedSetValue implements Value {
       }
       unpack();
     }
-    byte[] rawKey = rawKey(member);
-    Double stored = score(rawKey, member);
+    Lookup found = lookUp(member);
+    byte[] rawKey = found.rawKey();
+    Double stored = found.score();
     if (stored != null && stored == score) {
       return;
     }
@@ -140,7 +158,7 @@ public final class SortedSetValue implements Value {
     }
     ScorePoint point = ScorePoint.ofMember(score, member, false);
     int at = members.first();
-    while (at < members.end() && isAfter(point, members, at)) {
+    while (at < members.end() && members.isBefore(at, point)) {
       at = members.next(at);
     }
     packed.insert(at, member, ByteBuffer.allocate(Double.BYTES).putDouble(score).array());
@@ -308,7 +326,7 @@ public final class SortedSetValue implements Value {
   public long rank(ScorePoint point) {
     if (entry.isPacked()) {
       PackedElements members = entry.packed();
-      return countLeading(members, at -> isAfter(point, members, at));
+      return countLeading(members, at -> members.isBefore(at, point));
     }
     return entry.exists() ? order.rank(point) : 0;
   }
@@ -404,14 +422,6 @@ public final class SortedSetValue implements Value {
 
   private static ScoredMember memberAt(PackedElements members, int position) {
     return new ScoredMember(members.name(position), members.score(position));
-  }
-
-  /** Copies a member's name only if its score does not decide. */
-  private static boolean isAfter(ScorePoint point, PackedElements members, int position) {
-    double score = members.score(position);
-    return point.comparesBytesAt(score)
-        ? point.isAfter(memberAt(members, position))
-        : point.isAfter(new ScoredMember(ScoreNode.NOT_COMPARED, score));
   }
 
   private static MemberScan.Visitor each(Consumer<ScoredMember> visitor) {

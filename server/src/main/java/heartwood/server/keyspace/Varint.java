@@ -3,8 +3,8 @@ package heartwood.server.keyspace;
 import java.nio.ByteBuffer;
 
 /**
- * Numbers in the rows of lists and streams: seven bits in each byte, the least significant first.
- * The high bit is set in all bytes but the last. Stateless.
+ * Numbers in the rows of collections: seven bits in each byte, the least significant first. The
+ * high bit is set in all bytes but the last. Stateless.
  */
 final class Varint {
   static final int MAX_BYTES = 10;

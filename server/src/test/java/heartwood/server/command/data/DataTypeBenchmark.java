@@ -83,6 +83,9 @@ final class DataTypeBenchmark implements AutoCloseable {
     measure("ZRANK", i -> "ZRANK k " + element(random.nextInt(MILLION)));
     measure("ZRANGE of ten by rank", i -> tenFrom(random.nextInt(MILLION - 10)));
     measure("ZADD of a new member", i -> "ZADD k " + random.nextInt() + " " + element(MILLION + i));
+    measure(
+        "ZADD of a new score",
+        i -> "ZADD k " + random.nextInt() + " " + element(random.nextInt(MILLION)));
     measure("ZPOPMIN", i -> "ZPOPMIN k");
   }
 
