@@ -20,6 +20,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
@@ -80,6 +81,7 @@ final class NodeCore {
   final DiskSpace diskSpace;
   final DataQuota quota;
   final StateScrub scrub;
+  final CheckpointSchedule checkpoints;
   final CommandEngine engine;
   final NodeNetwork network;
   final RaftNode node;
@@ -140,6 +142,7 @@ final class NodeCore {
     network = newNetwork();
     node = newRaftNode(nodeClock, seed, gossip);
     engine.attachTo(node);
+    checkpoints = newCheckpointSchedule();
     backups =
         new BackupService(data, node, raftLoop, threads.apply(), engine, diskSpace, config, clock);
     node.setLogHold(backups);
@@ -166,6 +169,15 @@ final class NodeCore {
         () -> data.stateBytes() - data.files().room().reusableBytes(),
         () -> engine.state().store().overlayBytes(),
         () -> engine.state().requestDurable());
+  }
+
+  private CheckpointSchedule newCheckpointSchedule() {
+    return new CheckpointSchedule(
+        config::current,
+        engine.state()::store,
+        data.files()::overlayBytes,
+        bytes -> raftLoop.execute(() -> node.setMaxLogBytes(bytes)),
+        System::nanoTime);
   }
 
   private @Nullable String refusalOfData() {
@@ -278,6 +290,7 @@ final class NodeCore {
     await(threads.raft(), engine::beginLeaderWait);
     diskSpace.start();
     diskSpace.repeat(quota::look);
+    diskSpace.repeat(checkpoints::look);
     scrub.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());

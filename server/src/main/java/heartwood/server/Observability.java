@@ -47,6 +47,7 @@ final class Observability {
             core.observer,
             core.data::stateBytes,
             core.quota::dataBytes,
+            core.checkpoints::logLimitBytes,
             core.diskSpace::disk,
             core.scrub::present,
             core.backups::status);

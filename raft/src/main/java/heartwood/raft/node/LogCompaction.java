@@ -27,8 +27,8 @@ final class LogCompaction {
   private final StateMachine stateMachine;
   private final SnapshotSource snapshotSource;
   private final NodeExecutors executors;
-  private final long maxLogBytes;
 
+  private long maxLogBytes;
   private LogHold hold = LogHold.NONE;
   private int ticks;
   private boolean isCompacting;
@@ -49,6 +49,10 @@ final class LogCompaction {
     this.snapshotSource = snapshotSource;
     this.executors = executors;
     this.maxLogBytes = maxLogBytes;
+  }
+
+  void setMaxLogBytes(long bytes) {
+    maxLogBytes = bytes;
   }
 
   void setHold(LogHold hold) {

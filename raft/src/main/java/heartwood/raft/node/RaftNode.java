@@ -335,6 +335,11 @@ public final class RaftNode {
     compaction.setHold(hold);
   }
 
+  /** Replaces {@link NodeOptions#maxLogBytes}, for a log that grows with the state. */
+  public void setMaxLogBytes(long bytes) {
+    compaction.setMaxLogBytes(bytes);
+  }
+
   /** Sets whether the disk is nearly full. While it is, this node declines leadership transfers. */
   public void setDiskLow(boolean isLow) {
     step(new Input.DiskLow(isLow));

@@ -293,6 +293,30 @@ class RaftNodeTest {
   }
 
   @Test
+  void theLimitOfTheLogCanBeChanged() {
+    NodeRig rig = new NodeRig(1).start(1_000);
+    rig.lead();
+
+    rig.node().setMaxLogBytes(1 << 30);
+    proposeEachTick(rig, 100);
+    assertThat(rig.log.baseIndex()).isZero();
+
+    rig.node().setMaxLogBytes(1_000);
+    proposeEachTick(rig, 100);
+    assertThat(rig.log.baseIndex()).isPositive();
+  }
+
+  private static void proposeEachTick(NodeRig rig, int ticks) {
+    for (int i = 0; i < ticks; i++) {
+      rig.node().propose(new TestProposal());
+      runAll(rig.logWork);
+      runAll(rig.applyWork);
+      rig.node().tick();
+      runAll(rig.snapshotWork);
+    }
+  }
+
+  @Test
   void entriesThatAreNotDurableYetAreNotCompacted() { // Simulation seed 4793
     NodeRig rig = new NodeRig(3).start(100);
     long[] terms = new long[40];

@@ -252,6 +252,14 @@ final class Metrics {
         "overlay_bytes",
         "The size of the writes since the last checkpoint",
         statistics.memory().overlay());
+    text.gauge(
+        "overlay_limit_bytes",
+        "The limit of these writes, which grows with the data",
+        storage.overlayLimitBytes());
+    text.gauge(
+        "replay_estimate_seconds",
+        "The time that it took to apply these writes; a restart after a crash repeats them",
+        storage.replayMillis() / 1000.0);
     text.counter("checkpoints_total", "Completed checkpoints", storage.checkpoints());
     text.counter(
         "checkpoint_wait_seconds_total",

@@ -497,7 +497,7 @@ public final class Directives {
           AT_START,
           NODE,
           "Bytes of log that the node keeps for slow followers. A follower that lacks more needs"
-              + " a snapshot.");
+              + " a snapshot. Unless this is set, the log grows with the overlay.");
   public static final Directive<Long> ARCHIVE_HOLD_BYTES =
       add(
           "archive-hold-bytes",
@@ -555,7 +555,11 @@ public final class Directives {
           "128mb",
           AT_START,
           NODE,
-          "Maximum size of the memtable, which holds recent writes. Above this, writes wait for a checkpoint. Less than a third of the heap at most.");
+          "Maximum size of the memtable, which holds recent writes. Above this, writes wait for a checkpoint. Unless this is set, it grows with the data, to 1 GB at most. Always less than a third of the heap.");
+
+  static {
+    CheckpointDirectives.ALL.forEach(directive -> ALL.put(directive.name(), directive));
+  }
 
   public static final Directive<Long> DISK_MIN_FREE =
       add(

@@ -69,10 +69,14 @@ public final class MemoryBounds {
 
   private MemoryBounds() {}
 
-  /** Lowers the command budget and the overlay, for a node that has only a part of the heap. */
+  /**
+   * Lowers the command budget and the overlay, for a node that has only a part of the heap. Its
+   * overlay does not grow with the data.
+   */
   public static ServerConfig within(ServerConfig config, long heapBytes) {
     ServerConfig budgeted = atMost(config, Directives.COMMAND_BUDGET, budgetFor(heapBytes));
-    return atMost(budgeted, Directives.OVERLAY_MAX_BYTES, overlayFor(heapBytes));
+    long overlayBytes = Math.min(config.get(Directives.OVERLAY_MAX_BYTES), overlayFor(heapBytes));
+    return budgeted.with(Directives.OVERLAY_MAX_BYTES, overlayBytes);
   }
 
   private static ServerConfig atMost(ServerConfig config, Directive<Long> directive, long bytes) {

@@ -371,16 +371,15 @@ public final class NodeData {
   }
 
   private static StateFiles openFiles(ServerConfig config, Path path, LmdbLogStore log) {
-    return StateFiles.open(path, stateOptions(config), overlayLimitBytes(config), log::lastIndex);
+    return StateFiles.open(path, stateOptions(config), overlaySize(config), log::lastIndex);
   }
 
-  private static long overlayLimitBytes(ServerConfig config) {
-    long wanted = config.get(Directives.OVERLAY_MAX_BYTES);
-    long limit = Math.min(wanted, MemoryBounds.MAX_OVERLAY_BYTES);
-    if (limit < wanted) {
-      logger.info("overlay-max-bytes is limited by the heap bytes={}", limit);
+  private static OverlaySize overlaySize(ServerConfig config) {
+    OverlaySize size = OverlaySize.of(config, MemoryBounds.MAX_OVERLAY_BYTES);
+    if (size.minBytes() < config.get(Directives.OVERLAY_MAX_BYTES)) {
+      logger.info("overlay-max-bytes is limited by the heap bytes={}", size.minBytes());
     }
-    return limit;
+    return size;
   }
 
   /**

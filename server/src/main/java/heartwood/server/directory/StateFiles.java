@@ -4,6 +4,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Applied;
+import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import heartwood.storage.StorageException;
 import heartwood.storage.checked.RowWalk;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateFiles implements AutoCloseable {
   private final StateDirectory directory;
-  private final long overlayBytes;
+  private final OverlaySize overlaySize;
   private final LongSupplier durableLogIndex;
 
   /** Volatile, so any thread can read the size without waiting for a copy to end. */
@@ -43,9 +44,10 @@ public final class StateFiles implements AutoCloseable {
   /** The current check of all rows, or null. */
   private @Nullable RowWalk scrub;
 
-  private StateFiles(StateDirectory directory, long overlayBytes, LongSupplier durableLogIndex) {
+  private StateFiles(
+      StateDirectory directory, OverlaySize overlaySize, LongSupplier durableLogIndex) {
     this.directory = directory;
-    this.overlayBytes = overlayBytes;
+    this.overlaySize = overlaySize;
     this.durableLogIndex = durableLogIndex;
     this.tables = openTables();
     this.store = openStore();
@@ -66,7 +68,8 @@ public final class StateFiles implements AutoCloseable {
         throw new StorageException.Corrupt(
             "the state is blank: it has no record of an applied index");
       }
-      return VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes, durableLogIndex);
+      tables.open(VersionedStore.CURRENT_TABLE); // Its size counts for the replay already.
+      return VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes(), durableLogIndex);
     } catch (RuntimeException e) {
       if (e instanceof StorageException.Corrupt damage) {
         directory.markDamaged(String.valueOf(damage.getMessage()));
@@ -114,10 +117,10 @@ public final class StateFiles implements AutoCloseable {
   }
 
   static StateFiles open(
-      Path path, LmdbOptions options, long overlayBytes, LongSupplier durableLogIndex) {
+      Path path, LmdbOptions options, OverlaySize overlaySize, LongSupplier durableLogIndex) {
     StateDirectory directory = StateDirectory.open(path, options);
     try {
-      return new StateFiles(directory, overlayBytes, durableLogIndex);
+      return new StateFiles(directory, overlaySize, durableLogIndex);
     } catch (RuntimeException e) {
       directory.close();
       throw e;
@@ -147,6 +150,12 @@ public final class StateFiles implements AutoCloseable {
   /** The used bytes in the state's file, or 0 while a snapshot replaces it. Never blocks. */
   long usedBytes() {
     return tables.usedBytes();
+  }
+
+  /** The size of overlay that suits the data and the disk. */
+  public long overlayBytes() {
+    return overlaySize.bytesFor(
+        tables.bytesOf(VersionedStore.CURRENT_TABLE), DiskFault.freeBytes(directory.current()));
   }
 
   /** The remaining room in the state's file. Never blocks. */

@@ -243,12 +243,14 @@ public final class ReplicatedKeyspace implements StateMachine {
   @Override
   public void apply(LogEntry entry, @Nullable Proposal proposal) {
     awaitRoom();
+    long began = System.nanoTime();
     if (entry.kind() == EntryKind.COMMANDS) {
       applyCommands(entry, (EntryProposal) proposal);
     } else if (entry.kind() == EntryKind.CONFIGURATION) {
       configuration = entry.payload();
     }
     VersionedStore store = state.store();
+    store.addReplayNanos(System.nanoTime() - began); // It moves only this node's checkpoints.
     store.applied(
         new Applied(
             entry.index(),
@@ -280,24 +282,30 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   @Override
   public boolean isUnburdened() {
-    return !state.store().isFull() && !waitingReads.isTimeWanted() && !reads.hasLateReads();
+    return !mustWait(0) && !waitingReads.isTimeWanted() && !reads.hasLateReads();
   }
 
-  /** Blocks until the running checkpoint has made room. */
+  /** Blocks while the overlays are full, or too far ahead of the running checkpoint. */
   private void awaitRoom() {
     VersionedStore store = state.store();
     store.refresh(); // A checkpoint that has ended frees its overlay, and the next one may begin.
-    if (!store.isFull()) {
+    if (!mustWait(0)) {
       return;
     }
     long began = System.nanoTime();
-    while (store.isFull()) {
-      LockSupport.parkNanos(ROOM_CHECK_NANOS);
-      if (!store.isFull()) {
-        store.refresh();
-      }
-    }
-    counters.onCheckpointWait(System.nanoTime() - began);
+    long waitedNanos;
+    do {
+      LockSupport.parkNanos(
+          store.isFull() ? ROOM_CHECK_NANOS : Math.min(ROOM_CHECK_NANOS, store.writeDelayNanos()));
+      store.refresh();
+      waitedNanos = System.nanoTime() - began;
+    } while (mustWait(waitedNanos));
+    counters.onCheckpointWait(waitedNanos);
+  }
+
+  private boolean mustWait(long waitedNanos) {
+    VersionedStore store = state.store();
+    return store.isFull() || store.writeDelayNanos() > waitedNanos;
   }
 
   private void applyCommands(LogEntry entry, @Nullable EntryProposal proposal) {

@@ -131,6 +131,9 @@ public interface NodeStatistics {
    * @param lastCheckpointMillis the time of the last checkpoint, on this node's clock
    * @param changesSinceCheckpoint the number of writes that were applied after it
    * @param wasLastCheckpointGood whether the last checkpoint succeeded
+   * @param overlayLimitBytes the limit in force, which grows with the data
+   * @param logLimitBytes the size above which the log is compacted at present
+   * @param replayMillis how long it took to apply the entries after the last checkpoint
    */
   record Storage(
       boolean isLoading,
@@ -140,7 +143,10 @@ public interface NodeStatistics {
       boolean wasLastCheckpointGood,
       long checkpoints,
       long stateBytes,
-      long revision) {}
+      long revision,
+      long overlayLimitBytes,
+      long logLimitBytes,
+      long replayMillis) {}
 
   /**
    * The space for the node's data, as of the last check.

@@ -46,6 +46,7 @@ public final class NodeCounters implements NodeStatistics {
   private final KeyspaceCounters keyspace;
   private final LongSupplier stateBytes;
   private final LongSupplier dataBytes;
+  private final LongSupplier logLimitBytes;
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
   private final Supplier<BackupStatus> backups;
@@ -66,6 +67,7 @@ public final class NodeCounters implements NodeStatistics {
       CommandObserver commands,
       LongSupplier stateBytes,
       LongSupplier dataBytes,
+      LongSupplier logLimitBytes,
       Supplier<Disk> disk,
       Supplier<Scrub> scrub,
       Supplier<BackupStatus> backups) {
@@ -73,6 +75,7 @@ public final class NodeCounters implements NodeStatistics {
     this.commands = commands;
     this.stateBytes = stateBytes;
     this.dataBytes = dataBytes;
+    this.logLimitBytes = logLimitBytes;
     this.disk = disk;
     this.scrub = scrub;
     this.backups = backups;
@@ -187,7 +190,10 @@ public final class NodeCounters implements NodeStatistics {
         true, // A failed checkpoint stops the node.
         present.checkpointCount(),
         stateBytes.getAsLong(),
-        present.applied().revision());
+        present.applied().revision(),
+        present.overlayLimitBytes(),
+        logLimitBytes.getAsLong(),
+        TimeUnit.NANOSECONDS.toMillis(present.replayNanos()));
   }
 
   @Override

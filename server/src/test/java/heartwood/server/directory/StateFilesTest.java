@@ -106,7 +106,8 @@ class StateFilesTest {
   }
 
   private StateFiles open() {
-    return StateFiles.open(directory, OPTIONS, 1 << 20, () -> Long.MAX_VALUE);
+    return StateFiles.open(
+        directory, OPTIONS, new OverlaySize(1 << 20, 1 << 20), () -> Long.MAX_VALUE);
   }
 
   /** The state of these files as its own snapshot. */

@@ -54,7 +54,8 @@ class StateScrubTest {
   }
 
   private StateFiles open() {
-    return StateFiles.open(directory, OPTIONS, 1 << 20, () -> Long.MAX_VALUE);
+    return StateFiles.open(
+        directory, OPTIONS, new OverlaySize(1 << 20, 1 << 20), () -> Long.MAX_VALUE);
   }
 
   private StateScrub scrub(StateFiles files) {

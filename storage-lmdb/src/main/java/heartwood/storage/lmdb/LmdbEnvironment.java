@@ -185,6 +185,24 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
+  /** The bytes of a table's pages; 0 once the environment is closing. Never blocks. */
+  long bytesOf(Dbi<ByteBuffer> table) {
+    if (!gate.readLock().tryLock()) {
+      return 0;
+    }
+    try {
+      if (isClosed) {
+        return 0;
+      }
+      try (Txn<ByteBuffer> txn = env.txnRead()) {
+        Stat stat = table.stat(txn);
+        return pagesOf(stat) * stat.pageSize;
+      }
+    } finally {
+      leave();
+    }
+  }
+
   private static long pagesOf(Stat stat) {
     return stat.branchPages + stat.leafPages + stat.overflowPages;
   }

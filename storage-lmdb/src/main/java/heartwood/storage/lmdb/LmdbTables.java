@@ -124,6 +124,11 @@ public final class LmdbTables implements Tables {
     return environment.usedBytes();
   }
 
+  /** The bytes of a table's pages; 0 if it is not open, or once it is closing. Never blocks. */
+  public long bytesOf(String name) {
+    return opened.get(name) instanceof LmdbTable table ? environment.bytesOf(table.dbi()) : 0;
+  }
+
   /** The space left in the file, computed from the tables that were opened. Never blocks. */
   public FileRoom room() {
     return environment.room(

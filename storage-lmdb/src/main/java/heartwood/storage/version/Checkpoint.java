@@ -13,6 +13,9 @@ final class Checkpoint {
   private final int rules;
   private volatile boolean isWritten;
 
+  /** The completed share of the work, 0 to 1. Written by the checkpoint thread. */
+  private volatile double done;
+
   Checkpoint(Overlay overlay, Applied applied, HistoryMark history, int rules) {
     this.overlay = overlay;
     this.applied = applied;
@@ -35,6 +38,14 @@ final class Checkpoint {
   /** See {@link VersionedStore#rules}. */
   int rules() {
     return rules;
+  }
+
+  double done() {
+    return done;
+  }
+
+  void setDone(double share) {
+    done = share;
   }
 
   boolean isWritten() {

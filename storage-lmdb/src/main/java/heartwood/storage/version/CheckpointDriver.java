@@ -85,7 +85,7 @@ final class CheckpointDriver {
     this.durableLogIndex = durableLogIndex;
     this.sliceSize =
         isStepped ? CheckpointWriter.SliceSize.STEPPED : CheckpointWriter.SliceSize.USUAL;
-    Table current = tables.open("current");
+    Table current = tables.open(VersionedStore.CURRENT_TABLE);
     this.history =
         new HistoryWriter(
             tables,

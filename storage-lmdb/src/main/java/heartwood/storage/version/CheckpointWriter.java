@@ -225,7 +225,7 @@ final class CheckpointWriter implements AutoCloseable {
       bytesSinceRest = 0;
       double ofRows = (double) rowsWritten / overlay.rowCount();
       double ofVersions = (double) versionsWritten / overlay.versionCount();
-      pace.rest(ROWS_SHARE * Math.max(ofRows, ofVersions));
+      rest(ROWS_SHARE * Math.max(ofRows, ofVersions));
     }
   }
 
@@ -378,8 +378,13 @@ final class CheckpointWriter implements AutoCloseable {
   private void maybeRest(int at) {
     if (at % LISTED_PER_REST == 0) {
       double ofListed = (double) (changeAt + stampAt) / (log.changeCount() + log.stampCount());
-      pace.rest(ROWS_SHARE + (1 - ROWS_SHARE) * ofListed);
+      rest(ROWS_SHARE + (1 - ROWS_SHARE) * ofListed);
     }
+  }
+
+  private void rest(double done) {
+    checkpoint.setDone(done);
+    pace.rest(done);
   }
 
   @Override

@@ -25,7 +25,7 @@ final class OrderedIndex {
    * Why not a skip list: there, a search in 300,000 rows costs twenty dependent cache misses; here,
    * three or four. Why not three levels: the overlay is bounded. 64 MiB make some ten thousand
    * leaves, and moving the tail of the directory at a split costs a microsecond, once in 32
-   * inserts.
+   * inserts. That cost grows with the overlay, so a node does not let one grow beyond 512 MiB.
    *
    * Each leaf has a bit for each row whose newest version is live, and the revision of its last
    * deletion. The bits hold for readers of that revision or a later one. An older reader must look

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,9 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
   private volatile long bytes;
   private volatile long bytesWhenEmpty;
 
+  /** The time that it took to apply the entries of this overlay. */
+  private final AtomicLong replayNanos = new AtomicLong();
+
   /** The number of open views on other threads. */
   private final AtomicInteger views = new AtomicInteger();
 
@@ -111,8 +115,8 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
    * @return whether the overlay can be reused
    */
   boolean clear() {
-    boolean isTooLarge =
-        orderedIndex.capacity() > SMALL_ROWS && rowCount < orderedIndex.capacity() / SPARSE;
+    int capacity = Math.max(orderedIndex.capacity(), heads.length);
+    boolean isTooLarge = capacity > SMALL_ROWS && rowCount < capacity / SPARSE;
     if (views.get() != 0 || isTooLarge) {
       return false;
     }
@@ -123,6 +127,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
     log.clear();
     rowCount = 1;
     versionCount = 0;
+    replayNanos.set(0);
     countBytes();
     bytesWhenEmpty = bytes;
     return true;
@@ -359,6 +364,15 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
 
   int versionCount() {
     return versionCount;
+  }
+
+  void addReplayNanos(long nanos) {
+    replayNanos.addAndGet(nanos);
+  }
+
+  /** Any thread. */
+  long replayNanos() {
+    return replayNanos.get();
   }
 
   /** Bytes of memory in use. Any thread. */

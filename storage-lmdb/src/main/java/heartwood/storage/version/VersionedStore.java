@@ -22,6 +22,7 @@ import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,9 @@ public final class VersionedStore implements Store {
   /** The newest version of the {@link #rules} that this program knows. */
   public static final int LAST_RULES = 3;
 
+  /** The name of the table with the newest version of each row. */
+  public static final String CURRENT_TABLE = "current";
+
   /** A written overlay that is this much above its half of the limit is not kept for reuse. */
   private static final long MAX_KEPT_EXCESS_BYTES = 8 << 20;
 
@@ -61,7 +65,6 @@ public final class VersionedStore implements Store {
   private final ChangeList changeList;
   private final StampList stampList;
   private final RowKinds kinds;
-  private final long overlayLimitBytes;
   private final CheckpointDriver driver;
   private final @Nullable CheckpointThread checkpointThread;
   private final RedoBuffer redo = new RedoBuffer();
@@ -104,6 +107,11 @@ public final class VersionedStore implements Store {
   private volatile Applied applied;
   private volatile boolean isCheckpointWanted;
 
+  /** The limits in force. The apply thread changes them, but not during a checkpoint. */
+  private volatile OverlayLimits limits;
+
+  private volatile OverlayLimits wantedLimits;
+
   /**
    * The overlay that receives the writes, and the one below it that is being written to the tables.
    */
@@ -145,8 +153,9 @@ public final class VersionedStore implements Store {
     MetaRows.requireChecksums(unchecked);
     this.tables = new CheckedTables(unchecked);
     this.kinds = kinds;
-    this.overlayLimitBytes = overlayLimitBytes;
-    this.current = tables.open("current");
+    this.limits = new OverlayLimits(overlayLimitBytes, OverlayLimits.UNLIMITED);
+    this.wantedLimits = limits;
+    this.current = tables.open(CURRENT_TABLE);
     this.meta = tables.open("meta");
     this.runTables = new RunTables(tables);
     this.changeList = new ChangeList(tables);
@@ -475,13 +484,9 @@ public final class VersionedStore implements Store {
     applied = now;
     isInsideEntry = false;
     maybeAdopt();
-    if (view.checkpoint == null && (isCheckpointWanted || isHalfFull())) {
+    if (view.checkpoint == null && (isCheckpointWanted || limits.isSealDue(view.active))) {
       seal(now);
     }
-  }
-
-  private boolean isHalfFull() {
-    return view.active.bytes() >= overlayLimitBytes / 2;
   }
 
   private void require(boolean condition, String complaint, Applied now) {
@@ -506,13 +511,39 @@ public final class VersionedStore implements Store {
     View old = view;
     long version = driver.tablesVersion();
     if (old.checkpoint != null && old.checkpoint.isWritten()) {
-      layers.adoptCheckpoint(overlayLimitBytes / 2 + MAX_KEPT_EXCESS_BYTES);
+      // A sudden drop would leave no room beside the overlay that has filled in the meantime.
+      limits = wantedLimits.atLeast(limits.bytes() - limits.bytes() / 4);
+      layers.adoptCheckpoint(limits.bytes() / 2 + MAX_KEPT_EXCESS_BYTES);
       view = new View(old.active, null);
       seenTablesVersion = version;
     } else if (old.checkpoint == null && version != seenTablesVersion) {
       layers.renew();
       seenTablesVersion = version;
     }
+    if (view.checkpoint == null && !limits.equals(wantedLimits)) {
+      limits = wantedLimits.atLeast(limits.bytes());
+    }
+  }
+
+  /**
+   * Changes the limits of the overlays, from the next checkpoint on. The memory shrinks by a
+   * quarter at most with each checkpoint. Any thread.
+   *
+   * @param replayNanos the limit for {@link #replayNanos}, or 0 for none
+   */
+  public void limitOverlays(long bytes, long replayNanos) {
+    wantedLimits =
+        new OverlayLimits(bytes, replayNanos == 0 ? OverlayLimits.UNLIMITED : replayNanos);
+  }
+
+  /** Notes how long the present entry took to apply. Apply thread, before the entry ends. */
+  public void addReplayNanos(long nanos) {
+    view.active.addReplayNanos(nanos);
+  }
+
+  /** How long it took to apply the entries that a restart would have to replay. Any thread. */
+  public long replayNanos() {
+    return ofUnwrittenOverlays(Overlay::replayNanos);
   }
 
   /**
@@ -524,7 +555,7 @@ public final class VersionedStore implements Store {
     maybeAdopt();
     boolean isBetweenEntries = !isInsideEntry && !isWriting;
     boolean isWorthwhile = isCheckpointWanted && durable().index() < applied.index();
-    boolean isOverdue = isHalfFull() && durable().index() < applied.index();
+    boolean isOverdue = limits.isSealDue(view.active) && durable().index() < applied.index();
     if (isBetweenEntries && (isWorthwhile || isOverdue) && view.checkpoint == null) {
       seal(applied);
     }
@@ -577,14 +608,27 @@ public final class VersionedStore implements Store {
 
   /**
    * Whether a checkpoint that has completed this fraction must continue without pauses. It should
-   * be complete when the next overlay has used four fifths of its room. That room is less than half
-   * of the limit if the sealed overlay has taken more. Any thread.
+   * be complete when the next overlay has used four fifths of its room. Any thread.
    */
   boolean isBehind(double done) {
-    View now = view;
+    return isFull() || done <= 1.25 * usedShare(view);
+  }
+
+  private double usedShare(View now) {
     Overlay sealed = now.sealed();
-    long taken = Math.max(overlayLimitBytes / 2, sealed == null ? 0 : sealed.bytes());
-    return isFull() || done <= 1.25 * now.active.filledShare(overlayLimitBytes - taken);
+    return limits.usedShare(now.active, sealed == null ? 0 : sealed.bytes());
+  }
+
+  /**
+   * How long the next entry should wait, because writes are ahead of the running checkpoint. It
+   * falls as the checkpoint advances. Always 0 for a stepped store, where waiting would not help.
+   * Any thread.
+   */
+  public long writeDelayNanos() {
+    View now = view;
+    return checkpointThread == null || now.checkpoint == null || !isCheckpointPending()
+        ? 0
+        : OverlayLimits.delayNanos(usedShare(now), now.checkpoint.done());
   }
 
   /** The size of this node's history. Any thread. */
@@ -641,18 +685,22 @@ public final class VersionedStore implements Store {
    * ends when the checkpoint fails; then the next write throws that failure.
    */
   public boolean isFull() {
-    return isCheckpointPending() && overlayBytes() >= overlayLimitBytes;
+    return isCheckpointPending() && overlayBytes() >= limits.bytes();
   }
 
   /** Memory used by rows that are not in the tables yet. */
   public long overlayBytes() {
+    return ofUnwrittenOverlays(Overlay::bytes);
+  }
+
+  private long ofUnwrittenOverlays(ToLongFunction<Overlay> measure) {
     View now = view;
     Checkpoint checkpoint = now.checkpoint;
-    long bytes = now.active.bytes();
+    long sum = measure.applyAsLong(now.active);
     if (checkpoint != null && !checkpoint.isWritten()) {
-      bytes += checkpoint.overlay().bytes();
+      sum += measure.applyAsLong(checkpoint.overlay());
     }
-    return bytes;
+    return sum;
   }
 
   /**
@@ -669,8 +717,9 @@ public final class VersionedStore implements Store {
     return driver.checkpointCount();
   }
 
+  /** The limit in force for {@link #overlayBytes}. Any thread. */
   public long overlayLimitBytes() {
-    return overlayLimitBytes;
+    return limits.bytes();
   }
 
   /**

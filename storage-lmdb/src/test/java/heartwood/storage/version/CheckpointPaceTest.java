@@ -12,6 +12,8 @@ import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
 import heartwood.storage.memory.MemoryTables;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,68 @@ class CheckpointPaceTest {
       put(store, 2, "b", "x".repeat(2 * MIB));
       assertThat(store.isFull()).isFalse();
       assertThat(store.isBehind(0.5)).isTrue();
+    }
+  }
+
+  @Test
+  void checkpointSpeedsUpWhenReplayWouldTakeTooLong() {
+    try (VersionedStore store =
+        VersionedStore.openStepped(new MemoryTables(), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
+      store.limitOverlays(16 * MIB, 1000);
+      store.addReplayNanos(600);
+      applied(store, 1);
+      assertThat(store.isBehind(0.5)).isFalse();
+
+      store.addReplayNanos(200);
+      assertThat(store.isBehind(0.5)).isTrue();
+    }
+  }
+
+  @Test
+  void writesAreDelayedMoreAndMoreBeforeTheOverlayIsFull() {
+    // The log is never durable, so the checkpoint does not advance.
+    try (VersionedStore store = VersionedStore.open(new MemoryTables(), KINDS, 16 * MIB, () -> 0)) {
+      put(store, 1, "a", "x".repeat(8 * MIB));
+      applied(store, 1);
+      List<Long> delays = new ArrayList<>();
+
+      for (int revision = 2; !store.isFull(); revision++) {
+        delays.add(store.writeDelayNanos());
+        put(store, revision, "b", "x".repeat(MIB));
+      }
+
+      assertThat(delays).startsWith(0L, 0L).isSorted();
+      assertThat(delays.subList(1, delays.size())).hasSizeGreaterThan(4).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void theDelayFallsAsTheCheckpointAdvances() {
+    assertThat(OverlayLimits.delayNanos(0.6, 0.4))
+        .isPositive()
+        .isLessThan(OverlayLimits.delayNanos(0.6, 0.2));
+    assertThat(OverlayLimits.delayNanos(0.6, 0.6)).isZero();
+    assertThat(OverlayLimits.delayNanos(50, 1)).isEqualTo(OverlayLimits.MAX_DELAY_NANOS);
+  }
+
+  @Test
+  void theLimitGrowsAtOnceAndShrinksWithEachCheckpoint() {
+    try (VersionedStore store =
+        VersionedStore.openStepped(new MemoryTables(), KINDS, 16 * MIB, () -> Long.MAX_VALUE)) {
+      store.limitOverlays(32 * MIB, 0);
+      put(store, 1, "a", "x".repeat(9 * MIB));
+      applied(store, 1);
+      assertThat(store.isCheckpointPending()).isFalse();
+
+      store.limitOverlays(16 * MIB, 0);
+      List<Long> megabytes = new ArrayList<>();
+      for (int index = 2; index <= 5; index++) {
+        applied(store, index);
+        megabytes.add(store.overlayLimitBytes() / MIB);
+        store.checkpoint();
+      }
+
+      assertThat(megabytes).containsExactly(32L, 24L, 18L, 16L);
     }
   }
 

@@ -266,6 +266,9 @@ final class StatisticsSections {
     lines.put("max_data_bytes", statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
     lines.put("checkpoint_waits", history.checkpointWaits());
     lines.put("checkpoint_wait_ms", history.checkpointWaitMillis());
+    lines.put("overlay_limit_bytes", storage.overlayLimitBytes());
+    lines.put("log_limit_bytes", storage.logLimitBytes());
+    lines.put("replay_estimate_ms", storage.replayMillis());
     for (int i = 0; i < history.busiestKeys().size(); i++) {
       BusiestKeys.Key key = history.busiestKeys().get(i);
       lines.put(

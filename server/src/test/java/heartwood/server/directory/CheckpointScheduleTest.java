@@ -1,0 +1,117 @@
+package heartwood.server.directory;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.config.CheckpointDirectives;
+import heartwood.server.config.Directives;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Applied;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.VersionedStore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class CheckpointScheduleTest {
+  private static final long MB = 1 << 20;
+
+  private final VersionedStore store =
+      VersionedStore.openStepped(
+          new MemoryTables(), Keyspace.rowKinds(), 128 * MB, () -> Long.MAX_VALUE);
+  private ServerConfig config = ServerConfig.defaults();
+  private long overlayBytes = 128 * MB;
+  private long logBytes;
+  private long nowNanos;
+  private final CheckpointSchedule schedule =
+      new CheckpointSchedule(
+          () -> config, () -> store, () -> overlayBytes, bytes -> logBytes = bytes, () -> nowNanos);
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void theLogGrowsWithTheOverlayUnlessItsSizeIsGiven() {
+    lookAfter(1);
+    assertThat(logBytes).isEqualTo(256 * MB);
+
+    overlayBytes = 700 * MB;
+    lookAfter(1);
+    lookAfter(1);
+    assertThat(store.overlayLimitBytes()).isEqualTo(700 * MB);
+    assertThat(logBytes).isEqualTo(700 * MB);
+
+    config = config.with(Directives.LOG_MAX_BYTES, 256 * MB);
+    lookAfter(1);
+    assertThat(logBytes).isEqualTo(256 * MB);
+  }
+
+  @Test
+  void anIdleNodeCheckpointsOnce() {
+    write(0);
+    lookAfter(0);
+    lookAfter(29);
+    write(0);
+    lookAfter(29);
+    assertThat(store.checkpointCount()).isZero();
+
+    lookAfter(30);
+    assertThat(store.durable().index()).isEqualTo(2);
+
+    lookAfter(60);
+    write(0);
+    lookAfter(0);
+    assertThat(store.checkpointCount()).isOne();
+  }
+
+  @Test
+  void slowEntriesAreCheckpointedHoweverLittleTheyWrite() {
+    lookAfter(0);
+    write(8);
+    assertThat(store.isCheckpointPending()).isFalse();
+
+    write(2);
+    assertThat(store.replayNanos()).isEqualTo(SECONDS.toNanos(10));
+    lookAfter(0);
+
+    assertThat(store.durable().index()).isEqualTo(2);
+    assertThat(store.replayNanos()).isZero();
+  }
+
+  @Test
+  void zeroTurnsBothTimesOff() {
+    config =
+        config
+            .with(CheckpointDirectives.REPLAY_MAX_SECONDS, 0)
+            .with(CheckpointDirectives.CHECKPOINT_IDLE_SECONDS, 0);
+    lookAfter(0);
+
+    write(1000);
+    lookAfter(0);
+    lookAfter(1000);
+
+    assertThat(store.checkpointCount()).isZero();
+  }
+
+  /** Applies an entry that writes one row and takes this long. */
+  private void write(int seconds) {
+    long index = store.applied().index() + 1;
+    try (WriteTxn txn = store.write(index)) {
+      txn.put(new byte[] {3, 0}, new byte[] {1});
+      txn.commit();
+    }
+    store.addReplayNanos(SECONDS.toNanos(seconds));
+    store.applied(new Applied(index, 1, index, index, store.digest(), new byte[0]));
+  }
+
+  /** Lets the schedule look, and then does the work of the node's other threads. */
+  private void lookAfter(int seconds) {
+    nowNanos += SECONDS.toNanos(seconds);
+    schedule.look();
+    store.refresh();
+    while (store.maybeCheckpoint()) {}
+  }
+}
