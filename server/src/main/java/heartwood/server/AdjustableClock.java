@@ -1,5 +1,6 @@
 package heartwood.server;
 
+import java.time.InstantSource;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ public final class AdjustableClock extends Clock {
 
   @Override
   public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("nodes read the time without a zone");
+    InstantSource source = this::instant;
+    return source.withZone(zone);
   }
 }

@@ -61,6 +61,10 @@ public final class ServerNode implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicBoolean isShutdownRequested = new AtomicBoolean();
   private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
+
+  /** Completes after a successful start. A start that throws closes the node by itself. */
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+
   private volatile boolean hasFailed;
   private volatile String whyFailed = "";
   private boolean isClosed;
@@ -97,6 +101,7 @@ public final class ServerNode implements AutoCloseable {
       StartCheck.awaitOwnName(config, self.host(), self.peerPort());
       node = new ServerNode(new LiveConfig(data.complete(config), configFile), clock, data);
       node.open();
+      node.started.complete(null);
       return node;
     } catch (RuntimeException | Error e) {
       boolean isDamaged = false;
@@ -262,7 +267,8 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
-   * Stops the node as a crash does: without a leadership transfer and without a last checkpoint.
+   * Stops the node as a failure does: it answers no more requests and writes no last checkpoint. A
+   * leader asks another voter to take over, but does not wait for it.
    */
   public void crash() {
     core.onStateFailure(new IllegalStateException("it was killed on request"));
@@ -350,7 +356,7 @@ public final class ServerNode implements AutoCloseable {
               shutdown.complete(null);
             }
           };
-      new Thread(stop, "stopper").start();
+      started.thenRun(new Thread(stop, "stopper")::start);
     }
   }
 
@@ -376,7 +382,7 @@ public final class ServerNode implements AutoCloseable {
     whyFailed = FileFault.told(failure);
     Thread stopper = new Thread(() -> stopAfter(failure), "stopper");
     stopper.setDaemon(true);
-    stopper.start();
+    started.thenRun(stopper::start); // A start in progress would open ports behind the stopper.
   }
 
   private void closeNow() {
