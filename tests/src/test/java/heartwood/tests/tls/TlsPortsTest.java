@@ -73,6 +73,19 @@ class TlsPortsTest {
   }
 
   @Test
+  void plaintextClientReadsItsRefusalAfterSendingALongPipeline() throws IOException {
+    int port = start("--tls-clients", "require").port();
+    try (RawConnection plain = RawConnection.open(port, BOUND)) {
+      for (int i = 0; i < 8; i++) {
+        plain.send("SET", "a", MEGABYTE);
+      }
+      plain.flush();
+
+      assertThat(RawConnection.errorOf(plain.receive())).isEqualTo("ERR this port requires TLS");
+    }
+  }
+
+  @Test
   void clientsNeedACertificateUnlessTheDirectiveSaysOtherwise() {
     int port = start("--tls-clients", "require").port();
     Certificates foreign = new Certificates(directory.resolve("foreign"));

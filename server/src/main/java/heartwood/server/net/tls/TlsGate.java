@@ -1,8 +1,8 @@
 package heartwood.server.net.tls;
 
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
@@ -26,6 +26,9 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
   /** The peer port has no other limit on connections that send nothing. */
   private static final int MAX_SILENT_PEER_SECONDS = 10;
+
+  /** The time that a refused client has to read the answer and to close the connection. */
+  private static final int LINGER_SECONDS = 5;
 
   private final NodeTls tls;
   private final TlsPort port;
@@ -86,8 +89,15 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     isRefused = true;
     bytes.release();
     tls.failures(port).refused(context.channel().remoteAddress(), reason);
+    if (answer.isEmpty() || !(context.channel() instanceof DuplexChannel channel)) {
+      context.close();
+      return;
+    }
+    // Closing a socket with unread input resets it, and the client may then lose the answer.
+    Runnable close = context::close;
+    deadline = context.executor().schedule(close, LINGER_SECONDS, TimeUnit.SECONDS);
     context
         .writeAndFlush(Unpooled.copiedBuffer(answer, StandardCharsets.US_ASCII))
-        .addListener(ChannelFutureListener.CLOSE);
+        .addListener(written -> channel.shutdownOutput());
   }
 }
