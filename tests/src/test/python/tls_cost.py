@@ -3,7 +3,9 @@
     python3 tls_cost.py BASE-PORT ROUNDS ./heartwood
 
 It starts three nodes, and switches them between the two modes, so that the runs are interleaved.
+One redis-server with both kinds of ports takes the same loads, to show what TLS costs in the client and in another server.
 """
+import collections
 import signal
 import statistics
 import subprocess
@@ -13,11 +15,12 @@ import time
 
 base, rounds, heartwood = int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:]
 PORTS = [base + 101, base + 102, base + 103]
+REDIS_PORTS = {"allow": base + 901, "prefer": base + 902}
 WARM_UP_ROUNDS = 3
 LOADS = {
-    "SET, 50 clients": "-t set -n 20000",
-    "GET, 50 clients": "-t get -n 30000",
-    "SET, 50 clients x 16": "-t set -n 100000 -P 16",
+    "SET, 50 clients": "-t set -n 40000",
+    "GET, 50 clients": "-t get -n 100000",
+    "SET, 50 clients x 16": "-t set -n 200000 -P 16",
 }
 
 
@@ -38,9 +41,16 @@ def set_peers(mode):
         time.sleep(0.05)
 
 
-def per_second(load, options):
-    leader = next(port for port in PORTS if "raft_role:leader" in call(port, "INFO", "raft"))
-    table = run("redis-benchmark", "-h", "127.0.0.1", "-p", leader, "-d", 100, "-r", 100000, "--csv",
+def start_redis(directory):
+    files = directory + "/tls/"
+    return subprocess.Popen(
+        ["redis-server", "--bind", "127.0.0.1", "--port", str(REDIS_PORTS["allow"]), "--tls-port", str(REDIS_PORTS["prefer"]),
+         "--tls-cert-file", files + "node.crt", "--tls-key-file", files + "node.key", "--tls-auth-clients", "no",
+         "--save", "", "--dir", directory], stdout=subprocess.DEVNULL)
+
+
+def per_second(port, load, options):
+    table = run("redis-benchmark", "-h", "127.0.0.1", "-p", port, "-d", 100, "-r", 100000, "--csv",
                 *options, *load.split())
     return float(table.splitlines()[-1].split(",")[1].strip('"'))
 
@@ -48,20 +58,28 @@ def per_second(load, options):
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # The nodes are stopped then too.
 with tempfile.TemporaryDirectory() as directory:
     tls = ["--tls", "--cacert", directory + "/tls/ca.crt"]
-    results = {(name, mode): [] for name in LOADS for mode in ("prefer", "allow")}
+    results = collections.defaultdict(list)
+    redis = None
     try:
         run(*heartwood, "cluster", "start", "--tls", "--dir", directory, "--base-port", base)
+        redis = start_redis(directory)
         set_peers("prefer")
         for number in range(WARM_UP_ROUNDS + rounds):
             for mode in ("prefer", "allow")[::-1 if number % 2 else 1]:
                 set_peers(mode)
-                for name, load in LOADS.items():
-                    results[name, mode].append(per_second(load, tls if mode == "prefer" else []))
-                    print(number, mode, name, results[name, mode][-1], file=sys.stderr)
+                leader = next(port for port in PORTS if "raft_role:leader" in call(port, "INFO", "raft"))
+                for server, port in (("Heartwood", leader), ("Redis", REDIS_PORTS[mode])):
+                    for label, load in LOADS.items():
+                        name = f"{server}, {label}"
+                        results[name, mode].append(per_second(port, load, tls if mode == "prefer" else []))
+                        print(number, mode, name, results[name, mode][-1], file=sys.stderr)
     finally:
+        if redis:
+            redis.terminate()
+            redis.wait()
         run(*heartwood, "cluster", "stop", "--dir", directory)
 
-for name in LOADS:
+for name in dict.fromkeys(name for name, _ in results):
     secure, plain = (results[name, mode][WARM_UP_ROUNDS:] for mode in ("prefer", "allow"))
     ratios = " ".join(f"{a / b:.2f}" for a, b in zip(secure, plain))
     secure, plain = statistics.median(secure), statistics.median(plain)

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may be a peer, when peers require TLS. */
+/** The certificates that a node accepts from its peers when it requires TLS. */
 @Tag("slow")
 class TlsPeersTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
