@@ -1,9 +1,9 @@
 package heartwood.server;
 
-import java.time.InstantSource;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
@@ -35,7 +35,7 @@ public final class AdjustableClock extends Clock {
 
   @Override
   public Clock withZone(ZoneId zone) {
-    InstantSource source = this::instant;
+    InstantSource source = () -> Instant.now().plus(offset);
     return source.withZone(zone);
   }
 }
