@@ -3,6 +3,7 @@ package heartwood.server.command;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.RevisionGaps;
 import heartwood.storage.Past;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -102,8 +103,8 @@ public final class Timeline {
   }
 
   /**
-   * Refuses a revision of another cluster. A cluster that was restored from a backup numbers its
-   * revisions independently.
+   * Refuses a revision of another cluster: one that names another incarnation, or whose number a
+   * restore or recovery has skipped.
    */
   private void requireOwn(Moment.Revision asked) {
     long incarnation = present.incarnation();
@@ -115,6 +116,16 @@ public final class Timeline {
               + Moment.incarnationText(asked.incarnation())
               + " is a revision of another cluster: this one is "
               + Moment.incarnationText(incarnation));
+    }
+    RevisionGaps.Gap gap = present.gaps().around(asked.revision());
+    if (gap != null) {
+      throw new CommandException(
+          "ASOF @"
+              + asked.revision()
+              + " is a revision of another cluster: this one was restored or recovered at @"
+              + gap.before()
+              + ", and continues at @"
+              + gap.after());
     }
   }
 

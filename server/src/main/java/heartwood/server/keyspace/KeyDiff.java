@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * page of REWIND also ends inside a revision when its visitor asks for that. The position is then:
  *
  * <pre>
- *   bit 61: 1 │ bits 60..38: changes of the revision to skip │ bits 37..0: revision - first revision
+ *   bit 61: 1 │ bits 60..38: changes of the revision to skip │ bits 37..0: revisions since the first
  * </pre>
  */
 public final class KeyDiff {
@@ -70,6 +70,7 @@ public final class KeyDiff {
   private final Keyspace first;
   private final Keyspace second;
   private final Past past;
+  private final RevisionGaps gaps;
   private final long firstRevision;
   private final long secondRevision;
   private final boolean isOneNamespace;
@@ -101,6 +102,7 @@ public final class KeyDiff {
     this.first = first;
     this.second = second;
     this.past = present.past();
+    this.gaps = present.gaps();
     this.firstRevision = firstRevision;
     this.secondRevision = secondRevision;
     this.isOneNamespace = namespaceOf(first) == namespaceOf(second);
@@ -154,7 +156,7 @@ public final class KeyDiff {
     }
     long next = position;
     if (isInsideRevision(next)) {
-      long revision = firstRevision + (next & ((1L << REVISION_BITS) - 1));
+      long revision = gaps.advance(firstRevision, next & ((1L << REVISION_BITS) - 1));
       long skipped = (next - INSIDE_REVISION) >>> REVISION_BITS;
       next = revision <= secondRevision ? changesPage(revision, skipped, count) : revision;
     } else if (next <= secondRevision) {
@@ -207,7 +209,7 @@ public final class KeyDiff {
           continue;
         }
         if (!hasRoom && endsInsideRevisions && fitsPosition(last, ofLast)) {
-          return INSIDE_REVISION | ofLast << REVISION_BITS | (last - firstRevision);
+          return INSIDE_REVISION | ofLast << REVISION_BITS | gaps.distance(firstRevision, last);
         }
         visitedRows++;
         if (isOf(namespaceOf(second), changes.key())) {
@@ -222,7 +224,7 @@ public final class KeyDiff {
   }
 
   private boolean fitsPosition(long revision, long skipped) {
-    return revision - firstRevision < 1L << REVISION_BITS
+    return gaps.distance(firstRevision, revision) < 1L << REVISION_BITS
         && skipped < INSIDE_REVISION >>> REVISION_BITS;
   }
 

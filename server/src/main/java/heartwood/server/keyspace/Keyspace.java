@@ -270,9 +270,13 @@ public final class Keyspace {
     return state().incarnation();
   }
 
+  public RevisionGaps gaps() {
+    return state().gaps();
+  }
+
   /** Stores another incarnation, drawn from the seed. It takes effect at the next load. */
-  public void writeNewIncarnation(WriteTxn txn, long seed) {
-    state().writeNewIncarnation(txn, seed);
+  public void writeNewIncarnation(WriteTxn txn, long seed, RevisionGaps.Gap gap) {
+    state().writeNewIncarnation(txn, seed, gap);
   }
 
   public CommandContext context() {

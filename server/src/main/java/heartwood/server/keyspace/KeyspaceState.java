@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first row of a new cluster's state, under META: {@code cluster → format 1 (1 byte) │
  * secret 16 │ number of databases 4}. From cluster version 3 on, a recovery appends {@code
- * incarnation 4}.
+ * incarnation 4 │ gaps}: see {@link RevisionGaps}.
  *
  * @param incarnation identifies the cluster: 32 bits that are the same on all nodes. They are
  *     derived from the secret, until a recovery replaces them
@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 record KeyspaceState(
     KeyLayout layout,
     long incarnation,
+    RevisionGaps gaps,
     Namespaces namespaces,
     StoredCounter nextObjectId,
     HistoryRules history) {
   private static final byte FORMAT = 1;
   private static final int INCARNATION_OFFSET = 1 + SipHash.SECRET_BYTES + 4;
+  private static final int GAPS_OFFSET = INCARNATION_OFFSET + 4;
 
   /** Writes the first row, which {@link #read} needs. */
   static void initialize(WriteTxn txn, byte[] secret, int databaseCount) {
@@ -51,8 +53,9 @@ record KeyspaceState(
     int position = cluster.value().position();
     cluster.value().get(position + 1, secret);
     int databaseCount = cluster.value().getInt(position + 1 + SipHash.SECRET_BYTES);
+    boolean isRecovered = cluster.value().remaining() > INCARNATION_OFFSET;
     long incarnation =
-        cluster.value().remaining() > INCARNATION_OFFSET
+        isRecovered
             ? Integer.toUnsignedLong(cluster.value().getInt(position + INCARNATION_OFFSET))
             : KeyLayout.incarnation(secret);
     StoredCounter nextObjectId = new StoredCounter(1);
@@ -60,16 +63,21 @@ record KeyspaceState(
     return new KeyspaceState(
         new KeyLayout(secret),
         incarnation,
+        isRecovered
+            ? RevisionGaps.decode(cluster.value().duplicate().position(position + GAPS_OFFSET))
+            : RevisionGaps.NONE,
         new Namespaces(txn, databaseCount),
         nextObjectId,
         HistoryRules.read(txn));
   }
 
-  /** Writes an incarnation that differs from the current one into the first row. */
-  void writeNewIncarnation(WriteTxn txn, long seed) {
+  /** Writes an incarnation that differs from the current one, and its gap, into the first row. */
+  void writeNewIncarnation(WriteTxn txn, long seed, RevisionGaps.Gap gap) {
     byte[] key = KeyLayout.metaKey(KeyLayout.META_CLUSTER);
     ByteBuffer former = Objects.requireNonNull(txn.get(key)).value();
-    byte[] row = new byte[INCARNATION_OFFSET + Integer.BYTES];
+    byte[] allGaps = gaps.encodeWith(gap);
+    byte[] row = new byte[GAPS_OFFSET + allGaps.length];
+    System.arraycopy(allGaps, 0, row, GAPS_OFFSET, allGaps.length);
     former.get(former.position(), row, 0, INCARNATION_OFFSET);
     int drawn = (int) seed;
     KeyLayout.putInt(row, INCARNATION_OFFSET, drawn == (int) incarnation ? ~drawn : drawn);
@@ -79,7 +87,7 @@ record KeyspaceState(
   /** The state at a moment of the past. Reads only what has changed since. */
   KeyspaceState asOf(ReadTxn view, long revision) {
     return new KeyspaceState(
-        layout, incarnation, namespaces.asOf(view, revision), nextObjectId, history);
+        layout, incarnation, gaps, namespaces.asOf(view, revision), nextObjectId, history);
   }
 
   /** A copy for a reader on another thread, between two revisions. */
@@ -87,6 +95,7 @@ record KeyspaceState(
     return new KeyspaceState(
         layout,
         incarnation,
+        gaps,
         namespaces.copy(),
         new StoredCounter(nextObjectId.now()),
         history.copy());

@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
@@ -21,6 +22,7 @@ public final class AppliedView {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Point present = new Point(0, 0);
   private volatile long incarnation = UNBORN;
+  private volatile RevisionGaps gaps = RevisionGaps.NONE;
   private volatile int clusterVersion;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
   private volatile long streamBlockSize = StreamBlockSize.DEFAULT;
@@ -33,6 +35,10 @@ public final class AppliedView {
   /** The cluster's {@link Keyspace#incarnation}; -1 before its first entry. */
   public long incarnation() {
     return incarnation;
+  }
+
+  public RevisionGaps gaps() {
+    return gaps;
   }
 
   /** Whether the state exists. The first entry of a cluster creates it. */
@@ -82,7 +88,8 @@ public final class AppliedView {
     clusterVersion = ofState;
   }
 
-  void setIncarnation(long ofState) {
+  void setIncarnation(long ofState, RevisionGaps gapsOfState) {
+    gaps = gapsOfState;
     incarnation = ofState;
   }
 

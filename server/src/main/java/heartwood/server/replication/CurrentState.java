@@ -5,6 +5,7 @@ import heartwood.server.command.acl.Users;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
@@ -92,6 +93,12 @@ final class CurrentState {
   /** Begins a revision and returns it. */
   long nextRevision() {
     return ++revision;
+  }
+
+  /** Begins the first revision after a gap and returns it. */
+  long nextRevisionAfter(RevisionGaps.Gap gap) {
+    revision = gap.after();
+    return revision;
   }
 
   long stampMillis() {

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  * <pre>
  *    0  format     1   1, or 2 if the version is above 0
  *    1  flags      1   1: delete expired keys after the commands; 2: set the budget;
- *                      4: take a new incarnation from the seed
+ *                      4: take a new incarnation and a gap of revisions from the seed
  *    2  version    2   the cluster version by which the entry is applied
  *    4  stamp      8   milliseconds since 1970 by the leader's clock
  *   12  seed       8   seed for the random numbers of the commands

@@ -22,6 +22,7 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.keyspace.OnceToken;
+import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
@@ -132,7 +133,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     applied.setStreamBlockSize(StreamBlockSize.read(newStore.read()));
     applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
     if (state.isInitialized()) {
-      applied.setIncarnation(state.keyspace().incarnation());
+      applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
     }
     applied.set(stored.revision(), stored.stamp());
     reads.onLoaded();
@@ -388,17 +389,18 @@ public final class ReplicatedKeyspace implements StateMachine {
     txn.commit();
     txn.close();
     state.loadKeyspace();
-    applied.setIncarnation(state.keyspace().incarnation());
+    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
   }
 
-  /** After a recovery, later revisions may differ from those that the lost cluster had. */
+  /** After a recovery, the cluster must not reuse the numbers of revisions that were lost. */
   private void renewIncarnation(long seed) {
-    WriteTxn txn = state.store().write(state.nextRevision());
-    state.keyspace().writeNewIncarnation(txn, seed);
+    RevisionGaps.Gap gap = RevisionGaps.draw(state.revision(), seed);
+    WriteTxn txn = state.store().write(state.nextRevisionAfter(gap));
+    state.keyspace().writeNewIncarnation(txn, seed, gap);
     txn.commit();
     txn.close();
     state.loadKeyspace();
-    applied.setIncarnation(state.keyspace().incarnation());
+    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
   }
 
   private int applyBatch(

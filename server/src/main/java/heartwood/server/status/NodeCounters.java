@@ -186,7 +186,7 @@ public final class NodeCounters implements NodeStatistics {
         node.status().isStateLost() && node.status().leader() == null,
         present.isCheckpointPending(),
         present.durable().stamp(),
-        present.applied().revision() - present.durable().revision(),
+        state.applied().gaps().distance(present.durable().revision(), present.applied().revision()),
         true, // A failed checkpoint stops the node.
         present.checkpointCount(),
         stateBytes.getAsLong(),

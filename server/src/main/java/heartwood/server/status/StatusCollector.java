@@ -11,6 +11,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.fault.Faults;
+import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.replication.LogClock;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
@@ -271,7 +272,9 @@ public final class StatusCollector implements NodeReporter {
             .orElse(-1);
     long applyQueue = Math.max(0, raft.commitIndex() - raft.appliedIndex());
     long revision = statistics.storage().revision();
-    long writes = sampledRevision == 0 ? 0 : Math.max(0, revision - sampledRevision);
+    boolean isCountable =
+        sampledRevision != 0 && revision - sampledRevision < RevisionGaps.MIN_LENGTH;
+    long writes = isCountable ? Math.max(0, revision - sampledRevision) : 0;
     sampledRevision = revision;
     return new Load(
         statistics.traffic().commandsPerSecond(),

@@ -2,6 +2,8 @@ package heartwood.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.RevisionGaps;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class IncarnationTest {
@@ -20,6 +22,27 @@ class IncarnationTest {
     assertThat(restarted.state.stampMillis()).isEqualTo(1000);
     restarted.write(2000, "a APPEND k w");
     assertThat(restarted.takeAnswers()).containsExactly("a :2");
+  }
+
+  @Test
+  void eachNewIncarnationSkipsRevisionsAndRemembersWhich() {
+    replica.write(1000, "a SET k v");
+    long first = replica.store.applied().revision();
+    replica.apply(EntryFormat.newIncarnation(0), null);
+    long second = replica.store.applied().revision();
+    replica.apply(EntryFormat.newIncarnation(-1), null);
+    replica.store.checkpoint();
+
+    Replica restarted = replica.restarted();
+    long third = restarted.store.applied().revision();
+    RevisionGaps gaps = restarted.state.applied().gaps();
+
+    assertThat(second - first).isBetween(1L << 40, (1L << 40) + 10);
+    assertThat(third - second).isBetween(1L << 41, (1L << 41) + 10);
+    assertThat(gaps.distance(first, third)).isBetween(2L, 10L);
+    assertThat(List.of(first, second, third)).allMatch(r -> gaps.around(r) == null);
+    assertThat(List.of(first + 10, second - 10, second + 1, third - 10))
+        .noneMatch(r -> gaps.around(r) == null);
   }
 
   @Test

@@ -75,6 +75,40 @@ class BackupTest {
   }
 
   @Test
+  void revisionsOfLostWritesAreNotReusedAndHistorySpansTheGap() throws Exception {
+    String saved;
+    String lost;
+    try (TestNode node = new TestNode(source)) {
+      node.run("SET a saved", "HSET h f saved");
+      saved = node.now();
+      backUp(node);
+      node.run("INCR n", "INCR n", "INCR n", "SET a lost");
+      lost = node.now();
+    }
+    succeeding("restore", file, "--dir", restored);
+    String manyKeys = "for i = 1, 12000 do redis.call('set', i, i) end";
+    try (TestNode node = new TestNode(restored)) {
+      node.run("INCR n", "INCR n", "INCR n", "SET a new", "HSET h g new");
+      node.call("EVAL", manyKeys, "0");
+    } // After the checkpoint, the history is read from disk.
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("AT", lost, "GET", "a")).startsWith("(error) ASOF " + lost);
+      assertThat(node.call("AT", saved, "HGETALL", "h")).isEqualTo("f saved");
+      assertThat(node.call("HISTORY", "a")).contains("new", "saved").doesNotContain("lost");
+      String cursor = "0";
+      do {
+        String[] page =
+            node.call("REWIND", "MATCH", "*", "TO", saved, "CURSOR", cursor).split(" ", -1);
+        assertThat(Long.parseLong(page[0])).as("keys of a page").isLessThan(12_000);
+        cursor = page[1];
+      } while (!cursor.equals("0"));
+      assertThat(node.call("DBSIZE")).isEqualTo("2");
+      assertThat(node.call("GET", "a")).isEqualTo("saved");
+    }
+  }
+
+  @Test
   void oldBackupReportsItsExpiredKeysAndKeepsThemReadable() throws Exception {
     try (TestNode node =
         new TestNode(source, Clock.offset(Clock.systemUTC(), Duration.ofDays(-30)))) {

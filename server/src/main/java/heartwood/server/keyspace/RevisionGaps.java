@@ -1,0 +1,94 @@
+package heartwood.server.keyspace;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revision numbers that restores and recoveries have skipped. Immutable.
+ *
+ * <p>A lost cluster may have used numbers after the last one that survived, and clients may have
+ * stored them. The new cluster skips 2^40 to 2^41 numbers, so those never name another write. The
+ * count is random, so two clusters from one backup do not share numbers either.
+ */
+public final class RevisionGaps {
+  public static final RevisionGaps NONE = new RevisionGaps(List.of());
+
+  private static final int MIN_LENGTH_BITS = 40;
+  public static final long MIN_LENGTH = 1L << MIN_LENGTH_BITS;
+  private static final int GAP_BYTES = 2 * Long.BYTES;
+
+  /**
+   * The numbers between two revisions. Both revisions exist.
+   *
+   * @param before the last revision that survived
+   * @param after the first revision of the new cluster
+   */
+  public record Gap(long before, long after) {
+    long length() {
+      return after - before - 1;
+    }
+  }
+
+  /** The oldest first. */
+  private final List<Gap> gaps;
+
+  private RevisionGaps(List<Gap> gaps) {
+    this.gaps = gaps;
+  }
+
+  /** The gap that follows a revision. The upper 40 bits of the seed decide its length. */
+  public static Gap draw(long lastRevision, long seed) {
+    long length = MIN_LENGTH + (seed >>> (Long.SIZE - MIN_LENGTH_BITS));
+    return new Gap(lastRevision, lastRevision + length + 1);
+  }
+
+  /** Reads the rest of a buffer. */
+  static RevisionGaps decode(ByteBuffer bytes) {
+    List<Gap> gaps = new ArrayList<>();
+    while (bytes.remaining() >= GAP_BYTES) {
+      gaps.add(new Gap(bytes.getLong(), bytes.getLong()));
+    }
+    return new RevisionGaps(List.copyOf(gaps));
+  }
+
+  /** These gaps and a later one. Each is {@code before 8 │ after 8}, big endian. */
+  byte[] encodeWith(Gap next) {
+    ByteBuffer bytes = ByteBuffer.allocate((gaps.size() + 1) * GAP_BYTES);
+    gaps.forEach(gap -> bytes.putLong(gap.before()).putLong(gap.after()));
+    return bytes.putLong(next.before()).putLong(next.after()).array();
+  }
+
+  /** The gap that has this number, or null. */
+  public @Nullable Gap around(long number) {
+    for (Gap gap : gaps) {
+      if (gap.before() < number && number < gap.after()) {
+        return gap;
+      }
+    }
+    return null;
+  }
+
+  /** The number of revisions r with {@code from < r <= to}. Neither bound may be in a gap. */
+  public long distance(long from, long to) {
+    long distance = to - from;
+    for (Gap gap : gaps) {
+      if (from <= gap.before() && gap.after() <= to) {
+        distance -= gap.length();
+      }
+    }
+    return distance;
+  }
+
+  /** The revision at a {@link #distance} from another. */
+  long advance(long from, long distance) {
+    long to = from + distance;
+    for (Gap gap : gaps) {
+      if (from <= gap.before() && gap.before() < to) {
+        to += gap.length();
+      }
+    }
+    return to;
+  }
+}
