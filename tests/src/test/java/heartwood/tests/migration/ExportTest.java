@@ -132,6 +132,24 @@ class ExportTest extends MigrationRig {
   }
 
   @Test
+  void aUserWhoMayNotReadAllKeysGetsNoSnapshot() throws IOException {
+    heartwood.run("SET secret v", "ACL SETUSER some on >pw +@all ~public:* %W~*");
+    try (Client some = new Client(heartwood.port)) {
+      some.run("AUTH some pw", "REPLCONF rdb-only 1");
+
+      assertThat(RawConnection.errorOf(some.tryCall("SYNC"))).startsWith("NOPERM");
+      assertThat(RawConnection.errorOf(some.tryCall("EXPORT"))).startsWith("NOPERM");
+      assertThat(exporting("--user", "some", "-a", "pw").expect(1)).contains("NOPERM");
+      assertThat(directory).isEmptyDirectory();
+
+      heartwood.run("ACL SETUSER some %R~*");
+      assertThat(exporting("--user", "some", "-a", "pw").expect(0)).contains("1 key ");
+    } finally {
+      heartwood.run("ACL DELUSER some");
+    }
+  }
+
+  @Test
   void saveWritesAFileThatLastsaveReportsButSparesAForeignOne() throws IOException {
     Path saved = Path.of(Replied.texts(heartwood.call("CONFIG", "GET", "dir")).get(1), "dump.rdb");
     heartwood.run("SET k v");

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,12 +36,15 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Import and export at full size, with real processes. The tool has a heap of 256 MB. {@code
  * -Dredis.server=PATH} names the source; {@code -Dmigration.keys} and {@code -Dmigration.fields}
- * set the sizes.
+ * set the sizes, {@code -Dmigration.nodes} the cluster's, and {@code -Dmigration.rate} the rounds
+ * of writes a second.
  */
 @Tag("slow")
 class MigrationSoak {
   private static final int KEYS = Integer.getInteger("migration.keys", 1_000_000);
   private static final int FIELDS = Integer.getInteger("migration.fields", 5_000_000);
+  private static final int NODES = Integer.getInteger("migration.nodes", 3);
+  private static final int RATE = Integer.getInteger("migration.rate", 100);
   private static final int STEP = 20_000;
   private static final Duration BOUND = Duration.ofHours(1);
   private static final String[] REDIS_FLAGS = {
@@ -92,17 +96,17 @@ class MigrationSoak {
   @Test
   void aBusySourceArrivesThoughTheImporterAndTheLeaderAreKilled() throws Exception {
     try (Redis source = new Redis(directory, REDIS_FLAGS);
-        ClusterRig rig = ClusterRig.start(3)) {
+        ClusterRig rig = ClusterRig.start(NODES)) {
       fill(source.client);
       rig.awaitVersion();
       int leader = rig.awaitLeader();
-      int follower = rig.follower();
+      int observed = NODES == 1 ? leader : rig.follower();
       String port = "" + rig.address(leader).proxyPort();
       AtomicBoolean isStopped = new AtomicBoolean();
       CompletableFuture<Long> writes =
           CompletableFuture.supplyAsync(() -> writeUntil(isStopped, source.client.port));
       long began = System.nanoTime();
-      try (Client observer = new Client(rig.address(follower).proxyPort())) {
+      try (Client observer = new Client(rig.address(observed).proxyPort())) {
         Process first = tool("import", source.url(), "-p", port, "--follow");
         awaitKeys(observer, KEYS / 4, first);
         first.destroyForcibly().waitFor();
@@ -112,8 +116,8 @@ class MigrationSoak {
         int killed = rig.awaitLeader();
         rig.kill(killed);
         rig.restart(killed);
+        awaitSlowly("it catches up", () -> log().contains("Caught up") || !second.isAlive());
         rig.awaitAllAnswering();
-        Await.until("it catches up", BOUND, () -> log().contains("Caught up") || !second.isAlive());
         assertThat(second.isAlive()).as(log()).isTrue();
         isStopped.set(true);
         System.out.println("rounds of writes: " + writes.join());
@@ -127,7 +131,7 @@ class MigrationSoak {
       assertThat(source.client.info("stats")).contains("sync_full:1\r");
       requireEqualExport(source, port);
       rig.requireEqualDigests();
-      System.out.println(log());
+      log().lines().filter(line -> !line.contains("/s")).forEach(System.out::println);
     }
   }
 
@@ -142,7 +146,7 @@ class MigrationSoak {
     }
   }
 
-  /** Up to 100 rounds a second, of about 15 writes each. */
+  /** A round has about 15 writes. */
   private static long writeUntil(AtomicBoolean isStopped, int port) {
     Random random = new Random(1);
     try (Client redis = new Client(port)) {
@@ -154,7 +158,7 @@ class MigrationSoak {
         redis.run("DEL key:" + random.nextInt(KEYS));
         // A lagging import must not let this key expire.
         redis.run("MULTI", "INCR lease", "PEXPIRE lease 3000", "EXEC");
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / RATE);
       }
       redis.run("PERSIST lease");
       return round;
@@ -164,12 +168,22 @@ class MigrationSoak {
   }
 
   private void awaitKeys(Client node, int count, Process importer) {
-    Await.until(
+    awaitSlowly(
         count + " keys",
-        BOUND,
         () -> {
           assertThat(importer.isAlive()).as(this::log).isTrue();
           return node.tryCall("DBSIZE") instanceof Reply.IntegerReply size && size.value() >= count;
+        });
+  }
+
+  /** Frequent polling would take a noticeable share of the CPU time. */
+  private static void awaitSlowly(String what, BooleanSupplier condition) {
+    Await.until(
+        what,
+        BOUND,
+        () -> {
+          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+          return condition.getAsBoolean();
         });
   }
 

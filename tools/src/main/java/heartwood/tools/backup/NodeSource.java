@@ -209,7 +209,7 @@ final class NodeSource implements AutoCloseable {
     }
     byte[] bytes = bulk.value().toArray();
     if (BackupFormat.checksum(bytes) != (int) number(parts.get(1))) {
-      throw refusal("ERR", "data was damaged on its way from the node");
+      throw refusal("ERR", "data was damaged in transit");
     }
     return bytes;
   }

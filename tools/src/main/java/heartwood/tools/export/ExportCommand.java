@@ -185,7 +185,7 @@ public final class ExportCommand implements Callable<Integer> {
       }
     }
     if (!checksum.isRight()) {
-      throw Failure.failed("the file was damaged on its way: wrong checksum.");
+      throw Failure.failed("the file was damaged in transit: wrong checksum.");
     }
   }
 }
