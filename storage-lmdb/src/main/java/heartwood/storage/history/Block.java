@@ -2,12 +2,13 @@ package heartwood.storage.history;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Packs versions into blocks, ordered by key, then by death.
  *
  * <pre>
- *   for each version:
+ *   a plain block has, for each version:
  *     shared(varint)   how many bytes of the key are the same as in the version before
  *     rest(varint)     how many other bytes of the key follow
  *     key              ...
@@ -16,7 +17,21 @@ import java.util.Arrays;
  *     length(varint)   of the value
  *     value            ...
  *   a varint: seven bits in a byte, the low ones first; the top bit says that another byte follows
+ *
+ *   a compressed block (from state format 6), big endian:
+ *     01 │ groups of 16 versions │ the offset of each group 2 … │ number of groups 1
  * </pre>
+ *
+ * <p>A plain block begins with 00, because its first key shares nothing. The versions of a
+ * compressed block differ from plain ones in these ways:
+ *
+ * <ul>
+ *   <li>A group's first version depends on no other. So a read decodes only one group.
+ *   <li>If a version has the key of the one before, {@code died} counts from that one's death.
+ *   <li>{@code length} is doubled, and 1 is added if the value is a {@link Delta}. Its base is the
+ *       version before if that has the same key, and else the group's first version. The first
+ *       version itself has an empty base, and a base that is too long counts as empty.
+ * </ul>
  *
  * <p>Confined to one thread.
  */
@@ -27,53 +42,123 @@ final class Block {
    */
   static final int TARGET_BYTES = 4076;
 
+  static final byte COMPRESSED = 1;
+  static final int GROUP_VERSIONS = 16;
+
   /** The maximum length of the numbers before one version. */
   private static final int MAX_HEADER_BYTES = 5 + 5 + 10 + 10 + 5;
 
+  /** A version has at least five bytes, so no block has this many groups. */
+  private static final int MAX_GROUPS = 64;
+
+  /** Null if the blocks are plain. */
+  private final @Nullable DeltaEncoder encoder;
+
   private byte[] bytes = new byte[2 * TARGET_BYTES];
   private int length;
+  private int versionCount;
+
+  private final short[] groupOffsets = new short[MAX_GROUPS];
+  private int groupCount;
 
   private byte[] lastKey = new byte[0];
+  private long lastDied;
   private byte[] firstKey = new byte[0];
   private long firstDied;
 
+  // The possible bases of the next value.
+  private byte[] lastValue = Delta.NO_BASE;
+  private byte[] firstValueOfGroup = Delta.NO_BASE;
+
+  Block(boolean isCompressed) {
+    this.encoder = isCompressed ? new DeltaEncoder() : null;
+  }
+
   boolean isEmpty() {
-    return length == 0;
+    return versionCount == 0;
   }
 
   /**
-   * Whether the block still fits into a page if this version is added. An empty block takes any
-   * version.
+   * Adds a version after the last one, unless the block would outgrow its page. An empty block
+   * takes any version. The caller must not change the key afterwards.
    */
-  boolean hasRoomFor(byte[] key, ByteBuffer value) {
-    int atMost = MAX_HEADER_BYTES + key.length + value.remaining();
-    return length == 0 || length + atMost <= TARGET_BYTES;
+  boolean tryAdd(byte[] key, long born, long died, ByteBuffer value) {
+    if (encoder != null) {
+      return tryAddCompressed(encoder, key, born, died, value);
+    }
+    if (!tryReserve(key, died, value.remaining())) {
+      return false;
+    }
+    putKey(key, isEmpty() ? 0 : sharedBytes(key));
+    putRest(died, died - born, value.remaining(), value);
+    return true;
   }
 
-  /** Adds a version after the last one. The caller must not change the key afterwards. */
-  void add(byte[] key, long born, long died, ByteBuffer value) {
-    int atMost = MAX_HEADER_BYTES + key.length + value.remaining();
-    if (bytes.length - length < atMost) {
-      bytes = Arrays.copyOf(bytes, length + atMost);
+  private boolean tryAddCompressed(
+      DeltaEncoder deltas, byte[] key, long born, long died, ByteBuffer value) {
+    boolean beginsGroup = versionCount % GROUP_VERSIONS == 0;
+    boolean hasSameKey = !beginsGroup && Arrays.equals(key, lastKey);
+    byte[] copy = Delta.NO_BASE;
+    if (value.remaining() <= Delta.MAX_VALUE_BYTES) {
+      copy = new byte[value.remaining()];
+      value.get(value.position(), copy);
     }
-    int shared = 0;
-    if (length == 0) {
-      firstKey = key;
-      firstDied = died;
-    } else {
-      int mismatch = Arrays.mismatch(lastKey, key);
-      shared = mismatch < 0 ? key.length : mismatch;
+    byte[] base = beginsGroup ? Delta.NO_BASE : hasSameKey ? lastValue : firstValueOfGroup;
+    int deltaBytes = deltas.encode(base, copy);
+    boolean isDelta = deltaBytes != DeltaEncoder.NO_GAIN;
+    ByteBuffer stored = isDelta ? ByteBuffer.wrap(deltas.bytes(), 0, deltaBytes) : value;
+    int frameBytes = 2 + Short.BYTES * (groupCount + 1);
+    if (!tryReserve(key, died, stored.remaining() + frameBytes)) {
+      return false;
     }
-    lastKey = key;
+    if (isEmpty()) {
+      bytes[length++] = COMPRESSED;
+    }
+    if (beginsGroup) {
+      groupOffsets[groupCount++] = (short) length;
+      firstValueOfGroup = copy;
+    }
+    putKey(key, beginsGroup ? 0 : sharedBytes(key));
+    long lengthAndFlag = 2L * stored.remaining() + (isDelta ? 1 : 0);
+    putRest(hasSameKey ? died - lastDied : died, died - born, lengthAndFlag, stored);
+    lastDied = died;
+    lastValue = copy;
+    return true;
+  }
+
+  private boolean tryReserve(byte[] key, long died, int otherBytes) {
+    int atMost = MAX_HEADER_BYTES + key.length + otherBytes;
+    if (!isEmpty()) {
+      return length + atMost <= TARGET_BYTES;
+    }
+    if (bytes.length < atMost) {
+      bytes = new byte[atMost];
+    }
+    firstKey = key;
+    firstDied = died;
+    return true;
+  }
+
+  private int sharedBytes(byte[] key) {
+    int mismatch = Arrays.mismatch(lastKey, key);
+    return mismatch < 0 ? key.length : mismatch;
+  }
+
+  private void putKey(byte[] key, int shared) {
     length = Varint.put(bytes, length, shared);
     length = Varint.put(bytes, length, key.length - shared);
     System.arraycopy(key, shared, bytes, length, key.length - shared);
     length += key.length - shared;
+    lastKey = key;
+  }
+
+  private void putRest(long died, long age, long valueLength, ByteBuffer value) {
     length = Varint.put(bytes, length, died);
-    length = Varint.put(bytes, length, died - born);
-    length = Varint.put(bytes, length, value.remaining());
+    length = Varint.put(bytes, length, age);
+    length = Varint.put(bytes, length, valueLength);
     value.get(value.position(), bytes, length, value.remaining());
     length += value.remaining();
+    versionCount++;
   }
 
   byte[] firstKey() {
@@ -84,13 +169,22 @@ final class Block {
     return firstDied;
   }
 
-  /** The bytes of the block; valid until the next {@link #add}. */
+  /** The bytes of a block that is not empty; valid until the next {@link #tryAdd}. */
   ByteBuffer bytes() {
-    return ByteBuffer.wrap(bytes, 0, length);
+    ByteBuffer whole = ByteBuffer.wrap(bytes).position(length);
+    if (encoder != null) {
+      for (int i = 0; i < groupCount; i++) {
+        whole.putShort(groupOffsets[i]);
+      }
+      whole.put((byte) groupCount);
+    }
+    return whole.flip();
   }
 
   void clear() {
     length = 0;
+    versionCount = 0;
+    groupCount = 0;
     if (bytes.length > 64 * TARGET_BYTES) {
       bytes = new byte[2 * TARGET_BYTES];
     }

@@ -3,22 +3,48 @@ package heartwood.storage.history;
 import heartwood.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the versions of a {@link Block} one after another. Its results are valid until it moves.
- * Confined to one thread.
+ * Reads the versions of a {@link Block} one after another. A compressed value is decoded only when
+ * it is asked for. The results are valid until the reader moves. Confined to one thread.
  */
 final class BlockReader {
+  /** In place of a slot: the value is not a delta. */
+  private static final int PLAIN = -2;
+
+  /** In place of a slot: the value is a delta from an empty base. */
+  private static final int EMPTY_BASE = -1;
+
   private byte[] bytes = new byte[Block.TARGET_BYTES];
+
+  /** The end of the versions. In a compressed block, the offsets of the groups follow. */
   private int length;
+
   private int position;
+
+  /** 0 in a plain block. */
+  private int groupCount;
+
+  /** How many versions of the block come before this one; -1 before the first. */
+  private int ordinal;
 
   private byte[] key = new byte[64];
   private int keyLength;
   private long died;
   private long born;
-  private int valueOffset;
-  private int valueLength;
+  private int storedBytes;
+
+  // The values of the current group so far, by their place in it. A plain block uses only slot 0.
+  private int slot;
+  private final int[] valueOffsets = new int[Block.GROUP_VERSIONS];
+  private final int[] valueLengths = new int[Block.GROUP_VERSIONS];
+  private final int[] baseSlots = new int[Block.GROUP_VERSIONS];
+
+  /** The values of {@link #decodedGroup} that were needed. A backward walk needs them again. */
+  private final byte[] @Nullable [] decoded = new byte[Block.GROUP_VERSIONS][];
+
+  private int decodedGroup;
 
   /** Copies a block and positions the reader before its first version. */
   void open(ByteBuffer block) {
@@ -27,30 +53,116 @@ final class BlockReader {
       bytes = new byte[Math.max(length, Block.TARGET_BYTES)];
     }
     block.get(block.position(), bytes, 0, length);
-    position = 0;
+    groupCount = 0;
+    decodedGroup = -1;
+    if (length > 0 && bytes[0] == Block.COMPRESSED) {
+      position = length - 1;
+      groupCount = bytes[position];
+      length -= 1 + Short.BYTES * groupCount;
+      requireRoom(groupCount > 0 && length > 1 && groupOffset(0) == 1);
+    }
+    moveBefore(0);
+  }
+
+  private void moveBefore(int group) {
+    position = groupCount == 0 ? 0 : groupOffset(group);
+    requireRoom(groupCount == 0 || position < length);
+    ordinal = group * Block.GROUP_VERSIONS - 1;
     keyLength = 0;
   }
 
-  /** False at the end of the block. */
+  private int groupOffset(int group) {
+    int at = length + Short.BYTES * group;
+    return (bytes[at] & 0xff) << 8 | (bytes[at + 1] & 0xff);
+  }
+
+  /** False at the end of the block. Then the reader stays on the last version. */
   boolean next() {
     if (position >= length) {
       return false;
     }
+    int begin = position;
+    ordinal++;
+    slot = groupCount == 0 ? 0 : ordinal % Block.GROUP_VERSIONS;
+    if (groupCount > 0 && slot == 0) {
+      int group = ordinal / Block.GROUP_VERSIONS;
+      requireRoom(group < groupCount && position == groupOffset(group));
+      keyLength = 0;
+    }
+    boolean hasSameKey = readKey() && slot > 0;
+    died = varint() + (hasSameKey ? died : 0);
+    born = died - varint();
+    long valueLength = varint();
+    baseSlots[slot] = PLAIN;
+    if (groupCount > 0) {
+      if ((valueLength & 1) != 0) {
+        baseSlots[slot] = slot == 0 ? EMPTY_BASE : hasSameKey ? slot - 1 : 0;
+      }
+      valueLength >>= 1;
+    }
+    requireRoom(valueLength >= 0 && valueLength <= length - position);
+    valueOffsets[slot] = position;
+    valueLengths[slot] = (int) valueLength;
+    position += (int) valueLength;
+    storedBytes = position - begin;
+    return true;
+  }
+
+  /** Returns whether the key is that of the version before. */
+  private boolean readKey() {
     int shared = (int) varint();
     int rest = (int) varint();
-    requireRoom(shared <= keyLength && rest >= 0 && rest <= length - position);
+    requireRoom(shared >= 0 && shared <= keyLength && rest >= 0 && rest <= length - position);
+    boolean isSame = shared == keyLength && rest == 0;
     if (key.length < shared + rest) {
       key = Arrays.copyOf(key, shared + rest);
     }
     System.arraycopy(bytes, position, key, shared, rest);
     keyLength = shared + rest;
     position += rest;
-    died = varint();
-    born = died - varint();
-    valueLength = (int) varint();
-    requireRoom(valueLength >= 0 && valueLength <= length - position);
-    valueOffset = position;
-    position += valueLength;
+    return isSame;
+  }
+
+  /**
+   * Moves to the first version at or after a key and death. If there is none, moves to the last
+   * version and returns false.
+   */
+  boolean seek(byte[] otherKey, long otherDied) {
+    int low = 0;
+    int high = groupCount - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      moveBefore(middle);
+      if (next() && compareTo(otherKey, otherDied) <= 0) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    moveBefore(low);
+    while (next()) {
+      if (compareTo(otherKey, otherDied) >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void last() {
+    moveBefore(Math.max(groupCount - 1, 0));
+    while (next()) {}
+  }
+
+  /** Reads the group, or a plain block, from its beginning again. False on the first version. */
+  boolean previous() {
+    int wanted = ordinal - 1;
+    if (wanted < 0) {
+      return false;
+    }
+    moveBefore(groupCount == 0 ? 0 : wanted / Block.GROUP_VERSIONS);
+    while (ordinal < wanted) {
+      requireRoom(next());
+    }
     return true;
   }
 
@@ -64,11 +176,11 @@ final class BlockReader {
 
   private void requireRoom(boolean hasRoom) {
     if (!hasRoom) {
-      throw damaged();
+      throw damagedAt(position);
     }
   }
 
-  private StorageException damaged() {
+  static StorageException damagedAt(int position) {
     return new StorageException.Corrupt("history block: damaged at byte " + position);
   }
 
@@ -108,8 +220,39 @@ final class BlockReader {
     return born;
   }
 
+  /** The bytes that this version takes in the block. */
+  int storedBytes() {
+    return storedBytes;
+  }
+
   /** Read-only, big endian. */
   ByteBuffer value() {
-    return ByteBuffer.wrap(bytes, valueOffset, valueLength).slice().asReadOnlyBuffer();
+    if (baseSlots[slot] == PLAIN) {
+      return ByteBuffer.wrap(bytes)
+          .slice(valueOffsets[slot], valueLengths[slot])
+          .asReadOnlyBuffer();
+    }
+    if (decodedGroup != ordinal / Block.GROUP_VERSIONS) {
+      decodedGroup = ordinal / Block.GROUP_VERSIONS;
+      Arrays.fill(decoded, null);
+    }
+    return ByteBuffer.wrap(decode(slot)).asReadOnlyBuffer();
+  }
+
+  private byte[] decode(int wanted) {
+    if (wanted == EMPTY_BASE
+        || (baseSlots[wanted] == PLAIN && valueLengths[wanted] > Delta.MAX_VALUE_BYTES)) {
+      return Delta.NO_BASE;
+    }
+    byte[] value = decoded[wanted];
+    if (value == null) {
+      int offset = valueOffsets[wanted];
+      value =
+          baseSlots[wanted] == PLAIN
+              ? Arrays.copyOfRange(bytes, offset, offset + valueLengths[wanted])
+              : new Delta(bytes, offset, valueLengths[wanted]).applyTo(decode(baseSlots[wanted]));
+      decoded[wanted] = value;
+    }
+    return value;
   }
 }

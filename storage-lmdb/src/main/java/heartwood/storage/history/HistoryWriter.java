@@ -31,6 +31,7 @@ public final class HistoryWriter {
   private final RunTables runTables;
   private final long mergeStepBytes;
   private RunList list;
+  private boolean isCompressing;
 
   // The checkpoint being written.
   private @Nullable RunWriter run;
@@ -61,7 +62,7 @@ public final class HistoryWriter {
 
   /**
    * @param allFloors says which versions merges must remove
-   * @param mergeStepBytes about how much one transaction of a merge writes; unless {@link
+   * @param mergeStepBytes about how much one transaction of a merge reads; unless {@link
    *     #mustMerge} holds, a checkpoint waits for one such transaction at most
    */
   public HistoryWriter(
@@ -77,6 +78,14 @@ public final class HistoryWriter {
   }
 
   /**
+   * Compresses the runs that begin from now on. Release 0.1.0 cannot read them, so the tables must
+   * already be durable in a format that it refuses.
+   */
+  public void startCompressing() {
+    isCompressing = true;
+  }
+
+  /**
    * Adds a version that died in the present checkpoint. Versions must be ordered by key, then by
    * death. The method copies the value.
    */
@@ -85,7 +94,7 @@ public final class HistoryWriter {
     if (open == null) {
       runSlot = freeSlot();
       clear(writer, runSlot); // A crash may have left rows there.
-      open = new RunWriter(runTables.slot(runSlot), writer);
+      open = new RunWriter(runTables.slot(runSlot), writer, isCompressing);
       run = open;
     }
     open.continueIn(writer);
@@ -287,10 +296,9 @@ public final class HistoryWriter {
         present =
             new RunMerge(
                 mergeSources.stream().map(source -> runTables.slot(source.slot())).toList(),
-                runTables.slot(mergeSlot),
+                new RunWriter(runTables.slot(mergeSlot), writer, isCompressing),
                 horizon,
-                allFloors,
-                writer);
+                allFloors);
         merge = present;
         mergeFloors = floors;
       }

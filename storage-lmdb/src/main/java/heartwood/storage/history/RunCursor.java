@@ -12,9 +12,6 @@ final class RunCursor implements AutoCloseable {
   private final TableCursor cursor;
   private final BlockReader block = new BlockReader();
 
-  /** How many versions of the block come before this one. */
-  private int ordinal;
-
   RunCursor(TableCursor cursor) {
     this.cursor = cursor;
   }
@@ -30,12 +27,7 @@ final class RunCursor implements AutoCloseable {
     if (!cursor.seekBefore(ByteBuffer.wrap(after))) {
       return first();
     }
-    for (boolean on = enter(true); on; on = next()) {
-      if (block.compareTo(key, died) >= 0) {
-        return true;
-      }
-    }
-    return false;
+    return open() && (block.seek(key, died) || enter(cursor.next()));
   }
 
   /** Moves to the last version before a key and death. */
@@ -43,12 +35,8 @@ final class RunCursor implements AutoCloseable {
     if (!cursor.seekBefore(ByteBuffer.wrap(RunTable.blockKey(key, died)))) {
       return false;
     }
-    int last = -1;
     block.open(cursor.value());
-    while (block.next() && block.compareTo(key, died) < 0) {
-      last++;
-    }
-    return stand(last);
+    return !block.seek(key, died) || block.previous();
   }
 
   boolean last() {
@@ -56,46 +44,30 @@ final class RunCursor implements AutoCloseable {
   }
 
   boolean next() {
-    if (block.next()) {
-      ordinal++;
-      return true;
-    }
-    return enter(cursor.next());
+    return block.next() || enter(cursor.next());
   }
 
-  /** Reads the block from its beginning again: backward moves are rare, and a block is short. */
   boolean previous() {
-    if (ordinal > 0) {
-      return stand(ordinal - 1);
-    }
-    return cursor.previous() && standOnLast();
+    return block.previous() || (cursor.previous() && standOnLast());
   }
 
   private boolean standOnLast() {
     block.open(cursor.value());
-    int last = -1;
-    while (block.next()) {
-      last++;
-    }
-    return stand(last);
-  }
-
-  private boolean stand(int wanted) {
-    block.open(cursor.value());
-    for (int i = 0; i <= wanted; i++) {
-      block.next();
-    }
-    ordinal = wanted;
+    block.last();
     return true;
   }
 
   private boolean enter(boolean isOnRow) {
-    if (!isOnRow || !RunTable.isBlock(cursor.key())) {
-      return false;
+    return isOnRow && open() && block.next();
+  }
+
+  /** False if the cursor's row is not a block. */
+  private boolean open() {
+    boolean isBlock = RunTable.isBlock(cursor.key());
+    if (isBlock) {
+      block.open(cursor.value());
     }
-    block.open(cursor.value());
-    ordinal = 0;
-    return block.next();
+    return isBlock;
   }
 
   /** See {@link TableCursor#readAhead}. */

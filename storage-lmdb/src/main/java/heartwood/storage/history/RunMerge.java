@@ -3,7 +3,6 @@ package heartwood.storage.history;
 import heartwood.storage.Table;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,24 +21,22 @@ final class RunMerge {
   private byte @Nullable [] key;
 
   private long died;
-  private long leftOutBytes;
+  private long readBytes;
 
   /**
    * @param horizon versions that died at or before it are left out
    * @param floors versions that they cover are left out, too
    */
-  RunMerge(
-      List<Table> sources, Table target, long horizon, FloorSource floors, TablesWriter writer) {
+  RunMerge(List<Table> sources, RunWriter target, long horizon, FloorSource floors) {
     this.sources = List.copyOf(sources);
-    this.target = new RunWriter(target, writer);
+    this.target = target;
     this.horizon = horizon;
     this.floors = floors;
   }
 
   /**
-   * Continues for about this many bytes, counting both the versions written and those left out,
-   * because both must be read. Returns true when only the filter remains to be written. Then the
-   * caller must finish {@link #target()} in the same transaction.
+   * Continues for about this many bytes of the sources. Returns true when only the filter remains
+   * to be written. Then the caller must finish {@link #target()} in the same transaction.
    */
   boolean step(TablesWriter writer, long byteBudget) {
     target.continueIn(writer);
@@ -59,12 +56,10 @@ final class RunMerge {
         }
         key = bytes;
         died = version.died();
-        ByteBuffer value = version.value();
         if (died > horizon && !walk.covers(bytes, died)) {
-          target.add(bytes, version.born(), died, value);
-        } else {
-          leftOutBytes += bytes.length + value.remaining();
+          target.add(bytes, version.born(), died, version.value());
         }
+        readBytes += version.storedBytes();
         if (readBytes() >= until) {
           return false;
         }
@@ -107,7 +102,7 @@ final class RunMerge {
 
   /** About how much of the sources is done, whether it was written or left out. */
   long readBytes() {
-    return target.byteCount() + leftOutBytes;
+    return readBytes;
   }
 
   RunWriter target() {

@@ -80,6 +80,7 @@ public final class RunTables {
             throw new StorageException.Corrupt(
                 "run " + run.id() + ": version " + count + " is out of order");
           }
+          version.value(); // Throws if a delta is damaged.
           key = here;
           died = version.died();
           count++;

@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class RunWriter {
   private final Table table;
-  private final Block block = new Block();
+  private final Block block;
   private TablesWriter writer;
 
   /**
@@ -25,7 +25,8 @@ final class RunWriter {
   private long versionCount;
   private long byteCount;
 
-  RunWriter(Table table, TablesWriter writer) {
+  RunWriter(Table table, TablesWriter writer, boolean isCompressed) {
+    this.block = new Block(isCompressed);
     this.table = table;
     this.writer = writer;
   }
@@ -37,10 +38,9 @@ final class RunWriter {
 
   /** Adds a version after the last one. Versions must be ordered by key, then by death. */
   void add(byte[] key, long born, long died, ByteBuffer value) {
-    if (!block.hasRoomFor(key, value)) {
+    while (!block.tryAdd(key, born, died, value)) {
       flush();
     }
-    block.add(key, born, died, value);
     lastDied = Math.max(lastDied, died);
     versionCount++;
     if (!Arrays.equals(key, lastKey)) {

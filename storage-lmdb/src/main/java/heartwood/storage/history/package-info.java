@@ -14,7 +14,7 @@
  *                 merged             merged           as written by the checkpoints
  *
  *   a run        block │ block │ block │ … │ filter pieces           one row of the table each
- *   a block      (key, died, born, value) (key, died, born, value) …     about 4 KiB, by prefix
+ *   a block      (key, died, born, value) (key, died, born, value) …     about 4 KiB, compressed
  * </pre>
  *
  * <p>The value of a row at revision r is in the first version of its key with {@code died > r}. A

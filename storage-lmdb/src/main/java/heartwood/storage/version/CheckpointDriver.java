@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * calls {@link #maybeCheckpoint} and {@link #maybeMerge}. Any thread may call the rest.
  */
 final class CheckpointDriver {
+  /** The first {@link VersionedStore#rules} under which history is compressed. */
+  private static final int COMPRESSED_HISTORY_RULES = 3;
+
   private static final long MERGE_STEP_BYTES = 1 << 20;
 
   /** For the simulation: small steps give it more places to crash in between. */
@@ -100,9 +103,20 @@ final class CheckpointDriver {
     try (TablesReader reader = tables.read()) {
       this.durable = MetaRows.applied(reader, meta);
       this.durableHorizon = MetaRows.history(reader, meta).horizon();
+      onDurableRules(MetaRows.rules(reader, meta));
     }
     readFloors();
     this.wantsMerge = history.wantsMerge();
+  }
+
+  /**
+   * The checkpoint that records new rules is still written in the old way: if a crash interrupts
+   * it, an older release may have to roll it back.
+   */
+  private void onDurableRules(int rules) {
+    if (rules >= COMPRESSED_HISTORY_RULES) {
+      history.startCompressing();
+    }
   }
 
   /** Reads the floors from the tables, so that runs drop the versions below them. */
@@ -161,6 +175,7 @@ final class CheckpointDriver {
   private void finish(Checkpoint written) {
     durable = written.applied();
     durableHorizon = written.history().horizon();
+    onDurableRules(written.rules());
     wantsMerge = history.wantsMerge();
     tablesVersion.incrementAndGet();
     written.markWritten();

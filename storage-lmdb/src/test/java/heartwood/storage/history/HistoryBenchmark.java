@@ -116,7 +116,7 @@ final class HistoryBenchmark {
     long began = cpuNanos();
     try (TablesWriter writer = tables.write()) {
       Table slot = form.equals("rows") ? slots.get(0) : freeSlot();
-      RunWriter run = new RunWriter(slot, writer);
+      RunWriter run = new RunWriter(slot, writer, true);
       List<Long> hashes = new ArrayList<>();
       for (Write write : writes) {
         ByteBuffer key = ByteBuffer.wrap(write.key);
@@ -196,7 +196,7 @@ final class HistoryBenchmark {
     for (; ; ) {
       try (TablesWriter writer = tables.write()) {
         if (merge == null) {
-          merge = new RunMerge(sources, target, 0, FloorSource.NONE, writer);
+          merge = new RunMerge(sources, new RunWriter(target, writer, true), 0, FloorSource.NONE);
         }
         boolean isDone = merge.step(writer, 8 << 20);
         KeyFilter filter = null;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Hash64;
 import heartwood.storage.Row;
-import heartwood.storage.StorageException;
 import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesView;
@@ -56,6 +55,9 @@ class RunsTest {
         writer =
             new HistoryWriter(
                 tables, runTables, this::walk, STEP_BYTES); // A merge in progress is lost.
+      }
+      if (checkpoint >= 12) {
+        writer.startCompressing(); // Plain runs remain, and are merged with compressed ones.
       }
       while (random.nextInt(5) > 0 && writer.mergeStep(horizon)) {
         merges++;
@@ -111,8 +113,12 @@ class RunsTest {
   }
 
   /** Writes wait for checkpoints, so they would wait for the whole merge too. */
-  @Test
-  void aForcedMergeIsSpreadOverSeveralCheckpoints() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aForcedMergeIsSpreadOverSeveralCheckpoints(boolean isCompressed) {
+    if (isCompressed) {
+      writer.startCompressing();
+    }
     long mostBytes = 0;
     for (int i = 0; i < RunTables.SLOTS + RunPolicy.FAN_IN; i++) {
       long before = writer.stats().mergedBytes();
@@ -140,8 +146,12 @@ class RunsTest {
     assertThat(writer.stats().runCount()).isZero();
   }
 
-  @Test
-  void floorsRemoveExactlyTheVersionsThatTheyCover() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void floorsRemoveExactlyTheVersionsThatTheyCover(boolean isCompressed) {
+    if (isCompressed) {
+      writer.startCompressing();
+    }
     for (int i = 0; i < 5; i++) {
       checkpoint(400);
     }
@@ -362,33 +372,6 @@ class RunsTest {
       }
     }
     return expected;
-  }
-
-  @Test
-  void aDamagedBlockIsReadOrRefusedButDoesNoHarm() {
-    Block block = new Block();
-    for (int i = 0; i < 20; i++) {
-      block.add(bytes("key " + i), i, i + 5, ByteBuffer.wrap(bytes("value " + i)));
-    }
-    byte[] whole = new byte[block.bytes().remaining()];
-    block.bytes().get(whole);
-    int refused = 0;
-    for (int i = 0; i < 20_000; i++) {
-      byte[] broken = Arrays.copyOf(whole, random.nextInt(whole.length + 1));
-      for (int j = random.nextInt(4); j > 0 && broken.length > 0; j--) {
-        broken[random.nextInt(broken.length)] = (byte) random.nextInt();
-      }
-      BlockReader reader = new BlockReader();
-      reader.open(ByteBuffer.wrap(broken));
-      try {
-        while (reader.next()) {
-          assertThat(reader.value().remaining()).isLessThanOrEqualTo(broken.length);
-        }
-      } catch (StorageException.Corrupt e) {
-        refused++;
-      }
-    }
-    assertThat(refused).isGreaterThan(1000);
   }
 
   @Test

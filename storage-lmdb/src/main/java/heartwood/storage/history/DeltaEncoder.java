@@ -1,0 +1,175 @@
+package heartwood.storage.history;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/** Encodes values as {@link Delta}s. Confined to one thread. */
+final class DeltaEncoder {
+  /*
+   * Most versions of a row differ from the one before in one place, so the common prefix and suffix
+   * are matched first. Only the bytes between them are searched, greedily and with a hash table of
+   * four bytes, as LZ4 does. LZ4 itself would need a whole block to find these matches, and a read
+   * would have to decompress all of it. Its Java library takes no dictionary.
+   *
+   * The output depends on earlier values, through the table and the pauses. Nothing but the size of
+   * this node's file may depend on it.
+   */
+
+  /** What {@link #encode} returns for a value that is better stored as it is. */
+  static final int NO_GAIN = -1;
+
+  /** A delta must save this fraction of a value, or it is not worth the reader's time. */
+  private static final int MIN_SAVING_DIVISOR = 8;
+
+  private static final int MIN_VALUE_BYTES = 8;
+  private static final int MIN_SEARCHED_BYTES = 12;
+  private static final int MAX_PAUSE_VALUES = 15;
+  private static final int TABLE_BITS = 12;
+
+  /** The search takes longer steps after each 32 bytes without a match. */
+  private static final int STEP_SHIFT = 5;
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** The base, followed by the value. */
+  private final byte[] window = new byte[2 * Delta.MAX_VALUE_BYTES];
+
+  /** Positions in the window, by hash. It is never cleared, so each candidate is compared. */
+  private final short[] table = new short[1 << TABLE_BITS];
+
+  private final byte[] delta = new byte[2 * Delta.MAX_VALUE_BYTES];
+  private int length;
+
+  /** The first position of the window that the delta does not cover yet. */
+  private int pending;
+
+  /** Searches in a row that gained nothing. Random values would only waste CPU time. */
+  private int misses;
+
+  /** How many more values are not searched. */
+  private int pause;
+
+  /** Returns the length of the delta in {@link #bytes}, or {@link #NO_GAIN}. */
+  int encode(byte[] base, byte[] value) {
+    if (value.length < MIN_VALUE_BYTES) {
+      return NO_GAIN;
+    }
+    int end = base.length + value.length;
+    System.arraycopy(base, 0, window, 0, base.length);
+    System.arraycopy(value, 0, window, base.length, value.length);
+    length = Varint.put(delta, 0, value.length);
+    pending = base.length;
+
+    int prefix = commonPrefix(base, value);
+    int suffix = commonSuffix(base, value, prefix);
+    if (prefix > 0) {
+      putMatch(pending, base.length, prefix);
+    }
+    boolean isSearched = value.length - prefix - suffix >= MIN_SEARCHED_BYTES && isSearchDue();
+    if (isSearched) {
+      index(prefix, base.length - suffix);
+      search(end - suffix);
+    }
+    if (suffix > 0) {
+      putMatch(end - suffix, value.length, suffix);
+    } else if (pending < end) {
+      putLiterals(end, 0);
+    }
+
+    boolean isGain = length < value.length - value.length / MIN_SAVING_DIVISOR;
+    if (isSearched) {
+      misses = isGain ? 0 : Math.min(misses + 1, 2 * MAX_PAUSE_VALUES);
+      pause = misses / 2;
+    }
+    return isGain ? length : NO_GAIN;
+  }
+
+  /** The last delta, from offset 0. */
+  byte[] bytes() {
+    return delta;
+  }
+
+  private boolean isSearchDue() {
+    boolean isDue = pause == 0;
+    pause = Math.max(pause - 1, 0);
+    return isDue;
+  }
+
+  /** 0 if it is too short for a match. */
+  private static int commonPrefix(byte[] base, byte[] value) {
+    int mismatch = Arrays.mismatch(base, value);
+    int same = mismatch < 0 ? value.length : mismatch;
+    return same < Delta.MIN_MATCH_BYTES ? 0 : same;
+  }
+
+  /** 0 if it is too short for a match. It does not overlap the prefix. */
+  private static int commonSuffix(byte[] base, byte[] value, int prefix) {
+    int most = Math.min(base.length, value.length) - prefix;
+    int same = 0;
+    while (same < most && base[base.length - 1 - same] == value[value.length - 1 - same]) {
+      same++;
+    }
+    return same < Delta.MIN_MATCH_BYTES ? 0 : same;
+  }
+
+  /** Every second position is enough, because a match is extended backwards. */
+  private void index(int from, int to) {
+    for (int at = from; at + Delta.MIN_MATCH_BYTES <= to; at += 2) {
+      table[hash(intAt(at))] = (short) at;
+    }
+  }
+
+  private void search(int end) {
+    int at = pending;
+    while (at + Delta.MIN_MATCH_BYTES <= end) {
+      int four = intAt(at);
+      int from = table[hash(four)];
+      table[hash(four)] = (short) at;
+      if (from >= at || intAt(from) != four) {
+        at += 1 + ((at - pending) >>> STEP_SHIFT);
+        continue;
+      }
+      while (at > pending && from > 0 && window[at - 1] == window[from - 1]) {
+        at--;
+        from--;
+      }
+      int mismatch = Arrays.mismatch(window, at, end, window, from, from + end - at);
+      putMatch(at, at - from, mismatch < 0 ? end - at : mismatch);
+      at = pending;
+    }
+  }
+
+  private int intAt(int position) {
+    return (int) INT.get(window, position);
+  }
+
+  private static int hash(int four) {
+    return (four * 0x9E3779B1) >>> (Integer.SIZE - TABLE_BITS);
+  }
+
+  /** Writes the pending literals before a position, and the match that begins there. */
+  private void putMatch(int at, int distance, int matchBytes) {
+    int count = matchBytes - Delta.MIN_MATCH_BYTES;
+    putLiterals(at, Math.min(count, Delta.MORE));
+    putMore(count);
+    length = Varint.put(delta, length, distance);
+    pending = at + matchBytes;
+  }
+
+  private void putLiterals(int until, int matchBits) {
+    int count = until - pending;
+    delta[length++] = (byte) (Math.min(count, Delta.MORE) << 4 | matchBits);
+    putMore(count);
+    System.arraycopy(window, pending, delta, length, count);
+    length += count;
+  }
+
+  private void putMore(int count) {
+    if (count >= Delta.MORE) {
+      length = Varint.put(delta, length, count - Delta.MORE);
+    }
+  }
+}

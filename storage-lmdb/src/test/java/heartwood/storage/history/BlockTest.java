@@ -1,0 +1,253 @@
+package heartwood.storage.history;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Both layouts of a block, and the deltas in the compressed one. */
+class BlockTest {
+  private static final HexFormat HEX = HexFormat.of();
+
+  private final SplittableRandom random = new SplittableRandom(Long.getLong("seed", 3));
+  private final BlockReader reader = new BlockReader();
+
+  private record Version(byte[] key, long born, long died, byte[] value) {}
+
+  private static final List<Version> SAMPLE =
+      List.of(
+          new Version(bytes("a."), 1, 300, bytes("name=alice,city=paris")),
+          new Version(bytes("a."), 300, 302, bytes("name=alice,city=rome")),
+          new Version(bytes("ab"), 2, 5, bytes("name=bob,city=paris")));
+
+  @Test
+  void aPlainBlockHasTheBytesOfRelease010() {
+    String expected =
+        ("0002612eac02ab0215" + hex("name=alice,city=paris"))
+            + ("0200ae020214" + hex("name=alice,city=rome"))
+            + ("010162050313" + hex("name=bob,city=paris"));
+
+    assertThat(HEX.formatHex(blockOf(SAMPLE, false))).isEqualTo(expected);
+  }
+
+  /** The encoder may change. What it once wrote must stay readable. */
+  @Test
+  void aCompressedBlockOfFormat6IsRead() {
+    String block =
+        "01"
+            + ("0002612eac02ab022a" + hex("name=alice,city=paris"))
+            + ("0200020211" + "140c1540" + hex("rome"))
+            + ("010162050311" + "13011537" + hex("bob") + "13")
+            + "000101";
+
+    reader.open(ByteBuffer.wrap(HEX.parseHex(block)));
+
+    for (Version each : SAMPLE) {
+      assertThat(reader.next()).isTrue();
+      assertIsOn(each);
+    }
+    assertThat(reader.next()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyVersionIsFoundFromBothEndsAndBySearch(boolean isCompressed) {
+    Block block = new Block(isCompressed);
+    for (int round = 0; round < 60; round++) {
+      List<Version> versions = fill(block, round % 3 == 0 ? 24 : 400);
+      if (versions.size() > 1) {
+        assertThat(block.bytes().remaining()).isLessThanOrEqualTo(Block.TARGET_BYTES);
+      }
+      reader.open(block.bytes());
+
+      for (Version each : versions) {
+        assertThat(reader.next()).isTrue();
+        assertIsOn(each);
+      }
+      assertThat(reader.next()).isFalse();
+      for (int i = 0; i < 10; i++) {
+        Version wanted = versions.get(random.nextInt(versions.size()));
+        assertThat(reader.seek(wanted.key, wanted.died - random.nextInt(2))).isTrue();
+        assertIsOn(wanted);
+      }
+      assertThat(reader.seek(bytes("z"), 0)).isFalse();
+      reader.last();
+      for (int i = versions.size() - 1; i >= 0; i--) {
+        assertIsOn(versions.get(i));
+        assertThat(reader.previous()).isEqualTo(i > 0);
+      }
+      block.clear();
+    }
+  }
+
+  @Test
+  void aDeltaRestoresItsValueAtEveryLength() {
+    DeltaEncoder encoder = new DeltaEncoder();
+    int deltas = 0;
+    for (int i = 0; i < 3000; i++) {
+      byte[] base = anyValue(i % 20 == 0 ? Delta.MAX_VALUE_BYTES : random.nextInt(200));
+      byte[] value = edited(edited(base));
+      value = Arrays.copyOf(value, Math.min(value.length, Delta.MAX_VALUE_BYTES));
+      base = i % 7 == 0 ? Delta.NO_BASE : base;
+
+      int length = encoder.encode(base, value);
+
+      if (length != DeltaEncoder.NO_GAIN) {
+        deltas++;
+        assertThat(length).isLessThan(value.length);
+        assertThat(new Delta(encoder.bytes(), 0, length).applyTo(base)).isEqualTo(value);
+      }
+    }
+    assertThat(deltas).isGreaterThan(2000);
+  }
+
+  @Test
+  void compressionResumesAfterRandomValues() {
+    DeltaEncoder encoder = new DeltaEncoder();
+    byte[] noise = new byte[100];
+    for (int i = 0; i < 1000; i++) {
+      random.nextBytes(noise);
+      assertThat(encoder.encode(Delta.NO_BASE, noise)).isEqualTo(DeltaEncoder.NO_GAIN);
+    }
+
+    int missed = 0;
+    for (int i = 0; i < 100; i++) {
+      missed += encoder.encode(Delta.NO_BASE, new byte[100]) == DeltaEncoder.NO_GAIN ? 1 : 0;
+    }
+
+    assertThat(missed).isLessThan(16);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "", // no length
+        "8120", // a value of 4,097 bytes
+        "ffffffffffffffffff01", // a negative length
+        "04", // no token
+        "0450616263", // more literals than the value has
+        "043061", // more literals than the delta has
+        "040000", // distance 0
+        "040005", // a match before the base
+        "040104", // a match beyond the value
+        "04000400" // a byte after the end
+      })
+  void aDamagedDeltaIsRefused(String hex) {
+    byte[] delta = HEX.parseHex(hex);
+
+    assertThatThrownBy(() -> new Delta(delta, 0, delta.length).applyTo(bytes("base")))
+        .isInstanceOf(StorageException.Corrupt.class)
+        .hasMessageContaining("history block: damaged");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedBlockIsReadOrRefusedButDoesNoHarm(boolean isCompressed) {
+    List<Version> versions = fill(new Block(isCompressed), 40).subList(0, 40);
+    byte[] whole = blockOf(versions, isCompressed);
+    int refused = 0;
+    for (int i = 0; i < 10_000; i++) {
+      byte[] broken =
+          Arrays.copyOf(whole, i % 4 == 0 ? random.nextInt(whole.length) : whole.length);
+      for (int j = random.nextInt(1, 4); j > 0 && broken.length > 0; j--) {
+        broken[random.nextInt(broken.length)] = (byte) random.nextInt();
+      }
+      try {
+        readInEveryWay(broken, versions.get(random.nextInt(versions.size())));
+      } catch (StorageException.Corrupt e) {
+        refused++;
+      }
+    }
+    assertThat(refused).isGreaterThan(1000);
+  }
+
+  private void readInEveryWay(byte[] block, Version wanted) {
+    reader.open(ByteBuffer.wrap(block));
+    if (reader.seek(wanted.key, wanted.died) && reader.previous()) {
+      reader.value();
+    }
+    reader.last();
+    reader.open(ByteBuffer.wrap(block));
+    while (reader.next()) {
+      reader.value();
+    }
+  }
+
+  /** Adds versions until the block is full. Some values are too long for a delta. */
+  private List<Version> fill(Block block, int maxValueBytes) {
+    List<Version> versions = new ArrayList<>();
+    byte[] value = maxValueBytes > 100 && random.nextInt(10) == 0 ? new byte[5000] : anyValue(20);
+    long died = 0;
+    for (int key = 1000; ; ) {
+      if (!versions.isEmpty() && random.nextInt(3) == 0) {
+        key++;
+        died = 0;
+      }
+      died += random.nextInt(2, 100_000);
+      Version next = new Version(bytes("key " + key), random.nextLong(died), died, value);
+      if (!block.tryAdd(next.key, next.born, next.died, ByteBuffer.wrap(next.value))) {
+        return versions;
+      }
+      versions.add(next);
+      boolean isNew = value.length > maxValueBytes || random.nextInt(8) == 0;
+      value = isNew ? anyValue(random.nextInt(maxValueBytes)) : edited(value);
+    }
+  }
+
+  /** Random bytes from an alphabet of 1, 2, 4 or 256. */
+  private byte[] anyValue(int length) {
+    int alphabet = new int[] {1, 2, 4, 256}[random.nextInt(4)];
+    byte[] value = new byte[length];
+    for (int i = 0; i < length; i++) {
+      value[i] = (byte) random.nextInt(alphabet);
+    }
+    return value;
+  }
+
+  /** Replaces a few bytes with a few others. */
+  private byte[] edited(byte[] value) {
+    int from = random.nextInt(value.length + 1);
+    int to = Math.min(value.length, from + random.nextInt(20));
+    byte[] inserted = anyValue(random.nextInt(20));
+    return ByteBuffer.allocate(from + inserted.length + value.length - to)
+        .put(value, 0, from)
+        .put(inserted)
+        .put(value, to, value.length - to)
+        .array();
+  }
+
+  private static byte[] blockOf(List<Version> versions, boolean isCompressed) {
+    Block block = new Block(isCompressed);
+    for (Version each : versions) {
+      assertThat(block.tryAdd(each.key, each.born, each.died, ByteBuffer.wrap(each.value)))
+          .isTrue();
+    }
+    byte[] whole = new byte[block.bytes().remaining()];
+    block.bytes().get(whole);
+    return whole;
+  }
+
+  private void assertIsOn(Version expected) {
+    assertThat(reader.compareTo(expected.key, expected.died)).isZero();
+    assertThat(reader.born()).isEqualTo(expected.born);
+    assertThat(reader.value()).isEqualTo(ByteBuffer.wrap(expected.value));
+  }
+
+  private static String hex(String text) {
+    return HEX.formatHex(bytes(text));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
+}
