@@ -2,12 +2,15 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.resp.Reply;
+import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tools.bench.BenchCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +23,8 @@ import picocli.CommandLine;
 class BenchCommandTest {
   private static final String ALL_LOADS =
       "ping,set,get,incr,mset,hset,hget,lpush,rpush,lpop,rpop,lrange,sadd,zadd,zrange,xadd,"
-          + "ycsb-a,ycsb-b,ycsb-c,ycsb-d,ycsb-e,ycsb-f";
+          + "ycsb-a,ycsb-b,ycsb-c,ycsb-d,ycsb-e,ycsb-f,overwrite,hgetall,update-hash,create-hash,"
+          + "update-zset,create-zset,update-large-hash,update-large-zset";
 
   private final StringWriter table = new StringWriter();
   private final StringWriter progress = new StringWriter();
@@ -102,6 +106,56 @@ class BenchCommandTest {
         .content()
         .contains("2 / 1000", "<polyline")
         .doesNotContain("NaN");
+    assertThat(data).isEmptyDirectory();
+  }
+
+  @Test
+  void growingSizesLoadOnlyTheDifferenceAndHistoricalLoadsRewriteAllKeys() throws Exception {
+    try (LocalCluster cluster = LocalCluster.of(1)) {
+      cluster.awaitVersion();
+      int port = cluster.address(cluster.awaitLeader()).proxyPort();
+      run(
+          "--port=" + port,
+          "--loads=get,get-at,hgetall-at",
+          "--clients=2",
+          "--keys=30,70",
+          "--warm-up=1ms",
+          "--for=100ms",
+          "--rounds=1");
+
+      try (RawConnection client = RawConnection.open(port, Duration.ofMinutes(2))) {
+        assertThat(client.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(2 * 70));
+      }
+    }
+    assertThat(progress.toString().lines().filter(line -> line.startsWith("writing")))
+        .filteredOn(line -> line.contains(" for get"))
+        .containsExactly(
+            "writing keys 1 to 30 for get: heartwood…",
+            "writing keys 1 to 30 for get-at: heartwood…",
+            "writing keys 31 to 70 for get: heartwood…",
+            "writing keys 1 to 70 for get-at: heartwood…");
+    assertThat(table.toString()).as("%s", progress).hasLineCount(7).doesNotContain("errors");
+  }
+
+  @Test
+  void restartsReportStoredBytesAndTheTimeToServeAgain(@TempDir Path data) {
+    run(
+        "--nodes=1",
+        "--dir=" + data,
+        "--loads=overwrite",
+        "--clients=2",
+        "--keys=50",
+        "--warm-up=1ms",
+        "--for=100ms",
+        "--rounds=1",
+        "--config=history-retention=1h",
+        "--checkpoint",
+        "--kill");
+
+    assertThat(table.toString())
+        .as("%s", progress)
+        .contains("files MB", "bytes/key", "history", "restart s")
+        .doesNotContain("errors");
     assertThat(data).isEmptyDirectory();
   }
 

@@ -7,11 +7,17 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -33,18 +39,14 @@ import picocli.CommandLine.Spec;
       "",
       "Loads: ping, set, get, incr, mset, hset, hget, lpush, rpush, lpop, rpop, lrange, sadd,",
       "zadd, zrange, xadd, and the mixes of YCSB, ycsb-a to ycsb-f.",
+      "On existing strings: overwrite, get-at. On hashes and sorted sets of ten: hgetall,",
+      "hgetall-at, update-hash, create-hash, update-zset, create-zset. On one collection",
+      "with --keys elements: update-large-hash, update-large-zset.",
       "Each pop follows a push. Keys begin with bench:, and stay on a server given by --port.",
       "",
       "Example: heartwood bench --against redis --loads set,get --clients 1,50,50x16"
     })
 public final class BenchCommand implements Callable<Integer> {
-  /** A server that can be started for comparison. The names are those that users type. */
-  enum Peer {
-    redis,
-    replicas,
-    etcd
-  }
-
   private static final long USUAL_KEYS = 100_000;
 
   /** The limit on the total size of all values when --keys is not given. */
@@ -74,12 +76,21 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--against",
-      paramLabel = "redis|replicas|etcd",
-      description =
-          "Compare with one redis-server that fsyncs each write (appendfsync always), with the"
-              + " same and its replicas, or with etcd, which has only set and get. The last two"
-              + " have as many processes as --nodes.")
-  private @Nullable Peer peer;
+      paramLabel = "SERVER",
+      split = ",",
+      description = {
+        "Compare with these servers. redis: one redis-server that fsyncs each write (appendfsync"
+            + " always). replicas: the same with replicas. etcd: only for set and get. The last two"
+            + " have as many processes as --nodes. kvrocks: one Kvrocks that fsyncs each write."
+            + " kvrocks-nosync: one that does not. Or the path to another build's heartwood."
+      })
+  private List<String> against = List.of();
+
+  @Option(
+      names = "--config",
+      paramLabel = "NAME=VALUE",
+      description = "A setting for CONFIG SET on each new Heartwood, as in history-retention=5m.")
+  private Map<String, String> config = new LinkedHashMap<>();
 
   @Option(names = "--loads", split = ",", description = "The workloads. Default: set,get.")
   private List<String> loads = List.of("set", "get");
@@ -130,6 +141,24 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds: 3.")
   private int rounds = 3;
 
+  @Option(
+      names = "--checkpoint",
+      description =
+          "Restart the servers before and after each load, so that their files hold all data."
+              + " Reports Heartwood's bytes for each key, and its history for each request.")
+  private boolean isCheckpointed;
+
+  @Option(
+      names = "--cold",
+      description = "Restart the server before each round, with its files out of the page cache.")
+  private boolean isCold;
+
+  @Option(
+      names = "--kill",
+      description =
+          "End each load with kill -9, and report the time until the server serves again.")
+  private boolean isKilled;
+
   @Option(names = "--markdown", description = "Print the table for a page in Markdown.")
   private boolean isMarkdown;
 
@@ -143,9 +172,7 @@ public final class BenchCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     List<Load> chosen = Loads.named(loads);
     List<Concurrency> shapes = clients.stream().map(Concurrency::parse).toList();
-    if (peer == Peer.etcd && !List.of("set", "get").containsAll(loads)) {
-      throw Failure.usage("--against etcd has only --loads set,get");
-    }
+    checkServers(chosen);
     sizes.forEach(size -> require(size >= 0 && size <= 1 << 28, "--size " + size));
     keyCounts.forEach(keys -> require(keys >= 1 && keys <= 1_000_000_000, "--keys " + keys));
     require(!chosen.isEmpty() && !shapes.isEmpty() && !sizes.isEmpty(), "an empty list");
@@ -161,8 +188,9 @@ public final class BenchCommand implements Callable<Integer> {
     try (StartedServers started = new StartedServers(directory)) {
       List<Target> targets = targets(started);
       List<Row> rows = new ArrayList<>();
+      Comparison comparison = new Comparison(targets, to(true)::println);
       for (BenchSettings each : settings()) {
-        rows.addAll(new Comparison(targets, each, to(true)::println).run(chosen, shapes));
+        rows.addAll(comparison.run(chosen, shapes, each));
       }
       ResultTable table = new ResultTable(targets, rows);
       to(false).print(isMarkdown ? table.markdown() : table.text());
@@ -172,6 +200,45 @@ public final class BenchCommand implements Callable<Integer> {
       }
       return hasResults(rows) ? ExitCode.OK : ExitCode.FAILED;
     }
+  }
+
+  private void checkServers(List<Load> chosen) {
+    for (String word : against) {
+      PeerServer.Kind kind = PeerServer.Kind.named(word);
+      if (kind == null
+          && !(Files.isRegularFile(Path.of(word)) && Files.isExecutable(Path.of(word)))) {
+        throw Failure.usage(
+            "--against "
+                + word
+                + " (expected: redis, replicas, etcd, kvrocks, kvrocks-nosync, or the path to a heartwood command)");
+      }
+      if (kind == PeerServer.Kind.ETCD && !List.of("set", "get").containsAll(loads)) {
+        throw Failure.usage("--against etcd has only --loads set,get");
+      }
+      if (kind != null && chosen.stream().anyMatch(Load::isHistorical)) {
+        throw Failure.usage("--against " + word + " has no history for get-at and hgetall-at");
+      }
+    }
+    if (port != null && !(restarts().isEmpty() && config.isEmpty())) {
+      throw Failure.usage("--checkpoint, --cold, --kill and --config cannot be used with --port");
+    }
+    if (isCold && isCheckpointed) {
+      throw Failure.usage("--cold cannot be used with --checkpoint");
+    }
+  }
+
+  private Set<Restart> restarts() {
+    Set<Restart> restarts = EnumSet.noneOf(Restart.class);
+    if (isCheckpointed) {
+      restarts.add(Restart.CHECKPOINT);
+    }
+    if (isCold) {
+      restarts.add(Restart.COLD);
+    }
+    if (isKilled) {
+      restarts.add(Restart.KILL);
+    }
+    return restarts;
   }
 
   private PrintWriter to(boolean isProgress) {
@@ -191,7 +258,7 @@ public final class BenchCommand implements Callable<Integer> {
     for (int size : sizes) {
       long usual = Math.max(1, Math.min(USUAL_KEYS, USUAL_DATA_BYTES / Math.max(1, size)));
       for (long keys : keyCounts.isEmpty() ? List.of(usual) : keyCounts) {
-        all.add(new BenchSettings(keys, isZipf, size, warmUp, duration, rounds, rate));
+        all.add(new BenchSettings(keys, isZipf, size, warmUp, duration, rounds, rate, restarts()));
       }
     }
     return all;
@@ -200,16 +267,23 @@ public final class BenchCommand implements Callable<Integer> {
   private List<Target> targets(StartedServers started) {
     List<Target> targets = new ArrayList<>();
     if (port != null) {
-      targets.add(Target.redis("heartwood", connect.to(host, port)));
+      targets.add(new Target.Running("heartwood", connect.to(host, port)));
     } else {
       to(true).println("starting " + nodes + " nodes…");
-      targets.add(started.startCluster(nodes));
+      targets.add(started.start(in -> new HeartwoodServer("heartwood", in, nodes, null, config)));
     }
-    if (peer != null) {
-      targets.add(
-          started.startPeer(
-              peer == Peer.etcd ? PeerServer::etcd : PeerServer::redis,
-              peer == Peer.redis ? 1 : nodes));
+    int builds = 0;
+    for (String word : new LinkedHashSet<>(against)) {
+      to(true).println("starting " + word + "…");
+      PeerServer.Kind kind = PeerServer.Kind.named(word);
+      if (kind != null) {
+        targets.add(started.start(in -> new PeerServer(kind, in, nodes)));
+      } else {
+        builds++;
+        String name = builds == 1 ? "other" : "other-" + builds;
+        targets.add(
+            started.start(in -> new HeartwoodServer(name, in, nodes, Path.of(word), config)));
+      }
     }
     return targets;
   }

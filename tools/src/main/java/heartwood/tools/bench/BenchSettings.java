@@ -1,6 +1,7 @@
 package heartwood.tools.bench;
 
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * What all measurements of a run have in common. Immutable.
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param warmUp how long clients send before replies count
  * @param duration how long replies are counted
  * @param requestsPerSecond the total rate of all clients in an open loop; 0 for a closed loop
+ * @param restarts when the servers are restarted
  */
 record BenchSettings(
     long keys,
@@ -19,7 +21,8 @@ record BenchSettings(
     Duration warmUp,
     Duration duration,
     int rounds,
-    double requestsPerSecond) {
+    double requestsPerSecond,
+    Set<Restart> restarts) {
   KeyChoice keyChoice(Load load) {
     if (load.name().startsWith("ycsb-")) {
       return KeyChoice.ycsb(keys);

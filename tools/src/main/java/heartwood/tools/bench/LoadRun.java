@@ -12,11 +12,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 
 /**
@@ -60,30 +62,24 @@ final class LoadRun {
     this.tally = tally;
   }
 
-  /** Preloads every key with the data that a load needs, before the load is measured. */
-  static void fill(Target target, Load load, BenchSettings settings) {
-    Load fill = load.fill();
-    if (fill == null) {
-      return;
-    }
-    long[] next = {0}; // Confined to the event loop.
-    KeyChoice inTurn = random -> next[0]++ % settings.keys();
-    LoopMeasurements tally = new LoopMeasurements(() -> next[0] >= settings.keys());
+  /** Runs a filling load once for each key number from {@code from} to {@code to}, exclusive. */
+  static void fill(Target target, Load fill, BenchSettings settings, long from, long to) {
+    long[] sent = {0}; // Confined to the event loop.
+    KeyChoice inTurn = random -> from + sent[0]++ % (to - from);
+    LoopMeasurements tally = new LoopMeasurements(() -> sent[0] >= to - from);
     int pipeline = Math.min(MAX_FILLING_PIPELINE, 1 + FILLING_BYTES / (1 + settings.valueBytes()));
     Concurrency shape = new Concurrency(FILLING_CLIENTS, pipeline);
     LoadRun filling = new LoadRun(target, fill, shape, settings, inTurn, tally);
-    Measurement filled = filling.run(0, 0, TimeUnit.SECONDS.toNanos(FILL_SECONDS), 0);
+    Measurement filled =
+        filling.run(
+            RandomGenerator.getDefault().nextLong(), 0, TimeUnit.SECONDS.toNanos(FILL_SECONDS), 0);
     if (!filled.problem().isEmpty()) {
       throw Failure.failed(target.name() + " cannot be filled with keys: " + filled.problem());
     }
   }
 
-  Measurement run(long seed) {
-    return run(
-        seed,
-        settings.warmUp().toNanos(),
-        settings.duration().toNanos(),
-        settings.requestsPerSecond());
+  Measurement run(long seed, Duration warmUp, Duration duration) {
+    return run(seed, warmUp.toNanos(), duration.toNanos(), settings.requestsPerSecond());
   }
 
   private Measurement run(long seed, long warmUpNanos, long nanos, double requestsPerSecond) {
@@ -178,6 +174,7 @@ final class LoadRun {
     double seconds = nanos / 1e9;
     long replies = tally.replies();
     Usage usage = Usage.of(target.processes()).perRequest(before, replies);
-    return new Measurement(replies / seconds, tally.latencies(), tally.errors(), problem, usage);
+    return new Measurement(
+        replies / seconds, tally.executed(), tally.latencies(), tally.errors(), problem, usage);
   }
 }

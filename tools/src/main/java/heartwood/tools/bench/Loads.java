@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +33,19 @@ final class Loads {
   private static final byte[] STREAM = bytes("bench:stream:");
   private static final byte[] RECORD = bytes("bench:user:");
   private static final byte[] INDEX = bytes("bench:users");
+  private static final byte[] SMALL_HASH = bytes("bench:h:");
+  private static final byte[] SMALL_SORTED = bytes("bench:z:");
+  private static final byte[] LARGE_HASH = bytes("bench:large-hash");
+  private static final byte[] LARGE_SORTED = bytes("bench:large-zset");
   private static final byte[] FIELD = bytes("field");
   private static final byte[][] FIELDS = new byte[10][];
   private static final byte[] ZERO = bytes("0");
   private static final int FAMILY_KEYS = 64;
   private static final int MSET_KEYS = 10;
   private static final int MAX_SCAN = 100;
+  private static final int MAX_SCORE = 1_000_000_000;
 
+  private static final Load RECORDS = filling(Loads::insert);
   private static final Map<String, Load> ALL = new LinkedHashMap<>();
 
   static {
@@ -73,6 +81,9 @@ final class Loads {
         "xadd",
         (out, draw) ->
             request(out, bytes("XADD"), some(STREAM, draw), bytes("*"), FIELD, draw.value()));
+    add("overwrite", set, set.requests());
+    historical("get-at", set, "GET", KEY);
+    addCollectionLoads();
     ycsb("ycsb-a", 0.5, Loads::read, Loads::update);
     ycsb("ycsb-b", 0.95, Loads::read, Loads::update);
     ycsb("ycsb-c", 1, Loads::read, Loads::update);
@@ -82,6 +93,53 @@ final class Loads {
   }
 
   private Loads() {}
+
+  /** Loads on many collections of ten elements, and on one large collection. */
+  private static void addCollectionLoads() {
+    Load hashes = filling((out, draw) -> putHash(out, draw, numbered(SMALL_HASH, draw.key())));
+    add(
+        "create-hash",
+        hashes,
+        (out, draw) -> putHash(out, draw, numbered(SMALL_HASH, draw.newKey())));
+    add(
+        "hgetall",
+        hashes,
+        (out, draw) -> request(out, bytes("HGETALL"), numbered(SMALL_HASH, draw.key())));
+    historical("hgetall-at", hashes, "HGETALL", SMALL_HASH);
+    add(
+        "update-hash",
+        hashes,
+        (out, draw) -> setField(out, draw, numbered(SMALL_HASH, draw.key())));
+
+    Load sortedSets = filling((out, draw) -> putSortedSet(out, draw, draw.key()));
+    add("create-zset", sortedSets, (out, draw) -> putSortedSet(out, draw, draw.newKey()));
+    add(
+        "update-zset",
+        sortedSets,
+        (out, draw) ->
+            setScore(out, draw, numbered(SMALL_SORTED, draw.key()), draw.below(FIELDS.length)));
+
+    Writer largeHash =
+        (out, draw) ->
+            request(out, bytes("HSET"), LARGE_HASH, numbered(FIELD, draw.key()), draw.value());
+    add("update-large-hash", filling(largeHash), largeHash);
+    Writer largeSorted = (out, draw) -> setScore(out, draw, LARGE_SORTED, draw.key());
+    add("update-large-zset", filling(largeSorted), largeSorted);
+  }
+
+  private static Load filling(Writer requests) {
+    return new Load("fill", null, requests);
+  }
+
+  private static void historical(String name, Load fill, String command, byte[] prefix) {
+    Function<String, Writer> at =
+        text -> {
+          byte[] moment = bytes(text);
+          return (out, draw) ->
+              request(out, bytes("AT"), moment, bytes(command), numbered(prefix, draw.key()));
+        };
+    ALL.put(name, new Load(name, fill, at.apply("now"), revision -> at.apply("@" + revision)));
+  }
 
   private static Load add(String name, Writer requests) {
     return add(name, null, requests);
@@ -96,7 +154,7 @@ final class Loads {
   private static void ycsb(String name, double share, Writer common, Writer rare) {
     add(
         name,
-        new Load("insert", null, Loads::insert),
+        RECORDS,
         (out, draw) -> (draw.below(1000) < 1000 * share ? common : rare).write(out, draw));
   }
 
@@ -124,7 +182,7 @@ final class Loads {
 
   /** Picks one of a few keys whose collections grow. Each element size has its own keys. */
   private static byte[] some(byte[] prefix, RandomRequestParts draw) {
-    return numbered(prefix, (long) FAMILY_KEYS * draw.value().length + draw.below(FAMILY_KEYS));
+    return numbered(prefix, (long) FAMILY_KEYS * draw.valueBytes() + draw.below(FAMILY_KEYS));
   }
 
   /**
@@ -167,27 +225,54 @@ final class Loads {
   }
 
   private static int update(ByteBuf out, RandomRequestParts draw) {
-    byte[] field = FIELDS[draw.below(FIELDS.length)];
-    return request(out, bytes("HSET"), numbered(RECORD, draw.key()), field, draw.value());
+    return setField(out, draw, numbered(RECORD, draw.key()));
   }
 
   private static int readAndUpdate(ByteBuf out, RandomRequestParts draw) {
     byte[] record = numbered(RECORD, draw.key());
-    byte[] field = FIELDS[draw.below(FIELDS.length)];
-    return request(out, bytes("HGETALL"), record)
-        + request(out, bytes("HSET"), record, field, draw.value());
+    return request(out, bytes("HGETALL"), record) + setField(out, draw, record);
   }
 
   private static int insert(ByteBuf out, RandomRequestParts draw) {
     byte[] record = numbered(RECORD, draw.addedKey());
+    return putHash(out, draw, record) + request(out, bytes("ZADD"), INDEX, ZERO, record);
+  }
+
+  private static int putHash(ByteBuf out, RandomRequestParts draw, byte[] key) {
+    return withTenPairs(out, "HSET", key, i -> FIELDS[i], i -> draw.value());
+  }
+
+  private static int putSortedSet(ByteBuf out, RandomRequestParts draw, long number) {
+    byte[] key = numbered(SMALL_SORTED, number);
+    return withTenPairs(out, "ZADD", key, i -> score(draw), i -> numbered(MEMBER, i));
+  }
+
+  private static int withTenPairs(
+      ByteBuf out,
+      String command,
+      byte[] key,
+      IntFunction<byte[]> first,
+      IntFunction<byte[]> second) {
     byte[][] words = new byte[2 + 2 * FIELDS.length][];
-    words[0] = bytes("HSET");
-    words[1] = record;
+    words[0] = bytes(command);
+    words[1] = key;
     for (int i = 0; i < FIELDS.length; i++) {
-      words[2 + 2 * i] = FIELDS[i];
-      words[3 + 2 * i] = draw.value();
+      words[2 + 2 * i] = first.apply(i);
+      words[3 + 2 * i] = second.apply(i);
     }
-    return request(out, words) + request(out, bytes("ZADD"), INDEX, ZERO, record);
+    return request(out, words);
+  }
+
+  private static int setField(ByteBuf out, RandomRequestParts draw, byte[] key) {
+    return request(out, bytes("HSET"), key, FIELDS[draw.below(FIELDS.length)], draw.value());
+  }
+
+  private static int setScore(ByteBuf out, RandomRequestParts draw, byte[] key, long member) {
+    return request(out, bytes("ZADD"), key, score(draw), numbered(MEMBER, member));
+  }
+
+  private static byte[] score(RandomRequestParts draw) {
+    return bytes(Integer.toString(draw.below(MAX_SCORE)));
   }
 
   private static int scan(ByteBuf out, RandomRequestParts draw) {

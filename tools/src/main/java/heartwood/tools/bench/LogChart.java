@@ -15,8 +15,8 @@ final class LogChart {
   private static final int RIGHT = 720;
   private static final int TOP = 50;
   private static final int BOTTOM = 360;
-  private static final int LEGEND_WIDTH = 90;
-  private static final List<String> COLOURS = List.of("#2f7d4f", "#b3532d", "#3f66a8");
+  private static final int LEGEND_WIDTH = 110;
+  private static final List<String> COLOURS = List.of("#2f7d4f", "#b3532d", "#3f66a8", "#7a4fa0");
 
   private final StringBuilder out = new StringBuilder();
   private final int lowestPower;
@@ -74,7 +74,7 @@ final class LogChart {
     }
     String colour = COLOURS.get(number % COLOURS.size());
     add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", points, colour);
-    add("<text x='%d' y='28' fill='%s'>%s</text>", RIGHT - LEGEND_WIDTH * number, colour, name);
+    add("<text x='%d' y='44' fill='%s'>%s</text>", LEFT + LEGEND_WIDTH * number, colour, name);
   }
 
   private static double x(int position, int count) {

@@ -19,6 +19,7 @@ final class LoopMeasurements {
   private long fromNanos = Long.MAX_VALUE;
   private long untilNanos = Long.MAX_VALUE;
   private long replies;
+  private long executed;
   private long errors;
   private long lostConnections;
   private @Nullable String firstError;
@@ -55,6 +56,11 @@ final class LoopMeasurements {
     }
   }
 
+  /** Counts a request that the server has executed, at any time. */
+  void countExecuted() {
+    executed++;
+  }
+
   /** Counts an error. Errors do not count towards throughput. */
   void refused(String error) {
     errors++;
@@ -77,6 +83,10 @@ final class LoopMeasurements {
   /** The replies that came in time. */
   long replies() {
     return replies;
+  }
+
+  long executed() {
+    return executed;
   }
 
   long errors() {

@@ -6,6 +6,7 @@ import org.HdrHistogram.Histogram;
  * The result of one load on one server for some seconds.
  *
  * @param perSecond replies per second, not counting errors
+ * @param executed replies that were no errors, warm-up included
  * @param latencies in nanoseconds
  * @param errors replies that were errors, warm-up included
  * @param problem the first error message, or a note that connections were lost; empty if all went
@@ -13,7 +14,12 @@ import org.HdrHistogram.Histogram;
  * @param usage the server's resource usage per request
  */
 record Measurement(
-    double perSecond, Histogram latencies, long errors, String problem, Usage usage) {
+    double perSecond,
+    long executed,
+    Histogram latencies,
+    long errors,
+    String problem,
+    Usage usage) {
   private static final double NANOS_IN_MILLI = 1e6;
 
   double millisAt(double percentile) {

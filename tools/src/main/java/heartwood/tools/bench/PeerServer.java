@@ -18,66 +18,89 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another server, started to be measured beside ours. It syncs every write to its disk before it
- * replies, as Heartwood does. Not thread-safe.
+ * A server of another kind, started to be measured beside ours. It listens on loopback. Unless its
+ * name says otherwise, it syncs every write to its disk before it replies, as Heartwood does.
  */
-final class PeerServer implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final int POLL_MILLIS = 50;
+final class PeerServer extends StartedServer {
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
 
-  private final String program;
-  private final Path directory;
-  private final List<Process> processes = new ArrayList<>();
+  /** The servers that there are. */
+  enum Kind {
+    /** One Redis with {@code appendfsync always}. */
+    REDIS("redis"),
+    /** The same, with replicas for which no reply waits. */
+    REPLICAS("replicas"),
+    ETCD("etcd"),
+    KVROCKS("kvrocks"),
+    /** Kvrocks as it is shipped: it does not sync its write-ahead log. */
+    KVROCKS_NOSYNC("kvrocks-nosync");
 
-  /**
-   * @param directory for the files of the server; the caller deletes it
-   */
-  private PeerServer(String program, Path directory) {
-    this.program = program;
-    this.directory = directory;
-  }
+    /** The word that users type. */
+    final String word;
 
-  /**
-   * Redis with {@code appendfsync always}. All nodes but the first are replicas, for which no reply
-   * waits.
-   */
-  static PeerServer redis(Path directory) {
-    return new PeerServer("redis-server", directory);
-  }
+    Kind(String word) {
+      this.word = word;
+    }
 
-  /** An etcd cluster with as many nodes as the Heartwood cluster. */
-  static PeerServer etcd(Path directory) {
-    return new PeerServer("etcd", directory);
-  }
-
-  /** Starts the server, and returns when it answers. */
-  Target start(int nodes) {
-    try {
-      Files.createDirectories(directory);
-      Target target = program.equals("etcd") ? startEtcd(nodes) : startRedis(nodes);
-      return target.withProcesses(processes.stream().map(Process::toHandle).toList());
-    } catch (IOException e) {
-      throw Failure.failed(
-          "cannot start "
-              + program
-              + ": "
-              + e.getMessage()
-              + ". Debian has it in the packages redis-server and etcd-server.");
+    static @Nullable Kind named(String word) {
+      return Stream.of(values()).filter(kind -> kind.word.equals(word)).findFirst().orElse(null);
     }
   }
 
-  private Target startRedis(int nodes) throws IOException {
-    List<Integer> ports = FreePorts.find(nodes);
+  private final Kind kind;
+  private final int nodes;
+  private final List<Process> processes = new CopyOnWriteArrayList<>();
+
+  /** Two for each node. They stay the same after a restart, because etcd stores them. */
+  private List<Integer> ports = List.of();
+
+  /**
+   * @param nodes the size of the Heartwood cluster, which etcd and Redis with replicas match
+   */
+  PeerServer(Kind kind, Path directory, int nodes) {
+    super(kind == Kind.REPLICAS ? "redis+" + (nodes - 1) : kind.word, directory);
+    this.kind = kind;
+    this.nodes = kind == Kind.REPLICAS || kind == Kind.ETCD ? nodes : 1;
+  }
+
+  @Override
+  public boolean isEtcd() {
+    return kind == Kind.ETCD;
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
+    return processes.stream().map(Process::toHandle).toList();
+  }
+
+  @Override
+  ClientOptions launch() throws IOException {
+    Files.createDirectories(directory);
+    processes.clear();
+    if (ports.isEmpty()) {
+      ports = FreePorts.find(2 * nodes);
+    }
+    return ClientOptions.of(
+        HOST,
+        switch (kind) {
+          case REDIS, REPLICAS -> startRedis();
+          case ETCD -> startEtcd();
+          case KVROCKS, KVROCKS_NOSYNC -> startKvrocks();
+        });
+  }
+
+  private int startRedis() throws IOException {
     int primary = ports.get(0);
-    for (int port : ports) {
-      Path data = Files.createDirectory(directory.resolve("redis-" + port));
+    for (int port : ports.subList(0, nodes)) {
+      Path data = Files.createDirectories(directory.resolve("redis-" + port));
       List<String> flags = new ArrayList<>();
       flags.addAll(List.of("--port", Integer.toString(port), "--bind", HOST));
       flags.addAll(List.of("--dir", data.toString(), "--save", ""));
@@ -88,24 +111,42 @@ final class PeerServer implements AutoCloseable {
       if (port != primary) {
         flags.addAll(List.of("--replicaof", HOST, Integer.toString(primary)));
       }
-      run(flags);
+      run("redis-server", "Debian has it in the package redis-server.", flags);
     }
-    Target target =
-        Target.redis(
-            nodes == 1 ? "redis" : "redis+" + (nodes - 1), ClientOptions.of(HOST, primary));
-    return await(() -> hasReplicas(primary, nodes - 1) ? target : null);
+    return awaitPort(List.of(primary), port -> serves(port) && hasReplicas(port, nodes - 1));
+  }
+
+  private int startKvrocks() throws IOException {
+    List<String> flags = new ArrayList<>();
+    flags.addAll(List.of("--port", ports.get(0).toString(), "--bind", HOST));
+    flags.addAll(List.of("--dir", directory.toString(), "--log-dir", "stdout"));
+    flags.addAll(List.of("--rocksdb.write_options.sync", kind == Kind.KVROCKS ? "yes" : "no"));
+    // Otherwise it keeps hours of old log for replicas, which would count as its files.
+    flags.addAll(List.of("--rocksdb.wal_ttl_seconds", "0", "--rocksdb.wal_size_limit_mb", "0"));
+    run("kvrocks", "conda-forge has it in the package kvrocks.", flags);
+    return awaitPort(ports.subList(0, 1), PeerServer::serves);
+  }
+
+  /** Whether the server has loaded its data. */
+  private static boolean serves(int port) throws IOException {
+    try (RedisClient client = connect(port)) {
+      return client.call("EXISTS", "bench") instanceof Reply.IntegerReply;
+    }
+  }
+
+  private static RedisClient connect(int port) {
+    return new RedisClient(ClientOptions.of(HOST, port).withTimeout(REPLY_TIMEOUT));
   }
 
   private static boolean hasReplicas(int port, int count) throws IOException {
-    try (RedisClient client = new RedisClient(ClientOptions.of(HOST, port).withTimeout(PATIENCE))) {
+    try (RedisClient client = connect(port)) {
       return client.call("INFO", "replication") instanceof Reply.BulkString info
           && info.value().utf8().lines().filter(line -> line.contains("state=online")).count()
               == count;
     }
   }
 
-  private Target startEtcd(int nodes) throws IOException {
-    List<Integer> ports = FreePorts.find(2 * nodes);
+  private int startEtcd() throws IOException {
     String members =
         IntStream.range(0, nodes)
             .mapToObj(i -> "e" + i + "=" + url(ports.get(nodes + i)))
@@ -114,6 +155,8 @@ final class PeerServer implements AutoCloseable {
       String clients = url(ports.get(i));
       String peers = url(ports.get(nodes + i));
       run(
+          "etcd",
+          "Debian has it in the package etcd-server.",
           List.of(
               "--name=e" + i,
               "--data-dir=" + directory.resolve("e" + i),
@@ -123,15 +166,7 @@ final class PeerServer implements AutoCloseable {
               "--initial-advertise-peer-urls=" + peers,
               "--initial-cluster=" + members));
     }
-    return await(
-        () -> {
-          for (int port : ports.subList(0, nodes)) {
-            if (leads(port)) {
-              return new Target("etcd", ClientOptions.of(HOST, port), true, List.of());
-            }
-          }
-          return null;
-        });
+    return awaitPort(ports.subList(0, nodes), PeerServer::leads);
   }
 
   private static String url(int port) {
@@ -142,7 +177,7 @@ final class PeerServer implements AutoCloseable {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url(port) + "/v3/maintenance/status"))
             .POST(BodyPublishers.ofString("{}"))
-            .timeout(PATIENCE)
+            .timeout(REPLY_TIMEOUT)
             .build();
     try {
       byte[] body = HttpClient.newHttpClient().send(request, BodyHandlers.ofByteArray()).body();
@@ -155,53 +190,54 @@ final class PeerServer implements AutoCloseable {
     }
   }
 
-  private void run(List<String> flags) throws IOException {
+  /**
+   * @param source where users get the program, if it is missing
+   */
+  private void run(String program, String source, List<String> flags) throws IOException {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(flags);
-    Path log = directory.resolve(program + "-" + processes.size() + ".log");
-    processes.add(
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start());
-  }
-
-  /** Looks for the server's address. */
-  @FunctionalInterface
-  private interface Attempt {
-    /** Returns null or throws if the server does not serve clients yet. */
-    @Nullable Target find() throws IOException;
-  }
-
-  private Target await(Attempt attempt) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      try {
-        Target found = attempt.find();
-        if (found != null) {
-          return found;
-        }
-      } catch (IOException e) {
-        // The server is not listening yet.
-      }
-      if (!processes.stream().allMatch(Process::isAlive) || System.nanoTime() - deadline > 0) {
-        throw Failure.failed(program + " did not start within " + PATIENCE.toSeconds() + " s");
-      }
-      try {
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw Failure.failed("interrupted");
-      }
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    try {
+      processes.add(builder.redirectOutput(log(processes.size()).toFile()).start());
+    } catch (IOException e) {
+      throw new IOException(e.getMessage() + ". " + source, e);
     }
   }
 
-  @Override
-  public void close() {
-    processes.forEach(Process::destroyForcibly);
-    for (Process process : processes) {
-      try {
-        process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+  private Path log(int node) {
+    return directory.resolve("node-" + node + ".log");
+  }
+
+  /** Checks whether clients can use a port. */
+  @FunctionalInterface
+  private interface Probe {
+    boolean isReady(int port) throws IOException;
+  }
+
+  /** Waits until one of the ports is ready, and returns it. */
+  private int awaitPort(List<Integer> candidates, Probe probe) throws IOException {
+    List<Integer> ready = new ArrayList<>();
+    await(
+        "start",
+        () -> {
+          candidates.stream().filter(port -> isReady(probe, port)).forEach(ready::add);
+          return !ready.isEmpty() || !processes.stream().allMatch(Process::isAlive);
+        });
+    for (int node = 0; node < processes.size(); node++) {
+      if (!processes.get(node).isAlive()) {
+        List<String> lines = Files.readAllLines(log(node));
+        throw new IOException(
+            "it has stopped. " + (lines.isEmpty() ? "" : lines.get(lines.size() - 1)));
       }
+    }
+    return ready.get(0);
+  }
+
+  private static boolean isReady(Probe probe, int port) {
+    try {
+      return probe.isReady(port);
+    } catch (IOException e) {
+      return false; // The server is not listening yet.
     }
   }
 }

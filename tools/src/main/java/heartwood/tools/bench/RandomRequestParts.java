@@ -8,6 +8,10 @@ import java.util.SplittableRandom;
 /** The random parts of one client's requests. Confined to one thread. */
 final class RandomRequestParts {
   private static final int KEY_DIGITS = 12;
+  private static final long KEY_NUMBERS = 1_000_000_000_000L;
+
+  /** Larger values change in one byte only, or making them would limit the client. */
+  private static final int MAX_FRESH_VALUE_BYTES = 256;
 
   private final SplittableRandom random;
   private final KeyChoice keys;
@@ -19,10 +23,7 @@ final class RandomRequestParts {
   RandomRequestParts(long seed, KeyChoice keys, int valueBytes) {
     this.random = new SplittableRandom(seed);
     this.keys = keys;
-    this.value = new byte[valueBytes];
-    for (int i = 0; i < valueBytes; i++) {
-      value[i] = (byte) ('a' + random.nextInt(26));
-    }
+    this.value = letters(valueBytes);
   }
 
   /** The number of the next key. */
@@ -38,16 +39,35 @@ final class RandomRequestParts {
     return keys.recent(random);
   }
 
+  /** The number of a key that most likely does not exist yet. */
+  long newKey() {
+    return random.nextLong(KEY_NUMBERS);
+  }
+
+  int valueBytes() {
+    return value.length;
+  }
+
   int below(int bound) {
     return random.nextInt(bound);
   }
 
-  /** A value that differs from the last one. */
+  /** A value that differs from the last one. Small values share nothing that compresses. */
   byte[] value() {
-    if (value.length > 0) {
-      value[random.nextInt(value.length)] = (byte) ('a' + random.nextInt(26));
+    if (value.length <= MAX_FRESH_VALUE_BYTES) {
+      return letters(value.length);
     }
+    value[random.nextInt(value.length)] = (byte) ('a' + random.nextInt(26));
     return value;
+  }
+
+  private byte[] letters(int count) {
+    byte[] letters = new byte[count];
+    random.nextBytes(letters);
+    for (int i = 0; i < count; i++) {
+      letters[i] = (byte) ('a' + (((letters[i] & 0xff) * 26) >> 8));
+    }
+    return letters;
   }
 
   /** Writes one request of words, keys and values. */

@@ -65,6 +65,7 @@ final class RequestPacer {
     if (error.isEmpty()) {
       long now = System.nanoTime();
       tally.answered(now, now - dueNanos);
+      tally.countExecuted();
     } else {
       tally.refused(error);
     }

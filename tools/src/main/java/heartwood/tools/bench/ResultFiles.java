@@ -9,15 +9,18 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToDoubleBiFunction;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 
 /**
  * Writes what was measured into a directory: the latencies of every round as a histogram log, which
- * the tools of HdrHistogram read, a chart of latencies for each line of the table, and a chart of
- * throughput for each load with several lines. Stateless.
+ * the tools of HdrHistogram read, a chart of latencies for each line of the table, and charts of
+ * throughput, p99, CPU time and file size for each load with several lines. Stateless.
  */
 final class ResultFiles {
   /** The percentiles on the horizontal axis. Each step to the right is ten times rarer. */
@@ -26,7 +29,29 @@ final class ResultFiles {
 
   private static final int POINTS_PER_STEP = 40;
 
+  private static final List<Curve> CURVES =
+      List.of(
+          new Curve("", "replies a second", Row::perSecond),
+          new Curve("-p99", "p99 in ms", median(each -> each.millisAt(99))),
+          new Curve("-cpu", "CPU µs a request", median(each -> each.usage().processorMicros())),
+          new Curve(
+              "-files",
+              "files in MB",
+              (row, server) -> row.footprints().get(server).fileBytes() / 1e6));
+
+  /**
+   * A figure that is drawn over the lines of a load.
+   *
+   * @param suffix follows the load's name in the name of the file
+   * @param figure its value for a line and a server
+   */
+  private record Curve(String suffix, String title, ToDoubleBiFunction<Row, Integer> figure) {}
+
   private ResultFiles() {}
+
+  private static ToDoubleBiFunction<Row, Integer> median(ToDoubleFunction<Measurement> figure) {
+    return (row, server) -> new Rounds(row.rounds().get(server)).median(figure);
+  }
 
   static void write(Path directory, List<Target> targets, List<Row> rows) throws IOException {
     Files.createDirectories(directory);
@@ -44,8 +69,9 @@ final class ResultFiles {
     }
     for (List<Row> ofLoad : rows.stream().collect(groupingBy(Row::load)).values()) {
       if (ofLoad.size() > 1) {
-        Files.writeString(
-            directory.resolve(ofLoad.get(0).load().name() + ".svg"), throughput(ofLoad, names));
+        for (Curve curve : CURVES) {
+          writeChart(directory, curve, ofLoad, names);
+        }
       }
     }
   }
@@ -54,16 +80,29 @@ final class ResultFiles {
     return shown.stream().map(each -> each.of(row)).collect(joining(separator));
   }
 
-  private static String throughput(List<Row> rows, List<String> names) {
+  private static void writeChart(Path directory, Curve curve, List<Row> rows, List<String> names)
+      throws IOException {
+    List<double[]> values =
+        IntStream.range(0, names.size())
+            .mapToObj(
+                server ->
+                    rows.stream()
+                        .mapToDouble(row -> curve.figure().applyAsDouble(row, server))
+                        .toArray())
+            .toList();
+    if (!values.stream().flatMapToDouble(Arrays::stream).allMatch(Double::isFinite)) {
+      return; // The figure is not known for a server that was running already.
+    }
     List<ComparedSetting> shown = ComparedSetting.shownFor(rows);
     String axis = shown.stream().map(ComparedSetting::label).collect(joining(" / "));
-    return LogChart.draw(
-        rows.get(0).load().name() + ": replies a second, by " + axis,
-        rows.stream().map(row -> place(row, shown, " / ")).toList(),
-        names,
-        IntStream.range(0, names.size())
-            .mapToObj(server -> rows.stream().mapToDouble(row -> row.perSecond(server)).toArray())
-            .toList());
+    String load = rows.get(0).load().name();
+    Files.writeString(
+        directory.resolve(load + curve.suffix() + ".svg"),
+        LogChart.draw(
+            load + ": " + curve.title() + ", by " + axis,
+            rows.stream().map(row -> place(row, shown, " / ")).toList(),
+            names,
+            values));
   }
 
   private static double[] millisByPercentile(List<Measurement> rounds) {

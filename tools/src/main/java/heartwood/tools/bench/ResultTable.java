@@ -54,14 +54,24 @@ record ResultTable(List<Target> targets, List<Row> rows) {
     cells.put("server", targets.get(server).name());
     cells.put("replies/s", number("%.0f", row.perSecond(server)));
     cells.put("±%", number("%.0f", rounds.spreadPercent() / 2));
-    boolean isCompared = server == 0 && targets.size() > 1;
-    cells.put("ratio", isCompared ? number("%.2f", row.perSecond(0) / row.perSecond(1)) : "");
+    for (int other = 1; other < targets.size(); other++) {
+      cells.put(
+          other == 1 ? "ratio" : "to " + targets.get(other).name(),
+          server == 0 ? number("%.2f", row.perSecond(0) / row.perSecond(other)) : "");
+    }
     cells.put("p50 ms", number("%.2f", rounds.median(each -> each.millisAt(50))));
     cells.put("p99 ms", number("%.2f", rounds.median(each -> each.millisAt(99))));
     cells.put("max ms", number("%.0f", rounds.highest(each -> each.millisAt(100))));
     cells.put("CPU µs", number("%.1f", rounds.median(each -> each.usage().processorMicros())));
     cells.put("switches", number("%.2f", rounds.median(each -> each.usage().switches())));
     cells.put("disk bytes", number("%.0f", rounds.median(each -> each.usage().diskBytes())));
+    cells.put("written", number("%.0f", rounds.median(each -> each.usage().writtenBytes())));
+    cells.put("faults", number("%.3f", rounds.median(each -> each.usage().majorFaults())));
+    Footprint footprint = row.footprints().get(server);
+    cells.put("files MB", number("%.0f", footprint.fileBytes() / 1e6));
+    cells.put("bytes/key", number("%.0f", footprint.keyBytes()));
+    cells.put("history", number("%.0f", footprint.historyBytes()));
+    cells.put("restart s", number("%.1f", footprint.restartSeconds()));
     cells.put("errors", rounds.errors() == 0 ? "" : Long.toString(rounds.errors()));
     return cells;
   }

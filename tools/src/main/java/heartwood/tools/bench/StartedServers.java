@@ -1,8 +1,6 @@
 package heartwood.tools.bench;
 
 import heartwood.storage.Directories;
-import heartwood.tools.client.ClientOptions;
-import heartwood.tools.cluster.ScratchCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartedServers implements AutoCloseable {
   private final Path directory;
-  private final List<Runnable> stops = new ArrayList<>();
+  private final List<StartedServer> servers = new ArrayList<>();
 
   /**
    * @param parent where to create the directory; null for the system's temporary directory
@@ -31,24 +29,21 @@ final class StartedServers implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close, "bench-stop"));
   }
 
-  synchronized Target startCluster(int nodes) {
-    ScratchCluster cluster = new ScratchCluster(directory.resolve("heartwood"), nodes);
-    stops.add(cluster::close);
-    int port = cluster.start();
-    return Target.redis("heartwood", ClientOptions.of("127.0.0.1", port))
-        .withProcesses(cluster.processes());
-  }
-
-  synchronized Target startPeer(Function<Path, PeerServer> kind, int nodes) {
-    PeerServer peer = kind.apply(directory.resolve("peer"));
-    stops.add(peer::close);
-    return peer.start(nodes);
+  /**
+   * @param inDirectory creates the server, given a directory of its own
+   */
+  synchronized Target start(Function<Path, StartedServer> inDirectory) {
+    StartedServer server =
+        inDirectory.apply(directory.toAbsolutePath().resolve("server-" + servers.size()));
+    servers.add(server);
+    server.start();
+    return server;
   }
 
   @Override
   public synchronized void close() {
-    stops.forEach(Runnable::run);
-    stops.clear();
+    servers.forEach(StartedServer::close);
+    servers.clear();
     Directories.delete(directory);
   }
 }

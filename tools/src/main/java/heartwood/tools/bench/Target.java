@@ -1,21 +1,60 @@
 package heartwood.tools.bench;
 
+import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
-/**
- * A server that is measured. Immutable.
- *
- * @param name the name shown in the results
- * @param isEtcd whether it speaks etcd's protocol, and not Redis'
- * @param processes the server's processes if it was started for the measurement; otherwise empty
- */
-record Target(String name, ClientOptions client, boolean isEtcd, List<ProcessHandle> processes) {
-  static Target redis(String name, ClientOptions client) {
-    return new Target(name, client, false, List.of());
+/** A server that is measured. */
+interface Target {
+  /** The name shown in the results. */
+  String name();
+
+  /** How clients reach the server. A restart may change it. */
+  ClientOptions client();
+
+  /** Whether it speaks etcd's protocol, and not Redis'. */
+  default boolean isEtcd() {
+    return false;
   }
 
-  Target withProcesses(List<ProcessHandle> started) {
-    return new Target(name, client, isEtcd, started);
+  /** The server's processes if it was started for the measurement; otherwise empty. */
+  default List<ProcessHandle> processes() {
+    return List.of();
   }
+
+  /** The size of the files of all its nodes; NaN if it was not started for the measurement. */
+  default double fileBytes() {
+    return Double.NaN;
+  }
+
+  /** Sends one command. Fails if the reply is an error, or does not arrive within a minute. */
+  default Reply call(String... words) {
+    String subject = name() + ": " + String.join(" ", words) + ": ";
+    try (RedisClient client = new RedisClient(client().withTimeout(Duration.ofMinutes(1)))) {
+      Reply reply = client.call(words);
+      if (reply instanceof Reply.SimpleError error) {
+        throw Failure.failed(subject + error.message());
+      }
+      return reply;
+    } catch (IOException e) {
+      throw Failure.failed(subject + e.getMessage());
+    }
+  }
+
+  /** A numeric field of INFO; NaN if the server has no such field. */
+  default double info(String section, String field) {
+    String text = call("INFO", section) instanceof Reply.BulkString info ? info.value().utf8() : "";
+    return text.lines()
+        .filter(line -> line.startsWith(field + ":"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(field.length() + 1)))
+        .findFirst()
+        .orElse(Double.NaN);
+  }
+
+  /** A server that was running already. Immutable. */
+  record Running(String name, ClientOptions client) implements Target {}
 }

@@ -8,7 +8,9 @@
  *       heartwood.tools.bench.LoadClient} for each connection, counted by {@link
  *       heartwood.tools.bench.LoopMeasurements}.
  *   <li>Alternating measurements: {@link heartwood.tools.bench.Comparison}, over {@link
- *       heartwood.tools.bench.Target}s.
+ *       heartwood.tools.bench.Target}s. A {@link heartwood.tools.bench.Preloader} writes a server's
+ *       data, and a {@link heartwood.tools.bench.Trial} runs its rounds and restarts.
+ *   <li>Servers that the run starts: {@link heartwood.tools.bench.StartedServer}.
  *   <li>What is shown: {@link heartwood.tools.bench.ResultTable}, {@link
  *       heartwood.tools.bench.ResultFiles}, {@link heartwood.tools.bench.LogChart}.
  * </ul>

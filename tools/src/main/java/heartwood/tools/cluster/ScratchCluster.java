@@ -1,20 +1,36 @@
 package heartwood.tools.cluster;
 
 import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/** A temporary cluster. The caller deletes the directory. Confined to one thread. */
-public final class ScratchCluster implements AutoCloseable {
+/** A temporary cluster. The caller ends its processes, and deletes the directory. Immutable. */
+public final class ScratchCluster {
   private static final int FIRST_PORT = 10_000;
   private static final int LAST_PORT = 30_000;
   private static final int ATTEMPTS = 20;
 
-  private final ClusterFiles files;
+  /** The JVM flags that name this build's class archive, which another build cannot use. */
+  private static final String ARCHIVE_FLAGS = "-XX:(SharedArchiveFile|AOTCache)=\\S+";
 
-  public ScratchCluster(Path directory, int nodes) {
-    files = ClusterFiles.create(directory, nodes, freeBasePort(nodes));
+  private final Path directory;
+  private final int nodes;
+  private final int basePort;
+  private final @Nullable Path launcher;
+
+  /**
+   * @param launcher the heartwood command of another build, which then runs the nodes; null for
+   *     this build
+   */
+  public ScratchCluster(Path directory, int nodes, @Nullable Path launcher) {
+    this.directory = directory;
+    this.nodes = nodes;
+    this.basePort = freeBasePort(nodes);
+    this.launcher = launcher;
   }
 
   private static int freeBasePort(int nodes) {
@@ -31,8 +47,17 @@ public final class ScratchCluster implements AutoCloseable {
     }
   }
 
-  /** Starts the nodes. Returns the leader's port for clients that do not follow redirects. */
-  public int start() {
+  /**
+   * Starts the nodes, also after they were stopped. Returns the leader's port for clients that do
+   * not follow redirects.
+   */
+  public int start() throws IOException {
+    if (launcher != null) {
+      startWith(launcher);
+    } else if (!ClusterFiles.exists(directory)) {
+      ClusterFiles.create(directory, nodes, basePort);
+    }
+    ClusterFiles files = ClusterFiles.open(directory);
     MemberStatus leader = new LocalCluster(files).start();
     return files.members().stream()
         .filter(member -> member.redirectPort() == leader.port())
@@ -41,16 +66,33 @@ public final class ScratchCluster implements AutoCloseable {
         .proxyPort();
   }
 
-  /** The processes of the running nodes. */
-  public List<ProcessHandle> processes() {
-    return files.nodes().stream().flatMap(node -> NodeProcess.of(node).stream()).toList();
+  /** The other build writes its own configuration, and chooses its own JVM flags. */
+  private void startWith(Path program) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            program.toAbsolutePath().toString(),
+            "cluster",
+            "start",
+            "--dir=" + directory,
+            "--nodes=" + nodes,
+            "--base-port=" + basePort);
+    builder
+        .environment()
+        .computeIfPresent("HEARTWOOD_OPTS", (name, flags) -> flags.replaceAll(ARCHIVE_FLAGS, ""));
+    Process process = builder.redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.onExit().join().exitValue() != 0 || processes().size() < nodes) {
+      throw new IOException((program + " started no cluster. " + output).strip());
+    }
   }
 
-  /** Kills the nodes: their data is not needed any more. Any thread. */
-  @Override
-  public void close() {
-    List<ProcessHandle> running = processes();
-    running.forEach(ProcessHandle::destroyForcibly);
-    running.forEach(process -> process.onExit().join());
+  /** The processes of the running nodes. */
+  public List<ProcessHandle> processes() {
+    return ClusterFiles.exists(directory)
+        ? ClusterFiles.open(directory).nodes().stream()
+            .flatMap(node -> NodeProcess.of(node).stream())
+            .toList()
+        : List.of();
   }
 }

@@ -1,0 +1,48 @@
+package heartwood.tools.bench;
+
+import heartwood.server.config.ClusterVersion;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.cluster.ScratchCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A new cluster of this build, or of another one. */
+final class HeartwoodServer extends StartedServer {
+  private final ScratchCluster cluster;
+  private final Map<String, String> config;
+
+  /** The cluster version to wait for. Another build's latest version is not known. */
+  private final int minVersion;
+
+  /**
+   * @param launcher the heartwood command of another build; null for this build
+   * @param config the settings to give with CONFIG SET after each start
+   */
+  HeartwoodServer(
+      String name, Path directory, int nodes, @Nullable Path launcher, Map<String, String> config) {
+    super(name, directory);
+    this.cluster = new ScratchCluster(directory, nodes, launcher);
+    this.config = config;
+    this.minVersion = launcher == null ? ClusterVersion.LATEST : 1;
+  }
+
+  @Override
+  ClientOptions launch() throws IOException {
+    return ClientOptions.of("127.0.0.1", cluster.start());
+  }
+
+  @Override
+  void configure() {
+    // Until a new cluster has raised its version, it lacks commands and writes old layouts.
+    await("raise its cluster version", () -> info("raft", "raft_cluster_version") >= minVersion);
+    config.forEach((setting, value) -> call("CONFIG", "SET", setting, value));
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
+    return cluster.processes();
+  }
+}
