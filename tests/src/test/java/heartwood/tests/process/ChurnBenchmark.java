@@ -2,6 +2,7 @@ package heartwood.tests.process;
 
 import heartwood.resp.Reply;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +28,7 @@ final class ChurnBenchmark {
   private static final int WARM_UP_ROUNDS = 6;
   private static final long MEASURE_NANOS = Duration.ofMillis(300).toNanos();
   private static final long LOAD_MILLIS = 30_000;
+  private static final Reply NONE = new Reply.IntegerReply(0);
 
   /** Adds an item to every type. The keys that stay expire later than these. */
   private static final String COME =
@@ -53,7 +55,7 @@ final class ChurnBenchmark {
     this.connection = connection;
   }
 
-  public static void main(String[] args) throws IOException, InterruptedException {
+  public static void main(String[] args) throws IOException {
     try (RawConnection connection =
         RawConnection.open(Integer.parseInt(args[0]), Duration.ofMinutes(2))) {
       ChurnBenchmark benchmark = new ChurnBenchmark(connection);
@@ -115,27 +117,28 @@ final class ChurnBenchmark {
     return nanos.stream().mapToDouble(each -> each.get(each.size() / 2) / 1e3 / PIPELINE).toArray();
   }
 
-  /** Checkpointed keys expire at one moment, while a client sends a SET every 10 ms. */
-  private void expiry() throws IOException, InterruptedException {
+  /** Checkpointed keys expire at one moment, while a client sends a SET every 16 ms or so. */
+  private void expiry() throws IOException {
     connection.call("SELECT", "3");
     long expiryMillis = System.currentTimeMillis() + LOAD_MILLIS;
     run("SET key:# value PXAT " + expiryMillis, 1, EXPIRING_KEYS);
     awaitCheckpoint();
     double expiredAtEnd = info("stats", "expired_keys") + EXPIRING_KEYS;
-    long restMillis = expiryMillis - System.currentTimeMillis();
-    if (restMillis < 0) {
+    if (System.currentTimeMillis() > expiryMillis) {
       throw new IllegalStateException("loading the keys took more than " + LOAD_MILLIS + " ms");
     }
-    Thread.sleep(restMillis);
+    await("the first key expires", () -> connection.call("EXISTS", "key:1").equals(NONE));
 
     double cpuBefore = cpuSeconds();
     List<Long> waits = new ArrayList<>();
-    while (waits.size() % 10 != 9 || info("stats", "expired_keys") < expiredAtEnd) {
-      long begin = System.nanoTime();
-      connection.call("SET", "probe", "v");
-      waits.add(System.nanoTime() - begin);
-      Thread.sleep(10);
-    }
+    await(
+        "all keys are deleted",
+        () -> {
+          long begin = System.nanoTime();
+          connection.call("SET", "probe", "v");
+          waits.add(System.nanoTime() - begin);
+          return waits.size() % 10 == 0 && info("stats", "expired_keys") >= expiredAtEnd;
+        });
     Collections.sort(waits);
     print(
         "%d keys expired in %.1f s, with %.2f s of CPU; SET took %.1f ms (median), %.1f ms at most",
@@ -144,6 +147,25 @@ final class ChurnBenchmark {
         cpuSeconds() - cpuBefore,
         waits.get(waits.size() / 2) / 1e6,
         waits.get(waits.size() - 1) / 1e6);
+  }
+
+  /** A condition that asks the server. */
+  @FunctionalInterface
+  private interface Condition {
+    boolean holds() throws IOException;
+  }
+
+  private static void await(String what, Condition condition) {
+    Await.until(
+        what,
+        Duration.ofMinutes(10),
+        () -> {
+          try {
+            return condition.holds();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /** One script takes the first entry of a checkpointed stream until the stream is empty. */
