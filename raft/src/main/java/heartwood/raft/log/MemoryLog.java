@@ -37,6 +37,7 @@ public final class MemoryLog implements LogStore, PeerBindings {
   private long baseTerm;
   private List<LogEntry> entries = new ArrayList<>();
   private long sizeBytes;
+  private long writeCount;
 
   /** Undoes the last write; null if there is nothing to undo. */
   private @Nullable Runnable undo;
@@ -85,6 +86,11 @@ public final class MemoryLog implements LogStore, PeerBindings {
       undo = null;
     }
     return restart();
+  }
+
+  /** How many batches this object has written. A log on disk syncs once for each. */
+  public synchronized long writeCount() {
+    return writeCount;
   }
 
   public NodeIdentity identity() {
@@ -165,6 +171,7 @@ public final class MemoryLog implements LogStore, PeerBindings {
     requireHealthy();
     batch.requireFits(this);
     commit(() -> apply(batch));
+    writeCount++;
   }
 
   @Override
