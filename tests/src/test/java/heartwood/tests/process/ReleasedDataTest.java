@@ -42,6 +42,12 @@ class ReleasedDataTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String FOLDER = "tests/src/test/resources/heartwood/tests/released";
 
+  /**
+   * When the clock of a new archive begins. It is fixed, because the tokens of ONCE contain a time.
+   * Open such an archive five minutes later.
+   */
+  private static final long WRITE_MILLIS = 1_800_000_000_000L;
+
   private final Path directory;
 
   ReleasedDataTest(@TempDir Path directory) {
@@ -50,13 +56,17 @@ class ReleasedDataTest {
 
   /** The node's clock begins soon after the archive was made, or its past would have expired. */
   @ParameterizedTest
-  @CsvSource({"format-3, 1798230951000", "format-4, 1797954400000", "format-5, 1798155985000"})
+  @CsvSource({
+    "format-3, 1798230951000",
+    "format-4, 1797954400000",
+    "format-5, 1798155985000",
+    "format-6, 1800000300000"
+  })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
     String expected = Dialogue.read(DocPages.class, "../released/" + format + ".answers.txt");
 
-    Duration shift = Duration.ofMillis(startMillis - System.currentTimeMillis());
-    try (RunningNode node = new RunningNode(directory, Clock.offset(Clock.systemUTC(), shift))) {
+    try (RunningNode node = new RunningNode(directory, clockFrom(startMillis))) {
       assertThat(Dialogue.with(node.port, expected)).isEqualTo(expected);
     }
   }
@@ -73,17 +83,23 @@ class ReleasedDataTest {
         Files.readString(folder.resolve(format + ".written.txt"))
             .replace("<100 KB>", "0123456789".repeat(10_000))
             .split("# Restart\n", -1);
-    try (RunningNode node = new RunningNode(directory, Clock.systemUTC())) {
+    Clock clock = clockFrom(WRITE_MILLIS);
+    try (RunningNode node = new RunningNode(directory, clock)) {
       node.awaitVersion();
       assertThat(Dialogue.with(node.port, parts[0])).doesNotContain("\n-");
     }
-    try (RunningNode node = new RunningNode(directory, Clock.systemUTC())) {
+    try (RunningNode node = new RunningNode(directory, clock)) {
       // These commands are in the log only.
       assertThat(Dialogue.with(node.port, parts[1])).doesNotContain("\n-");
       pack(folder.resolve(format + ".zip"));
       Path answers = folder.resolve(format + ".answers.txt");
       Files.writeString(answers, Dialogue.with(node.port, Files.readString(answers)));
     }
+  }
+
+  private static Clock clockFrom(long startMillis) {
+    Duration shift = Duration.ofMillis(startMillis - System.currentTimeMillis());
+    return Clock.offset(Clock.systemUTC(), shift);
   }
 
   /** A cluster of one. */

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *
  * <p>A connection's name and {@code <} stand above a message that it gets without asking. Messages
  * may come between other replies, and are kept until then. A connection with a capital letter
- * speaks RESP3. The word {@code @a} stands for the client id of connection a.
+ * speaks RESP3. The word {@code @a} stands for the client id of connection a. Within a word, {@code
+ * <SP>} stands for a space and {@code <LF>} for a line feed.
  *
  * <p>Stateless.
  */
@@ -70,6 +71,7 @@ public final class Dialogue {
             String[] words =
                 Stream.of(line.substring(mark + 2).split(" ", -1))
                     .map(word -> isId(word) ? speakers.get(word.substring(1)).id : word)
+                    .map(word -> word.replace("<SP>", " ").replace("<LF>", "\n"))
                     .toArray(String[]::new);
             speaker.call(words).forEach(reply -> heard.append(text(reply)).append('\n'));
           }
