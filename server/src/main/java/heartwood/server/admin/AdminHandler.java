@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final String JSON = "application/json";
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final String COMMAND = "/v1/command";
+  private static final String COMMANDS = "/v1/commands";
   private static final String FAULT = "/v1/fault";
 
   /** When this many requests are waiting, the connection stops reading until they are answered. */
@@ -62,7 +64,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final EventStream events;
   private final EventRelay relay;
   private final Metrics metrics;
-  private final Function<CommandRequest, CompletableFuture<Reply>> commands;
+  private final Function<CommandRequest, CompletableFuture<List<Reply>>> commands;
   private final FaultRequests faults;
 
   /** Requests that a client has sent without waiting for the answers to earlier ones. */
@@ -71,13 +73,16 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Whether an answer is pending. Stays true for an event stream, which never ends. */
   private boolean isAnswering;
 
+  /** The running batch. It may wait for minutes, so it ends when its client disconnects. */
+  private @Nullable CompletableFuture<List<Reply>> batch;
+
   AdminHandler(
       AccessRules rules,
       NodeReporter reporter,
       EventStream events,
       EventRelay relay,
       Metrics metrics,
-      Function<CommandRequest, CompletableFuture<Reply>> commands,
+      Function<CommandRequest, CompletableFuture<List<Reply>>> commands,
       FaultRequests faults) {
     this.rules = rules;
     this.reporter = reporter;
@@ -117,6 +122,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   public void channelInactive(ChannelHandlerContext context) {
     waiting.forEach(ReferenceCounted::release);
     waiting.clear();
+    if (batch != null) {
+      batch.cancel(false);
+    }
     context.fireChannelInactive();
   }
 
@@ -142,7 +150,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     } else if (request.method().equals(HttpMethod.OPTIONS)) {
       allow(context, request);
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMAND)) {
-      runCommand(context, request);
+      runCommands(context, request, false);
+    } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMANDS)) {
+      runCommands(context, request, true);
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(FAULT)) {
       causeFault(context, request);
     } else if (!request.method().equals(HttpMethod.GET)
@@ -151,7 +161,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           context,
           request,
           HttpResponseStatus.METHOD_NOT_ALLOWED,
-          "Only GET is supported, and POST for /v1/command and /v1/fault.\n");
+          "Only GET is supported, and POST for /v1/command, /v1/commands and /v1/fault.\n");
     } else {
       route(context, request);
     }
@@ -201,18 +211,22 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     answer(context, request, refusal);
   }
 
-  private void runCommand(ChannelHandlerContext context, FullHttpRequest request) {
+  private void runCommands(
+      ChannelHandlerContext context, FullHttpRequest request, boolean isBatch) {
     if (!rules.hasToken(request.headers())) {
       refuseWithoutToken(context, request);
       return;
     }
-    CommandRequest wanted = CommandRequest.of(request);
+    CommandRequest wanted = CommandRequest.of(request, isBatch);
     if (wanted == null) {
       answer(
           context,
           request,
           HttpResponseStatus.BAD_REQUEST,
-          "The command must be a form such as word=GET&word=key.\n");
+          isBatch
+              ? "The commands must be a form such as word=GET&word=key&word=PING&length=2&length=1."
+                  + " A timeout has 1 to 600 seconds.\n"
+              : "The command must be a form such as word=GET&word=key.\n");
       return;
     }
     if (wanted.logsInAsRescue()) {
@@ -223,17 +237,17 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           "The user rescue cannot log in through the admin port.\n");
       return;
     }
-    commands
-        .apply(wanted)
-        .whenCompleteAsync(
-            (reply, failure) ->
-                answer(
-                    context,
-                    request,
-                    failure == null
-                        ? ok(JSON, wanted.json(reply) + "\n")
-                        : response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, noReply(failure))),
-            context.executor());
+    CompletableFuture<List<Reply>> call = commands.apply(wanted);
+    batch = isBatch ? call : null;
+    call.whenCompleteAsync(
+        (replies, failure) ->
+            answer(
+                context,
+                request,
+                failure == null
+                    ? ok(JSON, wanted.json(replies) + "\n")
+                    : response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, noReply(failure))),
+        context.executor());
   }
 
   private void causeFault(ChannelHandlerContext context, FullHttpRequest request) {

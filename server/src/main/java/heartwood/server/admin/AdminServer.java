@@ -157,7 +157,7 @@ public final class AdminServer implements AutoCloseable {
                             events,
                             relay,
                             metrics,
-                            wanted -> proxy.call(group, wanted.commands()),
+                            wanted -> proxy.call(group, wanted.commands(), wanted.timeoutSeconds()),
                             new FaultRequests(faults, blockingThreads)));
               }
             });

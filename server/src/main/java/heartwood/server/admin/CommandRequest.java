@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,25 @@ import org.jspecify.annotations.Nullable;
  * fields {@code database}, {@code at} (a moment), {@code user} and {@code password} (as for Redis
  * clients) and {@code reply=exact}. Words are bytes, and need not be UTF-8. Immutable.
  *
- * @param commands the commands to run in this order; the reply is that of the last one
+ * <p>{@code POST /v1/commands} takes a batch, which runs on one connection. Its fields {@code
+ * length} divide the words into commands, and {@code timeout} is in seconds. It has a path of its
+ * own, because an older node would run all the words as one command.
+ *
+ * @param commands the commands to run in this order
+ * @param setupCount how many of them only log in and select the database
  * @param isExact whether the reply must lose nothing in JavaScript: its strings have one character
  *     for each byte, and integers that a double cannot hold are strings
  */
-record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
+record CommandRequest(
+    List<List<byte[]>> commands,
+    int setupCount,
+    boolean isBatch,
+    boolean isExact,
+    int timeoutSeconds) {
+  private static final int DEFAULT_TIMEOUT_SECONDS = 20;
+  private static final int MAX_TIMEOUT_SECONDS = 600;
+  private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,5}");
+
   /** JavaScript's Number.MAX_SAFE_INTEGER. */
   private static final long MAX_SAFE_INTEGER = (1L << 53) - 1;
 
@@ -31,7 +46,7 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
       Pattern.compile(";(?=(?:word|database|at|user|password)=)");
 
   /** Parses a request. Returns null if it is not a form or contains no command. */
-  static @Nullable CommandRequest of(FullHttpRequest request) {
+  static @Nullable CommandRequest of(FullHttpRequest request, boolean isBatch) {
     // ISO 8859-1 maps each byte to one character. The decoder is made for URIs, where # ends all.
     String body = request.content().toString(ISO_8859_1);
     String form = SEPARATOR.matcher(body).replaceAll("&").replace(";", "%3B").replace("#", "%23");
@@ -43,7 +58,14 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
       return null;
     }
     List<String> words = fields.getOrDefault("word", List.of());
-    if (words.isEmpty()) {
+    List<String> lengths = isBatch ? fields.get("length") : null;
+    List<List<String>> asked = lengths == null ? List.of(words) : divide(words, lengths);
+    List<String> timeout = isBatch ? first(fields, "timeout") : List.of();
+    int timeoutSeconds = timeout.isEmpty() ? DEFAULT_TIMEOUT_SECONDS : positive(timeout.get(0));
+    if (words.isEmpty()
+        || asked.isEmpty()
+        || timeoutSeconds == 0
+        || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
       return null;
     }
     List<List<String>> commands = new ArrayList<>();
@@ -54,13 +76,39 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
       commands.add(List.of("AUTH", first(fields, "user").get(0), String.join("", password)));
     }
     first(fields, "database").forEach(database -> commands.add(List.of("SELECT", database)));
-    List<String> command = new ArrayList<>();
-    first(fields, "at").forEach(moment -> command.addAll(List.of("AT", moment)));
-    command.addAll(words);
-    commands.add(command);
+    int setupCount = commands.size();
+    for (List<String> each : asked) {
+      List<String> command = new ArrayList<>();
+      first(fields, "at").forEach(moment -> command.addAll(List.of("AT", moment)));
+      command.addAll(each);
+      commands.add(command);
+    }
     return new CommandRequest(
         commands.stream().map(CommandRequest::bytesOf).toList(),
-        first(fields, "reply").contains("exact"));
+        setupCount,
+        isBatch,
+        first(fields, "reply").contains("exact"),
+        timeoutSeconds);
+  }
+
+  /** Divides words into commands. Returns none unless the lengths add up to the number of words. */
+  private static List<List<String>> divide(List<String> words, List<String> lengths) {
+    List<List<String>> commands = new ArrayList<>();
+    int start = 0;
+    for (String length : lengths) {
+      int end = start + positive(length);
+      if (end == start || end > words.size()) {
+        return List.of();
+      }
+      commands.add(words.subList(start, end));
+      start = end;
+    }
+    return start == words.size() ? commands : List.of();
+  }
+
+  /** The positive number in a field; 0 if it has none. */
+  private static int positive(String field) {
+    return NUMBER.matcher(field).matches() ? Integer.parseInt(field) : 0;
   }
 
   /**
@@ -87,8 +135,21 @@ record CommandRequest(List<List<byte[]>> commands, boolean isExact) {
         .toList();
   }
 
-  /** A reply as JSON: {@code {"reply": …}} or {@code {"error": …}}. */
-  String json(Reply reply) {
+  /**
+   * The answer as JSON: {@code {"reply": …}} or {@code {"error": …}}. A batch has a list of those
+   * in {@code {"results": […]}}, unless the login or the database was refused.
+   */
+  String json(List<Reply> replies) {
+    if (!isBatch || replies.size() <= setupCount) {
+      return json(replies.get(replies.size() - 1));
+    }
+    return replies.stream()
+        .skip(setupCount)
+        .map(this::json)
+        .collect(Collectors.joining(",", "{\"results\":[", "]}"));
+  }
+
+  private String json(Reply reply) {
     if (reply instanceof Reply.SimpleError error) {
       return JsonText.of(Map.of("error", error.message()));
     }

@@ -10,9 +10,9 @@
  * </pre>
  *
  * <p>All of it runs on one event loop of its own, so that a slow browser or a large answer holds up
- * neither Raft nor clients. It reads what {@code server.report} offers. Only two requests change
- * something: {@code POST /v1/command} passes a command to the node's proxy port, and {@code POST
- * /v1/fault} injects a fault if {@code dev} is set.
+ * neither Raft nor clients. It reads what {@code server.report} offers. Only POST changes
+ * something: {@code /v1/command} and {@code /v1/commands} pass commands to the node's proxy port,
+ * and {@code /v1/fault} injects a fault if {@code dev} is set.
  *
  * <p>The only package that knows HTTP. Begin with {@link heartwood.server.admin.AdminServer}.
  */

@@ -20,6 +20,7 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,6 @@ import java.util.function.IntSupplier;
 public final class ProxyCaller {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_REPLY_BYTES = 4 * 1024 * 1024;
-  private static final int TIMEOUT_SECONDS = 20;
 
   private final Sockets sockets;
   private final NodeTls tls;
@@ -56,11 +56,13 @@ public final class ProxyCaller {
   }
 
   /**
-   * Sends commands one after the other, and answers with the reply to the last, or with the first
-   * error. The result fails if there is no connection, or no reply in time.
+   * Sends commands one after the other, and returns their replies. It stops after the first error,
+   * and once the replies have 4 MB. The result fails if there is no connection, or no reply in
+   * time. Cancelling it closes the connection.
    */
-  public CompletableFuture<Reply> call(EventLoopGroup loops, List<List<byte[]>> commands) {
-    CompletableFuture<Reply> result = new CompletableFuture<>();
+  public CompletableFuture<List<Reply>> call(
+      EventLoopGroup loops, List<List<byte[]>> commands, int timeoutSeconds) {
+    CompletableFuture<List<Reply>> result = new CompletableFuture<>();
     if (port.getAsInt() == 0) {
       result.completeExceptionally(new IOException("this node has no proxy-port"));
       return result;
@@ -84,20 +86,22 @@ public final class ProxyCaller {
                   }
                 })
             .channel();
-    return result
-        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .whenComplete((reply, failure) -> channel.close());
+    result
+        .orTimeout(timeoutSeconds, TimeUnit.SECONDS)
+        .whenComplete((replies, failure) -> channel.close());
+    return result;
   }
 
   /** One connection. Confined to its event loop. */
   private static final class Call extends ByteToMessageDecoder {
     private final NodeTls tls;
     private final List<List<byte[]>> commands;
-    private final CompletableFuture<Reply> result;
+    private final CompletableFuture<List<Reply>> result;
     private final ReplyDecoder decoder = new ReplyDecoder(MAX_DEPTH, MAX_REPLY_BYTES);
-    private int answeredCount;
+    private final List<Reply> replies = new ArrayList<>();
+    private long replyBytes;
 
-    Call(NodeTls tls, List<List<byte[]>> commands, CompletableFuture<Reply> result) {
+    Call(NodeTls tls, List<List<byte[]>> commands, CompletableFuture<List<Reply>> result) {
       this.tls = tls;
       this.commands = commands;
       this.result = result;
@@ -112,20 +116,24 @@ public final class ProxyCaller {
     /** Sends the next command. Commands are not pipelined, because an error ends the call. */
     private void send(ChannelHandlerContext context) {
       ByteBuf request = context.alloc().buffer();
-      RequestEncoder.encode(request, commands.get(answeredCount));
+      RequestEncoder.encode(request, commands.get(replies.size()));
       context.writeAndFlush(request);
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
         throws ProtocolException {
+      int start = in.readerIndex();
       Reply reply = decoder.decode(in);
+      replyBytes += in.readerIndex() - start;
       if (reply == null || result.isDone()) {
         return;
       }
-      answeredCount++;
-      if (reply instanceof Reply.SimpleError || answeredCount == commands.size()) {
-        result.complete(reply);
+      replies.add(reply);
+      if (reply instanceof Reply.SimpleError
+          || replies.size() == commands.size()
+          || replyBytes >= MAX_REPLY_BYTES) {
+        result.complete(replies);
       } else {
         send(context);
       }

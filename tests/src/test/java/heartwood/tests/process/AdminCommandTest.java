@@ -54,6 +54,9 @@ class AdminCommandTest {
     assertThat(post("word=GET&word=a:1&user=alice").body()).contains("WRONGPASS");
     assertThat(post("word=GET&word=b:1&user=rescue&password=last").statusCode()).isEqualTo(403);
     assertThat(post("word=AUTH&word=rescue&word=last").statusCode()).isEqualTo(403);
+    assertThat(batch("word=GET&word=b:1&user=alice&password=pw").body()).contains("NOPERM");
+    assertThat(batch("word=PING&word=AUTH&word=rescue&word=last&length=1&length=3").statusCode())
+        .isEqualTo(403);
   }
 
   @Test
@@ -95,6 +98,8 @@ class AdminCommandTest {
     assertThat(post("word=DBSIZE&password=sesame").body()).isEqualTo("{\"reply\":0}\n");
     assertThat(post("word=FLUSHALL&password=sesame", "Origin", "http://other.example").statusCode())
         .isEqualTo(403);
+    assertThat(batch("word=PING&password=sesame", "Origin", "http://other.example").statusCode())
+        .isEqualTo(403);
   }
 
   @Test
@@ -102,14 +107,45 @@ class AdminCommandTest {
     cluster = LocalCluster.of(1, "--admin-port", "" + port, "--admin-token", "open");
 
     assertThat(post("word=DBSIZE").statusCode()).isEqualTo(401);
+    assertThat(batch("word=DBSIZE").statusCode()).isEqualTo(401);
     assertThat(post("word=DBSIZE", "Authorization", "Bearer shut").statusCode()).isEqualTo(401);
     assertThat(post("word=DBSIZE", "Authorization", "Bearer open").statusCode()).isEqualTo(200);
   }
 
+  @Test
+  void batchRunsOnOneConnectionAndStopsAtTheFirstError() throws Exception {
+    cluster = LocalCluster.of(1, "--admin-port", "" + port);
+
+    assertThat(batch("word=MULTI&word=INCR&word=n&word=EXEC&length=1&length=2&length=1").body())
+        .isEqualTo("{\"results\":[{\"reply\":\"OK\"},{\"reply\":\"QUEUED\"},{\"reply\":[1]}]}\n");
+    assertThat(batch("word=LLEN&word=n&word=INCR&word=n&length=2&length=2").body())
+        .matches("\\{\"results\":\\[\\{\"error\":\"WRONGTYPE[^{]*\n");
+    assertThat(batch("word=GET&word=n").body()).isEqualTo("{\"results\":[{\"reply\":\"1\"}]}\n");
+    assertThat(batch("word=PING&database=99").body()).startsWith("{\"error\":");
+    assertThat(batch("word=BLPOP&word=none&word=0&timeout=1").statusCode()).isEqualTo(503);
+    for (String bad : "length=1 length=3 length=0&length=2 length=x timeout=601".split(" ", -1)) {
+      assertThat(batch("word=DEL&word=n&" + bad).statusCode()).as(bad).isEqualTo(400);
+    }
+
+    post("word=SETRANGE&word=large&word=2200000&word=x");
+    String threeReads = "&word=GET&word=large&length=2".repeat(3).substring(1);
+    assertThat(batch(threeReads).body().split("reply", -1)).hasSize(1 + 2);
+  }
+
   private HttpResponse<String> post(String form, String... headers)
       throws IOException, InterruptedException {
+    return send("/v1/command", form, headers);
+  }
+
+  private HttpResponse<String> batch(String form, String... headers)
+      throws IOException, InterruptedException {
+    return send("/v1/commands", form, headers);
+  }
+
+  private HttpResponse<String> send(String path, String form, String... headers)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/command"))
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
             .POST(BodyPublishers.ofString(form));
     if (headers.length > 0) {
       request.headers(headers);
