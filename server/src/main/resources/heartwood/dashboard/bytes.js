@@ -21,7 +21,7 @@ export const bytesOf = text => Array.from(new TextEncoder().encode(text), byte =
  *
  * @param {string} bytes
  */
-function textOf(bytes) {
+export function textOf(bytes) {
   try {
     return UTF8.decode(Uint8Array.from(bytes, byte => byte.charCodeAt(0)));
   } catch {
@@ -57,14 +57,21 @@ function escaped(byte) {
 }
 
 /**
+ * Whether bytes are UTF-8 without control characters other than tabs and line ends.
+ *
+ * @param {string} bytes
+ */
+export function isText(bytes) {
+  const text = textOf(bytes);
+  return text !== null && !/(?![\t\n\r])\p{Cc}/u.test(text);
+}
+
+/**
  * A value for display: as it is if it is text, otherwise with quotes and escapes.
  *
  * @param {string} bytes
  */
-export function readable(bytes) {
-  const text = textOf(bytes);
-  return text === null || /(?![\t\n\r])\p{Cc}/u.test(text) ? quoted(bytes) : text;
-}
+export const readable = bytes => (isText(bytes) ? textOf(bytes) : quoted(bytes));
 
 /**
  * The words of a line as bytes, with the quotes and escapes of redis-cli. Null if a quote is not

@@ -62,7 +62,7 @@ const relayOf = name => `${HOME_EVENTS}?node=${name}`;
 const isLoopback = host => /^(localhost|127(\.\d+){3}|\[?::1\]?)$/.test(host);
 
 /** Whether the page came straight from this member's admin port, not through a proxy or a tunnel. */
-function isServedDirectlyBy({ host, adminPort }) {
+export function isServedDirectlyBy({ host, adminPort }) {
   return location.protocol === 'http:' && Number(location.port || 80) === adminPort
     && new URL('.', location.href).pathname === '/' && (isLoopback(host) || !isLoopback(location.hostname));
 }

@@ -1,89 +1,202 @@
-// The line at the foot of the page. Commands run as a client's: a person presses Enter.
+// The command bar at the foot of the page. A command that is typed here is never sent twice.
 
-import { quoted, wordsOf } from './bytes.js';
-import { lineOf, run } from './commands.js';
+import { readable, wordsOf } from './bytes.js';
+import { keepLogin, replyOf, selectDatabase, selectedDatabase, send } from './commands.js';
+import { NoAnswer, nodeName, status } from './nodes.js';
 import { say, set } from './svg.js';
 
 /** Longer replies are shown above the input, at full width. */
 const SHORT_REPLY = 60;
 
-/** The wording of REWIND's outcomes in a preview. */
-const WOULD = { restored: 'would be what it was', deleted: 'would be deleted', unchanged: 'would stay as it is' };
+const RECALL = 'heartwood-commands';
+const MAX_RECALLED = 100;
+
+/** Lines that hold a password are masked while they are typed, and cannot be recalled. */
+const HAS_PASSWORD = /^\s*(auth|acl\s+setuser|(hello|migrate)\s.*\bauth2?|config\s+set\s(.*\s)?\S*(pass|auth|token|secret)\S*)\s/i;
+
+/** Commands whose effect on a connection the page cannot keep. */
+const NEED_CONNECTION = new Set([
+  'WATCH', 'UNWATCH', 'WAIT', 'WAITAOF', 'HELLO', 'READONLY', 'READWRITE', 'ASKING', 'QUIT',
+  'SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'UNSUBSCRIBE', 'PUNSUBSCRIBE', 'SUNSUBSCRIBE', 'MONITOR'
+]);
+
+/** The subcommands of CLIENT that have no such effect. */
+const STATELESS_CLIENT = new Set(['HELP', 'ID', 'INFO', 'KILL', 'LIST', 'PAUSE', 'UNBLOCK', 'UNPAUSE']);
 
 export class CommandBar {
   #line;
   #reply;
+  #label;
   #onDone;
-  /** The command whose preview is shown; null: there is none. */
-  #offered = null;
+  /** Settles when the last line has been answered. Lines run in the order in which they were typed. */
+  #last = Promise.resolve();
+  /** The commands since MULTI, which EXEC sends together; null outside a transaction. */
+  #multi = null;
+  /** How many lines back the arrow keys have gone, and what was typed before that. */
+  #recallDepth = 0;
+  #draft = '';
 
   /**
-   * @param onDone after a command was answered
+   * @param {HTMLElement} form has a label, an input and an output
+   * @param {() => void} onDone is called after each reply
    */
-  constructor(form, line, reply, onDone) {
-    this.#line = line;
-    this.#reply = reply;
+  constructor(form, onDone = () => {}) {
+    this.#line = form.querySelector('input');
+    this.#reply = form.querySelector('output');
+    this.#label = form.querySelector('label');
     this.#onDone = onDone;
     form.addEventListener('submit', event => {
       event.preventDefault();
       this.#submit();
     });
-    line.addEventListener('input', () => {
-      if (!line.value) {
-        this.#tell('');
-      }
-    });
+    this.#line.addEventListener('input', () => this.#mask());
+    this.#line.addEventListener('keydown', event => this.#onKey(event));
     addEventListener('keydown', event => {
-      if (event.target.matches('input')) {
-        if (event.key === 'Escape') {
-          event.target.blur();
-        }
-      } else if (event.key === '/') {
+      if (event.key === '/' && !(event.target instanceof HTMLInputElement)) {
         event.preventDefault();
-        line.focus();
+        this.#line.focus();
       }
     });
+    // The first status names the other members, which are needed once this node has failed.
+    Promise.allSettled([status()]).then(() => this.drawLabel());
   }
 
-  /** Writes the preview of a REWIND into the line, without running it. */
-  offer(command) {
-    this.#offered = command;
-    this.#line.value = `${command} DRYRUN`;
-    this.#tell('Enter shows what would change. Nothing is written yet.');
-    this.#line.focus();
+  /** Shows where the next command will run. */
+  drawLabel() {
+    const database = this.#multi?.database ?? selectedDatabase();
+    say(this.#label, `${nodeName || 'Command'} db ${database}${this.#multi ? ' (TX)' : ''}`);
   }
 
-  async #submit() {
+  /** @param {KeyboardEvent} event */
+  #onKey(event) {
+    if (event.key === 'Escape') {
+      this.#show('');
+      this.#line.blur();
+    } else if (event.key === 'ArrowUp' || event.key === 'ArrowDown') {
+      event.preventDefault();
+      const lines = recalled();
+      if (this.#recallDepth === 0) {
+        this.#draft = this.#line.value;
+      }
+      const depth = this.#recallDepth + (event.key === 'ArrowUp' ? 1 : -1);
+      this.#recallDepth = Math.max(0, Math.min(lines.length, depth));
+      this.#write(this.#recallDepth === 0 ? this.#draft : lines.at(-this.#recallDepth));
+    }
+  }
+
+  #write(text) {
+    this.#line.value = text;
+    this.#mask();
+  }
+
+  #mask() {
+    this.#line.classList.toggle('secret', HAS_PASSWORD.test(this.#line.value.replace(/["']/g, '')));
+  }
+
+  #submit() {
     const text = this.#line.value;
     const words = wordsOf(text);
     if (words === null) {
-      this.#tell('Not sent: a quote is not closed, or no space follows it.');
+      this.#show('Not sent: a quote is not closed, or no space follows it.');
       return;
     }
     if (words.length === 0) {
       return;
     }
-    if (/^(AUTH|ACL SETUSER)( |$)/i.test(words.join(' '))) {
-      this.#line.value = '';
+    if (!HAS_PASSWORD.test(words.join(' ')) && recalled().at(-1) !== text) {
+      sessionStorage.setItem(RECALL, JSON.stringify([...recalled(), text].slice(-MAX_RECALLED)));
     }
-    this.#tell('waits for the reply');
-    try {
-      const reply = await run(words);
-      if (this.#offered && text === `${this.#offered} DRYRUN`) {
-        const [[key, outcome]] = reply;
-        this.#line.value = this.#offered;
-        this.#tell(`${quoted(key)} ${WOULD[outcome] ?? outcome}. Enter does it.`);
-      } else {
-        this.#tell(lineOf(reply));
-      }
-    } catch (error) {
-      this.#tell(error.message);
-    }
-    this.#onDone();
+    this.#recallDepth = 0;
+    this.#write('');
+    this.#show('waits for the reply');
+    this.#last = this.#last.then(() => this.#run(words)).then(lineOf, error => error.message).then(answer => {
+      this.#show(answer);
+      this.drawLabel();
+      this.#onDone();
+    });
   }
 
-  #tell(text) {
+  /** @param {string[]} words */
+  async #run(words) {
+    const name = words[0].toUpperCase();
+    if (name === 'RESET') {
+      const reply = await runOnce([words], { login: {} });
+      this.#multi = null;
+      keepLogin('', '');
+      selectDatabase(0);
+      return reply;
+    }
+    if (this.#multi) {
+      return this.#runInMulti(name, words);
+    }
+    if (needsConnection(name, words)) {
+      throw new Error('Not sent: this command needs a lasting connection. Use heartwood cli.');
+    }
+    if (name === 'MULTI' && words.length === 1) {
+      this.#multi = { database: selectedDatabase(), commands: [words], isAborted: false };
+      return 'OK';
+    }
+    // The node checks SELECT and AUTH. The tab keeps their effect only if it accepts them.
+    const reply = await runOnce([words], name === 'AUTH' ? { login: {} } : { database: selectedDatabase() });
+    if (name === 'SELECT') {
+      selectDatabase(Number(words[1]));
+    } else if (name === 'AUTH') {
+      keepLogin(words.length > 2 ? words[1] : '', words.at(-1));
+    }
+    return reply;
+  }
+
+  #runInMulti(name, words) {
+    const multi = this.#multi;
+    if (name === 'EXEC' || name === 'DISCARD') {
+      this.#multi = null;
+      if (name === 'EXEC' && multi.isAborted) {
+        throw new Error('EXECABORT Transaction discarded because of previous errors.');
+      }
+      return name === 'DISCARD' ? 'OK' : runOnce([...multi.commands, words], { database: multi.database });
+    }
+    if (needsConnection(name, words) || ['MULTI', 'SELECT', 'AUTH'].includes(name)) {
+      multi.isAborted = true;
+      throw new Error('Not sent: the command bar cannot run this command in a transaction. EXEC will fail.');
+    }
+    multi.commands.push(words);
+    return 'QUEUED';
+  }
+
+  #show(text) {
     say(this.#reply, text);
     set(this.#reply, { class: text.length > SHORT_REPLY ? 'long' : '' });
   }
 }
+
+/** @returns {string[]} */
+const recalled = () => JSON.parse(sessionStorage.getItem(RECALL) ?? '[]');
+
+function needsConnection(name, words) {
+  if (name === 'CLIENT') {
+    return words.length > 1 && !STATELESS_CLIENT.has(words[1].toUpperCase());
+  }
+  // A moment after the user's name would freeze the connection.
+  return NEED_CONNECTION.has(name) || (name === 'AUTH' && words.length > 2 && words[1].includes('~'));
+}
+
+/**
+ * Returns the reply to the last command. A browser cannot tell a refused connection from a lost
+ * reply, so this looks for a live node before it sends anything.
+ */
+async function runOnce(commands, options) {
+  await status().catch(cause => {
+    throw new Error(`Not sent: ${cause instanceof NoAnswer ? 'no node answers.' : cause.message}`, { cause });
+  });
+  const results = await send(commands, options).catch(cause => {
+    throw cause instanceof NoAnswer ? new Error(`${cause.message} The command may have run.`, { cause }) : cause;
+  });
+  if (results.length < commands.length) {
+    throw new Error(`EXECABORT Transaction discarded because of: ${results.at(-1).error}`);
+  }
+  return replyOf(results.at(-1));
+}
+
+/** A reply as one line of text. */
+const lineOf = reply => (reply === null ? 'nil'
+  : Array.isArray(reply) ? `[${reply.map(lineOf).join(', ')}]` : readable(String(reply)));

@@ -1,126 +1,159 @@
-// Commands to the node that sent the page. Each runs on a connection of its own, so the page keeps
-// the database and the login, and refuses commands that need any other state of a connection.
+// Runs commands through the admin port. Each request has a connection of its own, so the browser
+// tab keeps the database and the login. Words and the strings in replies are bytes (bytes.js).
 
-import { hexOf, readable } from './bytes.js';
+import { hexOf } from './bytes.js';
+import { NoAnswer, leave, request } from './nodes.js';
 
 const USER = 'heartwood-user';
 const PASSWORD = 'heartwood-password';
 const DATABASE = 'heartwood-database';
 
-/** Commands that set or use a connection's state. */
-const NEED_CONNECTION = new Set([
-  'MULTI', 'EXEC', 'DISCARD', 'WATCH', 'UNWATCH', 'WAIT', 'WAITAOF', 'HELLO', 'READONLY', 'READWRITE', 'ASKING', 'QUIT',
-  'SUBSCRIBE', 'PSUBSCRIBE', 'SSUBSCRIBE', 'UNSUBSCRIBE', 'PUNSUBSCRIBE', 'SUNSUBSCRIBE', 'MONITOR'
-]);
+export const DATABASE_COUNT = 16;
 
-/** The subcommands of CLIENT that do not. */
-const STATELESS_CLIENT = new Set(['HELP', 'ID', 'INFO', 'KILL', 'LIST', 'PAUSE', 'UNBLOCK', 'UNPAUSE']);
+/** A request has at most 8 KB. The rest is for the login and the other fields. */
+const BATCH_BYTES = 7000;
+const TIMEOUT_SECONDS = 20;
 
-/**
- * Settles when the last SELECT, AUTH or RESET has been answered.
- *
- * @type {Promise<unknown>}
- */
-let stateChange = Promise.resolve();
+/** How long the cluster may be unavailable before a command that can be repeated fails. */
+const PATIENCE_MILLIS = 120_000;
+const RETRY_MILLIS = 200;
 
-/** The number of the database in which commands run. */
-export const database = () => sessionStorage.getItem(DATABASE) ?? '0';
+/** After these errors, the same command may succeed. */
+const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM|TRYAGAIN|UNCERTAIN|ERR REWIND was|No reply in time|No reply: (the c|C)onnection)\b/;
+
+/** The admin port refuses a reply of more than 4 MB. */
+const TOO_LARGE = /^No reply: .*\(expected: <= /;
 
 /**
- * Runs a command and returns its reply, whose strings are bytes; an error reply is thrown.
- *
- * @param {string[]} words the command's name and its arguments, as bytes
- * @param {string | null} at a moment, for a historical read; null: the current data
+ * @typedef {(string | number)[]} Words
+ * @typedef {{reply?: any, error?: string}} Result
+ * @typedef {{database?: number, timeoutSeconds?: number, login?: {user?: string, password?: string}}} Options
  */
-export async function run(words, at = null) {
-  const name = words[0].toUpperCase();
-  if (needsConnection(name, words)) {
-    throw new Error('Not sent: this command needs a lasting connection, but each command here runs at once and alone. Use heartwood cli.');
-  }
-  if (['SELECT', 'AUTH', 'RESET'].includes(name)) {
-    const reply = stateChange.then(() => changeState(name, words));
-    stateChange = Promise.allSettled([reply]);
-    return reply;
-  }
-  await stateChange;
-  return send(words, { at, database: database(), ...login() });
-}
 
-const login = () => ({ user: sessionStorage.getItem(USER), password: sessionStorage.getItem(PASSWORD) });
+/** The number of the database that the tab has selected. */
+export const selectedDatabase = () => Number(sessionStorage.getItem(DATABASE));
 
-/**
- * @param {string} name
- * @param {string[]} words
- */
-function needsConnection(name, words) {
-  if (name === 'CLIENT') {
-    return words.length > 1 && !STATELESS_CLIENT.has(words[1].toUpperCase());
-  }
-  // A moment after the user's name would freeze the connection.
-  return NEED_CONNECTION.has(name) || (name === 'AUTH' && words.length > 2 && words[1].includes('~'));
+/** @param {number} database */
+export const selectDatabase = database => sessionStorage.setItem(DATABASE, String(database));
+
+/** Empty strings stand for the default user without a password. */
+export function keepLogin(user, password) {
+  sessionStorage.setItem(USER, user);
+  sessionStorage.setItem(PASSWORD, password);
 }
 
 /**
- * Lets the node check the command, and keeps its effect only if the node accepts it.
+ * Sends commands once, on one connection. The node stops after the first error.
  *
- * @param {string} name
- * @param {string[]} words
+ * @param {Words[]} commands
+ * @param {Options} options
+ * @returns {Promise<Result[]>}
  */
-async function changeState(name, words) {
-  const reply = await send(words, name === 'SELECT' ? login() : {});
-  if (name !== 'SELECT') {
-    sessionStorage.setItem(USER, words.length > 2 ? words[1] : '');
+export async function send(commands, options = {}) {
+  const { database = 0, timeoutSeconds = TIMEOUT_SECONDS } = options;
+  const login = options.login ?? { user: sessionStorage.getItem(USER), password: sessionStorage.getItem(PASSWORD) };
+  const fields = Object.entries({ ...login, database, timeout: timeoutSeconds, reply: 'exact' })
+    .filter(([, value]) => value).map(([name, value]) => `${name}=${encoded(value)}`);
+  const form = [...commands.map(formOf), ...fields].join('&');
+  const answer = await request('v1/commands', form, timeoutSeconds + 10);
+  const error = answer.error ?? answer.results[0].error;
+  if (login.password && answer.error?.startsWith('ERR AUTH <password> called without')) {
+    keepLogin('', ''); // The password was removed. The commands have not run.
+    return send(commands, options);
   }
-  if (name === 'RESET') {
-    sessionStorage.removeItem(DATABASE);
-    sessionStorage.removeItem(PASSWORD);
-  } else {
-    sessionStorage.setItem(name === 'SELECT' ? DATABASE : PASSWORD, words[words.length - 1]);
+  if (error?.startsWith('NOAUTH') || answer.error?.startsWith('WRONGPASS')) {
+    throw new Error('The data needs a login: type AUTH and the password, or a user and its password, into the command bar.');
   }
-  return reply;
+  if (answer.error) {
+    throw new Error(answer.error);
+  }
+  return answer.results;
+}
+
+/** @param {Words} words */
+const formOf = words => [...words.map(word => `word=${encoded(word)}`), `length=${words.length}`].join('&');
+
+const encoded = word => String(word).replace(/[^\w:.*@-]/g, byte => `%${hexOf(byte)}`);
+
+/**
+ * Runs commands that are safe to repeat, and returns a result for each. They may take several
+ * requests, and go on at another node if one fails.
+ *
+ * @param {Words[]} commands
+ * @param {Options} options
+ */
+export async function callAll(commands, options = {}) {
+  /** @type {Result[]} */
+  const results = [];
+  let failingSince = null;
+  while (results.length < commands.length) {
+    try {
+      for (const result of await send(firstBatch(commands.slice(results.length)), options)) {
+        if (PASSING.test(result.error ?? '')) {
+          throw new Error(result.error);
+        }
+        results.push(result);
+        failingSince = null;
+      }
+    } catch (error) {
+      failingSince ??= Date.now();
+      const isPassing = PASSING.test(error.message);
+      if (!(isPassing || error instanceof NoAnswer) || Date.now() - failingSince > PATIENCE_MILLIS) {
+        throw error;
+      }
+      if (isPassing) {
+        leave();
+      }
+      await new Promise(resolve => setTimeout(resolve, RETRY_MILLIS));
+    }
+  }
+  return results;
+}
+
+/** @param {Words[]} commands */
+function firstBatch(commands) {
+  let bytes = 0;
+  const end = commands.findIndex(words => (bytes += formOf(words).length + 1) > BATCH_BYTES);
+  return end < 0 ? commands : commands.slice(0, Math.max(1, end));
 }
 
 /**
- * @param {string[]} words
- * @param {Record<string, string | null>} fields the form's other fields; null leaves one out
+ * Runs one command that is safe to repeat, and returns its reply. An error reply is thrown.
+ *
+ * @param {Words} words
+ * @param {Options} options
  */
-async function send(words, fields) {
-  const form = [
-    ...words.map(word => `word=${encoded(word)}`),
-    ...Object.entries(fields).flatMap(([name, value]) => (value ? [`${name}=${encoded(value)}`] : [])),
-    'reply=exact'
-  ];
-  const headers = new Headers({ 'Content-Type': 'application/x-www-form-urlencoded' });
-  const token = sessionStorage.getItem('heartwood-admin-token');
-  if (token) {
-    headers.set('Authorization', `Bearer ${token}`);
-  }
-  const response = await fetch('v1/command', { method: 'POST', body: form.join('&'), headers });
-  if (!response.ok) {
-    throw new Error(await response.text() || `The node answered ${response.status} ${response.statusText}.`);
-  }
-  const { reply, error } = await response.json();
-  if (error?.startsWith('NOAUTH')) {
-    throw new Error('The data has a password: type AUTH and the password, or a user and its password, into the line at the foot of the page.');
-  }
-  if (fields.password && error?.startsWith('ERR AUTH <password> called without')) {
-    sessionStorage.removeItem(PASSWORD);
-    throw new Error('Not run: the data no longer has a password. Try again.');
-  }
+export const call = async (words, options = {}) => replyOf((await callAll([words], options))[0]);
+
+/** @param {Result} result */
+export function replyOf({ reply, error }) {
   if (error !== undefined) {
     throw new Error(error);
   }
   return reply;
 }
 
-/** @param {string} bytes */
-const encoded = bytes => bytes.replace(/[^\w:.*-]/g, byte => `%${hexOf(byte)}`);
+/** The COUNT of a command that reads in pages. It shrinks until the replies fit. */
+export class PageSize {
+  /** @param {number} count */
+  constructor(count) {
+    this.count = count;
+  }
 
-/**
- * A reply as one line of text.
- *
- * @param {unknown} reply
- * @returns {string}
- */
-export const lineOf = reply => (reply === null ? 'nil'
-  : Array.isArray(reply) ? `[${reply.map(lineOf).join(', ')}]` : readable(String(reply)));
+  /** @param {(count: number) => Promise<any>} readPage */
+  async read(readPage) {
+    for (;;) {
+      try {
+        return await readPage(this.count);
+      } catch (error) {
+        if (!TOO_LARGE.test(error.message)) {
+          throw error;
+        }
+        if (this.count === 1) {
+          throw new Error('The next element has more than 4 MB. Read it with heartwood cli.', { cause: error });
+        }
+        this.count = Math.ceil(this.count / 8);
+      }
+    }
+  }
+}

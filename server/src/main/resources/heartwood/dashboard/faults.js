@@ -2,7 +2,7 @@
 
 import { originOf } from './cluster.js';
 import { html, say, set } from './svg.js';
-import { run } from './commands.js';
+import { call } from './commands.js';
 import { list } from './words.js';
 
 /** Longer than an election timeout, so that the requests for votes cross on their way. */
@@ -213,10 +213,10 @@ export class Faults {
     try {
       say(this.#said, `${name} is cut off, while the others write until their logs no longer have what it lacks.`);
       await this.#until(async () => {
-        await Promise.all(Array.from({ length: FILLERS_AT_ONCE }, () => run(['SET', FILLER, FILLER_TEXT])));
+        await Promise.all(Array.from({ length: FILLERS_AT_ONCE }, () => call(['SET', FILLER, FILLER_TEXT])));
         return isGone();
       }, FILLING_MILLIS);
-      await run(['DEL', FILLER]);
+      await call(['DEL', FILLER]);
     } finally {
       await this.#cause(name, 'reconnect');
     }

@@ -4,13 +4,10 @@
 import { Charts } from './charts.js';
 import { Cluster } from './cluster.js';
 import { CommandBar } from './commandbar.js';
-import { database } from './commands.js';
 import { Events, eventsOf } from './events.js';
 import { Faults } from './faults.js';
-import { Keys } from './keys.js';
 import { Lanes } from './lanes.js';
 import { Messages, TRAVEL_MILLIS } from './messages.js';
-import { Past } from './past.js';
 import { pictureOf } from './picture.js';
 import { Ring } from './ring.js';
 import { State } from './state.js';
@@ -18,9 +15,6 @@ import { say, set } from './svg.js';
 import { Way } from './way.js';
 import { count } from './words.js';
 import './theme.js';
-
-/** How often the open key is read again while others write. */
-const FRESH_MILLIS = 2000;
 
 /** The nodes send ten frames a second; more pictures would show nothing new. */
 const PICTURE_MILLIS = 100;
@@ -49,19 +43,9 @@ const way = new Way($('way-name'), $('way'));
 const charts = new Charts($('charts'), $('at'), cluster.history);
 const events = new Events($('events'), $('moreevents'), second => {
   charts.choose(second);
-  past.goTo(second * 1000);
 });
 
-const past = new Past({
-  slider: $('slider'), ticks: $('ticks'), hint: $('hint'), begin: $('begin'), moment: $('moment'), then: $('then'),
-  summary: $('value-summary'), heading: $('value-heading'),
-  fields: $('fields'), diff: $('diff'), restore: $('restore'), name: $('versions-name'), versions: $('versions')
-}, command => commandBar.offer(command));
-const keys = new Keys($('keys'), $('find'), key => past.open(key));
-const commandBar = new CommandBar($('command'), $('line'), $('reply'), () => {
-  keys.load();
-  past.refresh();
-});
+new CommandBar($('command'));
 
 let isChanged = true;
 let drawnAt = 0;
@@ -79,7 +63,6 @@ function drawPicture(picture) {
   const name = picture.teller?.report.cluster ?? '';
   say($('cluster-name'), name ? `cluster ${name}, ` : '');
   say($('home'), cluster.home ? `seen from ${cluster.home}` : '');
-  say($('line-node'), `${cluster.home ?? 'Command'} db ${database()}`);
   say($('slowness'), slowness(picture));
   state.draw(picture, name);
   ring.draw(picture);
@@ -117,20 +100,5 @@ $('token').addEventListener('submit', event => {
 // A browser allows six connections to a node, all tabs together: hidden ones let go.
 document.addEventListener('visibilitychange', () => (document.hidden ? cluster.close() : cluster.open()));
 
-/** Skipped while this part of the page is in use: buttons that are drawn again lose the focus. */
-function freshen() {
-  const revision = cluster.home && cluster.view(cluster.home).report?.history.revision;
-  const { top, bottom } = $('data').getBoundingClientRect();
-  const isSeen = revision && !document.hidden && top < innerHeight && bottom > 0;
-  if (isSeen && past.isNow && revision !== freshRevision && !$('data').contains(document.activeElement)) {
-    freshRevision = revision;
-    past.refresh();
-  }
-}
-
-let freshRevision = 0;
-setInterval(freshen, FRESH_MILLIS);
-
 cluster.open();
-keys.load();
 requestAnimationFrame(draw);

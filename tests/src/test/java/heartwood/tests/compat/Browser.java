@@ -46,8 +46,12 @@ final class Browser implements AutoCloseable {
   /** Opens a page. Skips the test where there is no Chromium; on CI that is a failure. */
   static Browser open(String url) {
     Browser browser = new Browser(ChromiumProcess.withDevTools());
-    browser.ask("Page.navigate", new JSONObject().put("url", url));
+    browser.navigate(url);
     return browser;
+  }
+
+  void navigate(String url) {
+    ask("Page.navigate", new JSONObject().put("url", url));
   }
 
   /** Installed extensions have targets too, and Chromium lists them in any order. */
@@ -63,9 +67,20 @@ final class Browser implements AutoCloseable {
 
   /** Replaces the text of an input as a person does, and presses Enter. */
   void enter(String selector, String text) {
+    write(selector, text);
+    pressEnter();
+  }
+
+  /** Replaces the text of an input as a person does. */
+  void write(String selector, String text) {
     evaluate("(e => { e.focus(); e.select(); })(document.querySelector('" + selector + "'))");
     ask("Input.insertText", new JSONObject().put("text", text));
-    pressEnter();
+  }
+
+  /** Presses a key that writes no text, such as ArrowUp. */
+  void press(String key) {
+    ask("Input.dispatchKeyEvent", new JSONObject().put("type", "keyDown").put("key", key));
+    ask("Input.dispatchKeyEvent", new JSONObject().put("type", "keyUp").put("key", key));
   }
 
   /** Presses Enter in the element that has the focus. */

@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.Pipeline;
 
 /**
- * The dashboard's command bar and Restore do exactly what they show, or refuse. The tests share one
- * node and one browser.
+ * The dashboard's command bar does exactly what it shows, or refuses. The tests share one node and
+ * one browser.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -88,18 +87,18 @@ class CommandBarTest {
   @Test
   void commandWaitsForTheSelectBeforeIt() {
     browser.evaluate(
-        "['SELECT 2', 'SET k v'].forEach(text => { document.querySelector('#line').value = text;"
+        "['SELECT 2', 'SET k v', 'ECHO later'].forEach(text => { document.querySelector('#line').value = text;"
             + " document.querySelector('#command').requestSubmit(); })");
 
     client.select(2);
-    Await.until("the key is in database 2", BOUND, () -> client.exists("k"));
+    browser.awaitText("#reply", "later");
+    assertThat(client.exists("k")).isTrue();
   }
 
   @Test
   void commandsThatNeedALastingConnectionAreRefused() {
     for (String line :
         List.of(
-            "multi",
             "WATCH k",
             "CLIENT ASOF -1s",
             "CLIENT REPLY OFF",
@@ -114,7 +113,7 @@ class CommandBarTest {
   @Test
   void tabKeepsTheUserThatHasLoggedIn() {
     assertThat(type("ACL SETUSER viewer on >look ~* +@all -set")).isEqualTo("OK");
-    assertThat(browser.evaluate("document.querySelector('#line').value")).isEmpty();
+    assertThat(line()).isEmpty();
 
     assertThat(type("AUTH viewer look")).isEqualTo("OK");
     assertThat(type("SET k v")).contains("NOPERM User viewer");
@@ -126,7 +125,7 @@ class CommandBarTest {
   void wrongPasswordIsNeitherKeptNorLeftInTheLine() {
     assertThat(type("AUTH wrong")).contains("without any password configured");
 
-    assertThat(browser.evaluate("document.querySelector('#line').value")).isEmpty();
+    assertThat(line()).isEmpty();
     assertThat(type("PING")).isEqualTo("PONG");
   }
 
@@ -142,38 +141,76 @@ class CommandBarTest {
   }
 
   @Test
-  void restoreNamesExactlyTheChosenKey() {
-    client.select(3);
-    type("SELECT 3");
+  void transactionRunsAtExecAndNotBefore() {
+    assertThat(type("MULTI")).isEqualTo("OK");
+    assertThat(type("SET x 1")).isEqualTo("QUEUED");
+    assertThat(browser.text("#line-node")).endsWith("(TX)");
+    assertThat(type("DISCARD")).isEqualTo("OK");
+    assertThat(client.exists("x")).isFalse();
 
-    requireRestored(bytes("a\tb"), "\"a\\tb\"");
-    requireRestored(HexFormat.of().parseHex("aced0005"), "\"\\xac\\xed\\x00\\x05\"");
-    requireRestored(bytes("\\x41 \"à'"), "\"\\\\x41 \\\"à'\"");
-    requireRestored(bytes("db"), "db"); // REWIND DB TO means a whole database.
+    type("MULTI");
+    type("INCR x");
+    type("INCR x");
+    assertThat(type("EXEC")).isEqualTo("[1, 2]");
   }
 
-  /** Restores a key whose two versions are bytes that are not UTF-8. */
-  private void requireRestored(byte[] key, String shownKey) {
-    byte[] old = {(byte) 0x80};
-    client.flushDB();
-    try (Pipeline writes = client.pipelined()) { // Both versions may get the same timestamp.
-      writes.set(key, old);
-      writes.set(key, new byte[] {(byte) 0x81});
+  @Test
+  void transactionWithARefusedCommandWritesNothing() {
+    for (String refused : List.of("GET", "SELECT 1")) {
+      type("MULTI");
+      type("SET x 1");
+      type(refused);
+      assertThat(type("EXEC")).as(refused).startsWith("EXECABORT");
     }
-    type("PING"); // The page reads the keys again after each command.
-    browser.awaitText("#keys", shownKey);
-    browser.click("#keys button");
-    browser.awaitText("#versions-name", shownKey);
 
-    browser.click("#versions li:last-child button");
-    browser.awaitText("#fields", "\"\\x80\"\"\\x81\"");
-    browser.click("#restore");
-    browser.pressEnter();
-    browser.awaitText("#reply", shownKey + " would be what it was");
-    browser.pressEnter();
-    browser.awaitText("#reply", "restored");
+    assertThat(client.exists("x")).isFalse();
+  }
 
-    assertThat(client.get(key)).isEqualTo(old);
+  @Test
+  void arrowKeysRecallCommandsButNoPasswords() {
+    type("ECHO one");
+    type("ECHO two");
+    type("AUTH secret");
+    browser.write("#line", "draft");
+
+    browser.press("ArrowUp");
+    assertThat(line()).isEqualTo("ECHO two");
+    browser.press("ArrowUp");
+    assertThat(line()).isEqualTo("ECHO one");
+    browser.press("ArrowDown");
+    browser.press("ArrowDown");
+    assertThat(line()).isEqualTo("draft");
+    assertThat(browser.evaluate("JSON.stringify(sessionStorage)")).doesNotContain("secret");
+  }
+
+  @Test
+  void passwordsAreMaskedWhileTheyAreTyped() {
+    String mask = "getComputedStyle(document.querySelector('#line')).webkitTextSecurity";
+    for (String text :
+        List.of("auth p", "ACL SETUSER u >p", "CONFIG SET requirepass p", "HELLO 3 AUTH u p")) {
+      browser.write("#line", text);
+      assertThat(browser.evaluate(mask)).as(text).isEqualTo("disc");
+    }
+
+    browser.write("#line", "GET auth");
+    assertThat(browser.evaluate(mask)).isEqualTo("none");
+  }
+
+  @Test
+  void commandsWorkAfterThePasswordWasRemoved() {
+    client.aclSetUser("default", "resetpass", ">sesame");
+    try {
+      assertThat(type("PING")).contains("type AUTH");
+      assertThat(type("AUTH sesame")).isEqualTo("OK");
+    } finally {
+      client.aclSetUser("default", "nopass");
+    }
+
+    assertThat(type("PING")).isEqualTo("PONG");
+  }
+
+  private String line() {
+    return browser.evaluate("document.querySelector('#line').value");
   }
 
   /** Enters a line and returns what the page answers. */

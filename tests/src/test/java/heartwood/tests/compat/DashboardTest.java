@@ -2,13 +2,10 @@ package heartwood.tests.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.resp.Reply;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterLayout;
 import heartwood.tests.process.ClusterRig;
-import heartwood.tests.process.RawConnection;
 import heartwood.testsupport.Installed;
-import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,106 +93,6 @@ class DashboardTest {
           () -> browser.evaluate("document.querySelectorAll('" + cells + "').length").equals("3"));
       assertThat(browser.errors()).isEmpty();
     }
-  }
-
-  @Test
-  void sliderShowsAnOldValueThatCanBeRestored() throws IOException {
-    try (RawConnection client = rig.connect(rig.awaitLeader());
-        Browser browser = openPageOf(rig.follower())) {
-      client.call("SET", "greeting", "hello");
-      browser.awaitText("#title", "Healthy");
-      browser.enter("#find", "greeting");
-      browser.awaitText("#fields", "hellohello");
-      browser.enter("#line", "SET greeting goodbye");
-      browser.awaitText("#fields", "goodbyegoodbye");
-
-      browser.click("#versions li:last-child button"); // The slider goes there.
-      browser.awaitText("#fields", "hellogoodbye");
-      moveSlider(browser, "slider.max");
-      browser.awaitText("#fields", "goodbyegoodbye");
-      browser.click("#versions li:last-child button");
-      moveSlider(browser, "Number(slider.value) + 1");
-      browser.awaitText("#fields", "hellogoodbye");
-
-      browser.click("#restore");
-      browser.pressEnter();
-      browser.awaitText("#reply", "Enter does it");
-      assertThat(client.call("GET", "greeting")).isEqualTo(Reply.BulkString.utf8("goodbye"));
-      browser.pressEnter();
-      browser.awaitText("#reply", "restored");
-      assertThat(client.call("GET", "greeting")).isEqualTo(Reply.BulkString.utf8("hello"));
-      assertThat(browser.errors()).isEmpty();
-    }
-  }
-
-  @Test
-  void everyTypeIsShownWithCurrentAndHistoricalValues() throws IOException {
-    try (RawConnection client = rig.connect(rig.awaitLeader());
-        Browser browser = openPageOf(rig.follower())) {
-      browser.awaitText("#title", "Healthy");
-      rig.awaitVersion();
-
-      showChange(client, browser, "HSET hash f old", "HSET hash f new");
-      awaitTable(browser, "Hash, 1 field", "f|old|new");
-
-      showChange(client, browser, "RPUSH list a b", "LPOP list");
-      awaitTable(browser, "List, 2 elements", "0|a|b|1|b|–");
-
-      showChange(client, browser, "SADD set a b", "SREM set a");
-      awaitTable(browser, "Set, 2 members", "a|in the set|–|b|in the set|in the set");
-
-      showChange(client, browser, "ZADD board 1 a 2 b", "ZINCRBY board 1.5 a");
-      awaitTable(browser, "Sorted set, 2 members", "a|1|2.5|b|2|2");
-
-      client.call("XGROUP", "CREATE", "stream", "g", "0", "MKSTREAM");
-      showChange(client, browser, "XADD stream 1 f v", "XREADGROUP GROUP g c STREAMS stream >");
-      awaitTable(
-          browser,
-          "Stream, 1 entry",
-          "group g|0 pending, read up to 0-0|1 pending, read up to 1-0|1-0|f: v|f: v");
-
-      showChange(client, browser, "XADD empty MAXLEN 0 1 f v", "XADD empty 2 f v");
-      awaitTable(browser, "Stream, 0 entries", "2-0|–|f: v");
-      assertThat(browser.text("#diff")).isEqualTo("1 of 1 differ from now.");
-
-      showChange(client, browser, "RPUSH long" + " e".repeat(150), "RPOP long");
-      browser.awaitText("#value-summary", "List, 150 elements; the first 100 are shown");
-      Await.until( // Before the change, the current value had the same summary.
-          "Restore is enabled",
-          BOUND,
-          () -> browser.evaluate("document.querySelector('#restore').disabled").equals("false"));
-      assertThat(browser.errors()).isEmpty();
-    }
-  }
-
-  /** Writes a key, changes it from the page, and goes back to the version before the change. */
-  private static void showChange(RawConnection client, Browser browser, String write, String change)
-      throws IOException {
-    String[] words = write.split(" ", -1);
-    assertThat(client.call(words)).isNotInstanceOf(Reply.SimpleError.class);
-    browser.enter("#find", words[1]);
-    browser.awaitText("#versions-name", "History of " + words[1]);
-    String before = browser.text("#versions");
-    browser.enter("#line", change);
-    Await.until("a new version", BOUND, () -> !browser.text("#versions").equals(before));
-    browser.click("#versions li:nth-child(2) button");
-  }
-
-  private static void awaitTable(Browser browser, String summary, String cells) {
-    String shown =
-        "[...document.querySelectorAll('#fields tr > *')].map(e => e.textContent).join('|')";
-    Await.until(
-        () -> "the table has " + cells + ", but: " + browser.evaluate(shown),
-        BOUND,
-        () -> browser.evaluate(shown).equals(cells));
-    assertThat(browser.text("#value-summary")).isEqualTo(summary);
-  }
-
-  private static void moveSlider(Browser browser, String value) {
-    browser.evaluate(
-        "(slider => { slider.value = "
-            + value
-            + "; slider.dispatchEvent(new Event('input')); })(document.querySelector('#slider'))");
   }
 
   private Browser openPageOf(int node) {

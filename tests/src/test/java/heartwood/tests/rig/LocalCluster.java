@@ -87,6 +87,14 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /** Stops a node as a crash does: without a leadership transfer and without a checkpoint. */
+  public void kill(int node) {
+    ServerNode dying = nodes.remove(node);
+    if (dying != null) {
+      dying.crash();
+    }
+  }
+
   public AdjustableClock clock(int node) {
     return clocks.get(node - 1);
   }

@@ -1,0 +1,76 @@
+// Draws a row of the value's table (rows.js), with its differences marked.
+
+import { readable } from '../bytes.js';
+import { html } from '../svg.js';
+import { differingRanges } from './diff.js';
+import { button, counted } from './elements.js';
+import { hexText, indented } from './strings.js';
+
+/** A longer text is cut around its first mark, until the user asks for all of it. */
+const MAX_LETTERS = 2000;
+const LETTERS_BEFORE_MARK = 200;
+
+/**
+ * @param {import('./rows.js').Row} row
+ * @param {any[]} types the entry of TYPES for each side that is shown; undefined for a missing key
+ * @param {{format: string, search: string}} view
+ */
+export function makeRow({ left, right, differs }, types, { format, search }) {
+  const cells = [left, right].slice(0, types.length);
+  const texts = cells.map((cell, side) => (cell ? textOf(cell, types[side], format) : ''));
+  const isPair = differs && left && right;
+  const marks = left?.marks || right?.marks ? cells.map(cell => cell?.marks ?? [])
+    : isPair ? differingRanges(texts[0], texts[1]) : [[], []];
+  return html('tr', { class: differs ? 'differs' : '' }, ...cells.flatMap((cell, side) => {
+    const isMarked = differs && cell && cell.marks?.length !== 0;
+    const kind = `${side === 0 ? 'old' : 'new'} ${!cell ? 'absent' : isMarked ? 'marked' : ''}`;
+    const name = !cell || types[side].hidesNames ? '' : readable(cell.name);
+    const found = search && marks[side].length === 0 ? rangesOf(readable(search), texts[side]) : [];
+    return [
+      html('th', { scope: 'row', class: kind }, ...clipped(name, [], 'mark')),
+      html('td', { class: kind }, ...(found.length ? clipped(texts[side], found, 'mark') : clipped(texts[side], marks[side], side === 0 ? 'del' : 'ins')))
+    ];
+  }));
+}
+
+function textOf(cell, type, format) {
+  if (cell.fields) {
+    return cell.fields.map(({ name, value }) => `${readable(name)}: ${formatted(value, format)}`).join('\n');
+  }
+  // The lines of a string are formatted already.
+  return cell.text ?? formatted(cell.value, type.hasPlainValues || type.rowUnits ? 'text' : format);
+}
+
+function formatted(bytes, format) {
+  return format === 'hex' ? hexText(bytes) : readable((format === 'json' && indented(bytes)) || bytes).replaceAll('\r', '␍');
+}
+
+function rangesOf(part, text) {
+  const ranges = [];
+  for (let start = text.indexOf(part); start >= 0; start = text.indexOf(part, start + part.length)) {
+    ranges.push([start, start + part.length]);
+  }
+  return ranges;
+}
+
+function clipped(text, ranges, tag) {
+  if (text.length <= MAX_LETTERS) {
+    return withMarks(text, ranges, tag, 0, text.length);
+  }
+  const start = Math.max(0, (ranges[0]?.[0] ?? 0) - LETTERS_BEFORE_MARK);
+  const all = button({ class: 'link' }, () => all.parentElement.replaceChildren(...withMarks(text, ranges, tag, 0, text.length)),
+    `Show all ${counted(text.length, 'character')}`);
+  const end = Math.min(text.length, start + MAX_LETTERS);
+  return [start > 0 ? '…' : '', ...withMarks(text, ranges, tag, start, end), end < text.length ? '… ' : ' ', all];
+}
+
+function withMarks(text, ranges, tag, start, end) {
+  const parts = document.createDocumentFragment();
+  let position = start;
+  for (const [from, to] of ranges.filter(([first]) => first < end)) {
+    parts.append(text.slice(position, from), html(tag, {}, text.slice(from, Math.min(to, end))));
+    position = Math.min(to, end);
+  }
+  parts.append(text.slice(position, end));
+  return [parts];
+}

@@ -1,0 +1,176 @@
+// The two moments of the page. Each has a slider over the retained history, and a text field.
+
+import { bytesOf } from '../bytes.js';
+import { call, callAll, replyOf } from '../commands.js';
+import { html, say, set } from '../svg.js';
+import { duration } from '../words.js';
+import { byId, dateOf, timeOf } from './elements.js';
+
+const STEPS = 1000;
+
+/** A slider that is dragged reads the data once it has rested for this long. */
+const REST_MILLIS = 60;
+
+/**
+ * @typedef {object} Moment
+ * @property {string | null} word what AT takes; null for the current data, which is read without AT
+ * @property {number} revision the last revision at that moment
+ * @property {number} millis
+ */
+
+/**
+ * A read command at a moment.
+ *
+ * @param {Moment} moment
+ * @param {import('../commands.js').Words} words
+ */
+export const at = (moment, words) => (moment.word === null ? words : ['AT', moment.word, ...words]);
+
+/** @param {Moment} moment */
+export const nameOf = moment => (moment.word === null ? 'now' : timeOf(moment.millis));
+
+/** Invariant: first is not later than second. */
+export class Moments {
+  /** @type {Moment} */
+  first = { word: null, revision: 0, millis: Date.now() };
+  second = this.first;
+  now = this.first;
+  /** The oldest moment that can be read; null if history cannot be read. */
+  horizon = null;
+
+  #onChange;
+  #wanted = { first: null, second: null };
+  #loadCount = 0;
+  #restTimer;
+  #begin = 0;
+  /** The times that are marked on the sliders, by the class of their marks. */
+  #marks = new Map();
+
+  /** @param {() => void} onChange is called whenever the moments have been resolved */
+  constructor(onChange) {
+    this.#onChange = onChange;
+    for (const which of ['first', 'second']) {
+      const slider = byId(`${which}-slider`);
+      set(slider, { min: 0, max: STEPS, value: STEPS });
+      slider.addEventListener('input', () => this.#drag(which, Number(slider.value) / STEPS));
+      byId(`${which}-form`).addEventListener('submit', event => {
+        event.preventDefault();
+        this.move({ [which]: wordOf(byId(`${which}-text`).value) });
+      });
+    }
+    byId('span').addEventListener('change', () => this.#draw());
+  }
+
+  get isComparing() {
+    return this.first.word !== this.second.word;
+  }
+
+  #drag(which, part) {
+    const millis = Math.round(this.#begin + part * (this.now.millis - this.#begin));
+    const word = part === 1 ? null : millis <= this.horizon.millis ? this.horizon.word : String(millis);
+    byId(`${which}-text`).value = word === null ? 'now' : timeOf(millis);
+    this.#loadCount++; // A reply for an earlier position must not move the slider back.
+    clearTimeout(this.#restTimer);
+    this.#restTimer = setTimeout(() => this.move({ [which]: word }), REST_MILLIS);
+  }
+
+  /**
+   * Moves one moment or both. Without an argument, it only finds out what "now" is.
+   *
+   * @param {{first?: string | null, second?: string | null}} words
+   */
+  async move(words = {}) {
+    const load = ++this.#loadCount;
+    const wanted = Object.assign(this.#wanted, words);
+    const found = await findMoments(wanted.first, wanted.second).catch(error => ({ error }));
+    if (load !== this.#loadCount) {
+      return;
+    }
+    say(byId('moment-error'), 'error' in found ? found.error.message : '');
+    if (!('error' in found)) {
+      Object.assign(this, found);
+      if (isLater(this.first, this.second)) {
+        this.second = 'first' in words ? this.now : this.first;
+      }
+    }
+    this.#wanted = { first: this.first.word, second: this.second.word };
+    this.#draw();
+    this.#onChange();
+  }
+
+  /**
+   * @param {string} kind the class of the marks
+   * @param {number[]} times
+   */
+  mark(kind, times) {
+    this.#marks.set(kind, times);
+    this.#drawMarks();
+  }
+
+  #draw() {
+    if (this.horizon === null) {
+      return;
+    }
+    this.#begin = Math.max(this.horizon.millis, this.now.millis - Number(byId('span').value));
+    for (const which of ['first', 'second']) {
+      const moment = this[which];
+      const isOff = which === 'second' && this.first.word === null;
+      const step = moment.word === null ? STEPS : Math.min(STEPS - 1, this.#partOf(moment.millis) * STEPS);
+      Object.assign(byId(`${which}-slider`), { value: step, disabled: isOff });
+      Object.assign(byId(`${which}-text`), { value: nameOf(moment), disabled: isOff });
+      set(byId(`${which}-slider`), { 'aria-valuetext': nameOf(moment) });
+      say(byId(`${which}-revision`), `@${moment.revision}`);
+    }
+    say(byId('begin'), `${timeOf(this.#begin)}, ${duration(this.now.millis - this.#begin)} ago`);
+    this.#drawMarks();
+  }
+
+  #drawMarks() {
+    byId('marks').replaceChildren(...[...this.#marks].flatMap(([kind, times]) =>
+      times.filter(millis => millis >= this.#begin).map(millis => {
+        const mark = html('i', { class: kind });
+        mark.style.left = `calc(7px + (100% - 14px) * ${Math.min(1, this.#partOf(millis))})`;
+        return mark;
+      })));
+  }
+
+  #partOf(millis) {
+    return (millis - this.#begin) / Math.max(1, this.now.millis - this.#begin);
+  }
+}
+
+const isLater = (one, other) => other.word !== null
+  && (one.word === null || one.revision > other.revision || one.millis > other.millis);
+
+/**
+ * What the server takes for a typed moment. A time without an offset is local, and means the end of
+ * its second, so that it includes the writes that are listed with that time.
+ *
+ * @param {string} typed
+ */
+function wordOf(typed) {
+  const text = typed.trim();
+  const [, date, hour, minute, second] = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d?):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
+  const millis = hour && Date.parse(`${date ?? dateOf(Date.now())}T${hour.padStart(2, '0')}:${minute}:${second ?? '00'}.999`);
+  return millis ? String(millis) : /^(now)?$/i.test(text) ? null : bytesOf(text);
+}
+
+async function findMoments(first, second) {
+  const [info, time] = await callAll([['TIMELINE', 'INFO'], ['TIME']]);
+  const fields = replyOf(info);
+  const field = name => fields[fields.indexOf(name) + 1];
+  const clockMillis = time.reply ? time.reply[0] * 1000 + Math.floor(time.reply[1] / 1000) : Date.now();
+  const now = { word: null, revision: field('last-revision'), millis: Math.max(field('last-ms'), clockMillis) };
+  const horizon = { word: `@${field('horizon-revision')}`, revision: field('horizon-revision'), millis: field('horizon-ms') };
+  if (horizon.revision === 0) { // The empty state before the first revision has no time.
+    horizon.millis = now.revision === 0 ? now.millis : (await resolve('@1')).millis - 1;
+  }
+  const find = word => (word === null ? now : word === horizon.word ? horizon : resolve(word));
+  return { now, horizon, first: await find(first), second: await find(second) };
+}
+
+/** A time stays a time, because it decides which keys have expired. Other forms become a revision. */
+async function resolve(word) {
+  const [revision, millis] = await call(['TIMELINE', 'RESOLVE', word]);
+  return /^\d+$/.test(word) ? { word, revision, millis: Number(word) } : { word: `@${revision}`, revision, millis };
+}

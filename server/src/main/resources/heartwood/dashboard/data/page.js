@@ -1,0 +1,220 @@
+// The data browser. This file holds what the user has chosen, and has each pane show it.
+//
+//   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js
+//                             ├─ value.js     a value: types.js and strings.js read it, rows.js compares, cells.js draws
+//                             ├─ versions.js  the history of the key
+//                             └─ restore.js   the preview and the run of rewind.js
+
+import { quoted } from '../bytes.js';
+import { CommandBar } from '../commandbar.js';
+import { DATABASE_COUNT, callAll, selectDatabase, selectedDatabase } from '../commands.js';
+import { TOKEN, TokenNeeded, status } from '../nodes.js';
+import { html, say, set } from '../svg.js';
+import { byId, counted } from './elements.js';
+import { FlushOffer } from './flushes.js';
+import { Moments, at } from './moments.js';
+import { RestoreDialog } from './restore.js';
+import { lastRevision } from './rewind.js';
+import { ChangeScan, KeyScan, searchOf, searchedBytes } from './scan.js';
+import { Tree } from './tree.js';
+import { ValuePane } from './value.js';
+import { Versions } from './versions.js';
+import '../theme.js';
+
+const STATUS_MILLIS = 2000;
+
+/** The open key, as bytes; null if there is none. */
+let openKey = null;
+let showsChanges = false;
+/** Whether the versions must be read again, because there may be new ones. */
+let isStale = true;
+/** The plan that the address of the page names, so that a reload resumes it. */
+let openPlan = null;
+let clientAddresses = 'PORT';
+let countsLoad = 0;
+
+const moments = new Moments(drawAll);
+const tree = new Tree(choose);
+const value = new ValuePane();
+const versions = new Versions(moments);
+const commandBar = new CommandBar(byId('command'), refresh);
+const flushOffer = new FlushOffer(moments, undoRevision);
+const restore = new RestoreDialog({
+  onPlan(plan) {
+    openPlan = plan?.key === undefined ? plan : null;
+    writeAddress();
+  },
+  onWritten(plan, isComplete) {
+    if (isComplete) {
+      flushOffer.onUndone(plan);
+    }
+    refresh();
+  },
+  addresses: () => clientAddresses
+});
+
+function refresh() {
+  isStale = true;
+  moments.move();
+}
+
+function drawAll() {
+  commandBar.drawLabel();
+  drawDatabases();
+  drawTree();
+  drawKey();
+}
+
+async function drawDatabases() {
+  const load = ++countsLoad;
+  byId('database').value = selectedDatabase();
+  const options = [...byId('database').options];
+  // The counts only decorate the list: the tree reports a database that cannot be read.
+  const results = await callAll(options.flatMap((_, database) => [['SELECT', database], at(moments.first, ['DBSIZE'])])).catch(() => []);
+  if (load === countsLoad) {
+    options.forEach((option, database) => {
+      const keyCount = results[2 * database]?.reply && results[2 * database + 1].reply;
+      say(option, `db ${database}${keyCount ? ` · ${counted(keyCount, 'key')}` : ''}`);
+    });
+  }
+}
+
+function drawTree() {
+  const { first, second, isComparing } = moments;
+  const search = searchOf(byId('find').value);
+  set(byId('show-keys'), { 'aria-pressed': !showsChanges });
+  set(byId('show-changes'), { 'aria-pressed': showsChanges });
+  byId('restore-changes').hidden = !showsChanges || !isComparing;
+  if (!showsChanges) {
+    tree.show(new KeyScan(selectedDatabase(), first, search));
+  } else if (isComparing) {
+    tree.show(new ChangeScan(selectedDatabase(), first, second, search));
+  } else {
+    tree.clear('Move the first slider back to see what has changed since then.');
+  }
+}
+
+function drawKey() {
+  const { first, second, isComparing } = moments;
+  writeAddress();
+  tree.choose(openKey);
+  byId('no-key').hidden = openKey !== null;
+  byId('open-key').hidden = openKey === null;
+  byId('restore-key').hidden = first.word === null;
+  if (openKey !== null) {
+    value.show(selectedDatabase(), openKey, isComparing ? [first, second] : [first]);
+    versions.show(selectedDatabase(), openKey, isStale);
+    isStale = false;
+  }
+}
+
+function choose(key) {
+  openKey = key;
+  isStale = true;
+  drawKey();
+}
+
+/** A typed name is opened even if the key is gone. A pattern is opened only if a key has that name. */
+async function find() {
+  const typed = byId('find').value;
+  const { name, isPattern } = searchOf(typed);
+  drawTree();
+  if (name !== null) {
+    const checks = [at(moments.first, ['EXISTS', name]), isPattern ? ['EXISTS', name] : ['HISTORY', name, 'NOVALUES', 'COUNT', 1]];
+    const results = await callAll(checks, { database: selectedDatabase() }).catch(() => []); // The tree reports the error.
+    if (typed === byId('find').value && results.some(({ reply }) => reply === 1 || reply?.length > 0)) {
+      choose(name);
+    }
+  }
+}
+
+function undoRevision(revision) {
+  restore.open({ to: revision - 1, until: revision, database: null, pattern: '*' });
+}
+
+async function restoreChanges() {
+  const { first, second } = moments;
+  const plan = { to: first.revision, database: selectedDatabase(), pattern: searchOf(byId('find').value).pattern };
+  const until = second.word === null ? await lastRevision().catch(() => second.revision) : second.revision;
+  restore.open({ ...plan, until });
+}
+
+/** Keeps the view in the address, for a reload and for links. */
+function writeAddress() {
+  const fields = { db: selectedDatabase() || null, key: openKey === null ? null : quoted(openKey), at: moments.first.word, compare: moments.second.word };
+  if (openPlan) {
+    const { to, until, database, pattern, isOnlyRewound } = openPlan;
+    Object.assign(fields, { to, until, in: database ?? 'all', match: quoted(pattern), only: isOnlyRewound ? 'rewound' : null });
+  }
+  const text = new URLSearchParams(Object.entries(fields).flatMap(([name, field]) => (field === null ? [] : [[name, String(field)]]))).toString();
+  history.replaceState(null, '', text ? `#${text}` : location.pathname);
+}
+
+function readAddress() {
+  const fields = new URLSearchParams(location.hash.slice(1));
+  const number = name => (/^\d+$/.test(fields.get(name) ?? '') ? Number(fields.get(name)) : null);
+  if (number('db') !== null && number('db') < DATABASE_COUNT) {
+    selectDatabase(number('db'));
+  }
+  openKey = fields.has('key') ? searchedBytes(fields.get('key')) : null;
+  isStale = true;
+  moments.move({ first: fields.get('at'), second: fields.get('compare') });
+  if (number('undo') > 0) {
+    undoRevision(number('undo'));
+  } else if (number('to') !== null && number('until') !== null) {
+    const pattern = searchedBytes(fields.get('match') ?? '*');
+    restore.open({ to: number('to'), until: number('until'), database: number('in'), pattern, isOnlyRewound: fields.has('only') });
+  }
+}
+
+/** Learns the members and the events, and notices a lost node before the next command does. */
+async function watchStatus() {
+  try {
+    const report = await status();
+    say(byId('home'), `${report.cluster ? `cluster ${report.cluster}, ` : ''}read from ${report.node}`);
+    set(byId('home'), { class: 'note' });
+    clientAddresses = report.members.map(({ host, proxyPort, redirectPort }) =>
+      (host ? `${host.includes(':') ? `[${host}]` : host}:` : '') + (proxyPort || redirectPort)).join(',');
+    flushOffer.draw(report);
+    commandBar.drawLabel();
+  } catch (error) {
+    byId('token').hidden = !(error instanceof TokenNeeded);
+    say(byId('home'), error instanceof TokenNeeded ? '' : 'No node answers. The page keeps trying.');
+    set(byId('home'), { class: 'note alarm' });
+  }
+  setTimeout(watchStatus, STATUS_MILLIS);
+}
+
+byId('database').append(...Array.from({ length: DATABASE_COUNT }, (_, database) => html('option', { value: database }, `db ${database}`)));
+byId('database').addEventListener('change', () => {
+  selectDatabase(Number(byId('database').value));
+  drawAll();
+});
+byId('find-form').addEventListener('submit', event => {
+  event.preventDefault();
+  find();
+});
+byId('find').addEventListener('input', () => {
+  if (byId('find').value === '') {
+    drawTree();
+  }
+});
+for (const id of ['show-keys', 'show-changes']) {
+  byId(id).addEventListener('click', () => {
+    showsChanges = id === 'show-changes';
+    moments.move();
+  });
+}
+byId('refresh').addEventListener('click', refresh);
+byId('restore-changes').addEventListener('click', restoreChanges);
+byId('restore-key').addEventListener('click', () =>
+  restore.open({ to: moments.first.revision, until: null, database: selectedDatabase(), key: openKey }));
+byId('token').addEventListener('submit', event => {
+  event.preventDefault();
+  sessionStorage.setItem(TOKEN, byId('token-text').value);
+  location.reload();
+});
+addEventListener('hashchange', readAddress);
+
+watchStatus();
+readAddress();

@@ -1,0 +1,204 @@
+// The dialog that previews a rewind (rewind.js), runs it, and says how to undo it.
+
+import { quoted, readable } from '../bytes.js';
+import { call, selectedDatabase } from '../commands.js';
+import { html, say, set } from '../svg.js';
+import { count } from '../words.js';
+import { byId, counted, timeOf } from './elements.js';
+import { Tally, commandOf, lastRevision, pages, pin, undoOf, unpin } from './rewind.js';
+import { searchedBytes } from './scan.js';
+
+/** The pin of a preview whose tab is closed, and that of a run that can be resumed. */
+const PREVIEW_PIN_SECONDS = 3600;
+const RUN_PIN_SECONDS = 86_400;
+
+/** The words for each outcome of REWIND: in a preview, and afterwards. */
+const OUTCOMES = {
+  restored: ['to restore', 'restored'],
+  deleted: ['to delete (they did not exist)', 'deleted'],
+  skipped: ['kept (written after the interval)'],
+  expired: ['not restored (the old value has expired)'],
+  unchanged: ['already have the old value']
+};
+
+/** @typedef {import('./rewind.js').Plan} Plan */
+
+export class RestoreDialog {
+  #listener;
+  /** The plan that is shown, and how far it is. Replies for any other job are dropped. */
+  #job = null;
+  /** The plans that a run has left unfinished. Their pins stay, so that they can be resumed. */
+  #unfinished = new Set();
+
+  /**
+   * @param {object} listener
+   * @param {(plan: Plan | null) => void} listener.onPlan gets the plan that a reload should resume
+   * @param {(plan: Plan, isComplete: boolean) => void} listener.onWritten
+   * @param {() => string} listener.addresses
+   */
+  constructor(listener) {
+    this.#listener = listener;
+    byId('restore-run').addEventListener('click', () => this.#run(this.#job));
+    byId('restore-resume').addEventListener('click', () => this.open(this.#job.plan));
+    byId('restore-undo').addEventListener('click', () => this.open(this.#job.undo));
+    byId('restore-close').addEventListener('click', () => this.#close());
+    byId('restore').addEventListener('cancel', event => {
+      event.preventDefault();
+      this.#close();
+    });
+    byId('restore-scope').addEventListener('change', () => this.open({
+      ...this.#job.plan,
+      pattern: searchedBytes(byId('restore-pattern').value) || '*',
+      database: byId('restore-database').value === '' ? null : Number(byId('restore-database').value)
+    }));
+  }
+
+  /**
+   * Shows the preview. It changes no key.
+   *
+   * @param {Plan} plan
+   */
+  async open(plan) {
+    if (this.#job?.state === 'running') {
+      return;
+    }
+    const old = this.#job;
+    const job = this.#job = { plan, state: 'comparing', tally: new Tally(), pinned: null, undo: null, isStopped: false };
+    this.#listener.onPlan(plan);
+    this.#drawPlan(plan);
+    this.#draw(job, 'Comparing…');
+    if (!byId('restore').open) {
+      byId('restore').showModal();
+    }
+    try {
+      job.pinned = this.#release(old).then(() => pin(plan, this.#unfinished.has(idOf(plan)) ? RUN_PIN_SECONDS : PREVIEW_PIN_SECONDS));
+      await job.pinned;
+      const interval = await intervalText(plan);
+      if (job === this.#job) {
+        say(byId('restore-interval'), interval);
+      }
+      for (const run = pages(plan, true, job.tally); job === this.#job && !(await run.next()).done;) {
+        this.#draw(job, `Comparing: ${counted(job.tally.total, 'key')} so far…`);
+      }
+      job.state = 'previewed';
+      this.#draw(job, job.tally.changed ? `This would change ${counted(job.tally.changed, 'key')}. No key was changed yet.` : 'Nothing to undo.');
+    } catch (error) {
+      job.state = 'failed';
+      this.#draw(job, `No key was changed. ${error.message}`);
+    }
+  }
+
+  async #run(job) {
+    const { plan } = job;
+    const keyCount = job.tally.total;
+    Object.assign(job, { state: 'running', tally: new Tally() });
+    const drawProgress = () => {
+      this.#draw(job, `Restoring: ${count(job.tally.total)} of ${counted(keyCount, 'key')}. Keep this tab open.`);
+      set(byId('restore-progress'), { max: keyCount, value: job.tally.total });
+    };
+    drawProgress();
+    this.#unfinished.add(idOf(plan));
+    let text;
+    try {
+      await pin(plan, RUN_PIN_SECONDS);
+      const before = await lastRevision();
+      for (const run = pages(plan, false, job.tally); !job.isStopped && !(await run.next()).done;) {
+        drawProgress();
+      }
+      job.undo = undoOf(plan, before, await lastRevision());
+      const isComplete = !job.isStopped || plan.key !== undefined;
+      if (isComplete) {
+        this.#unfinished.delete(idOf(plan));
+        await this.#release(job);
+        this.#listener.onPlan(null);
+      }
+      job.state = isComplete ? 'done' : 'interrupted';
+      text = doneText(job, isComplete);
+    } catch (error) {
+      job.state = 'interrupted';
+      text = `Interrupted after ${count(job.tally.total)} of ${counted(keyCount, 'key')}. ${error.message}`;
+    }
+    this.#draw(job, text);
+    this.#listener.onWritten(plan, job.state === 'done');
+  }
+
+  /** A run is only stopped, after its current page, so that the user sees how far it came. */
+  #close() {
+    if (this.#job.state === 'running') {
+      this.#job.isStopped = true;
+      say(byId('restore-close'), 'Stopping…');
+      return;
+    }
+    this.#release(this.#job);
+    this.#job = null;
+    byId('restore').close();
+    this.#listener.onPlan(null);
+  }
+
+  /** Removes the pin of a job. If that fails, the pin expires. */
+  async #release(job) {
+    if (job?.pinned && !this.#unfinished.has(idOf(job.plan))) {
+      const { pinned } = job;
+      job.pinned = null;
+      await Promise.allSettled([pinned.then(() => unpin(job.plan))]);
+    }
+  }
+
+  /** @param {Plan} plan */
+  #drawPlan({ key, pattern = '*', database, isOnlyRewound }) {
+    say(byId('restore-title'), key !== undefined ? `Restore ${quoted(key)}` : isOnlyRewound ? 'Undo a restore' : 'Undo the changes of an interval');
+    say(byId('restore-interval'), '');
+    byId('restore-scope').hidden = key !== undefined;
+    byId('restore-pattern').value = readable(pattern);
+    const one = database ?? selectedDatabase();
+    byId('restore-database').replaceChildren(html('option', { value: '' }, 'all databases'), html('option', { value: one }, `database ${one}`));
+    byId('restore-database').value = database ?? '';
+  }
+
+  #draw(job, text) {
+    if (job !== this.#job) {
+      return;
+    }
+    const { state, tally, undo, plan } = job;
+    const hasRun = ['running', 'done', 'interrupted'].includes(state);
+    set(byId('restore'), { 'data-state': state });
+    say(byId('restore-status'), text);
+    set(byId('restore-progress'), { value: null });
+    byId('restore-progress').hidden = state !== 'comparing' && state !== 'running';
+    byId('restore-scope').disabled = hasRun;
+    byId('restore-table').hidden = tally.lines.length === 0;
+    byId('restore-rows').replaceChildren(...linesOf(tally, hasRun));
+    byId('restore-run').hidden = state !== 'previewed' || tally.changed === 0;
+    say(byId('restore-run'), `Change ${counted(tally.changed, 'key')}`);
+    byId('restore-resume').hidden = state !== 'interrupted' && state !== 'failed';
+    say(byId('restore-resume'), state === 'failed' ? 'Try again' : 'Resume…');
+    byId('restore-undo').hidden = undo === null;
+    say(byId('restore-close'), state !== 'running' ? (hasRun ? 'Close' : 'Cancel') : job.isStopped ? 'Stopping…' : 'Stop');
+    byId('restore-command').parentElement.hidden = !hasRun;
+    say(byId('restore-advice'), state === 'done' ? 'To undo this later:' : 'If this is interrupted, reload this page, or run:');
+    say(byId('restore-command'), commandOf(state === 'done' ? undo : plan, this.#listener.addresses()));
+  }
+}
+
+const idOf = ({ to, until }) => `${to}-${until}`;
+
+function doneText({ tally }, isComplete) {
+  return isComplete ? `Changed ${counted(tally.changed, 'key')}.` : `Stopped after changing ${counted(tally.changed, 'key')}.`;
+}
+
+/** @param {Plan} plan */
+async function intervalText({ to, until }) {
+  const nameOf = async revision => (revision === 0 ? 'the beginning (@0)'
+    : `${timeOf((await call(['TIMELINE', 'RESOLVE', `@${revision}`]))[1])} (@${revision})`);
+  return until === null ? `The key gets the type, value and expiry that it had at ${await nameOf(to)}, whatever it holds by then.`
+    : `Keys go back to ${await nameOf(to)}. A key that was written after ${await nameOf(until)} is kept as it is.`;
+}
+
+/** @param {Tally} tally */
+function linesOf(tally, hasRun) {
+  const rank = line => Object.keys(OUTCOMES).indexOf(line.outcome);
+  return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))
+    .map(({ database, outcome, keyCount, examples }) => html('tr', {},
+      html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, OUTCOMES[outcome].at(hasRun ? -1 : 0)),
+      html('td', {}, html('code', {}, examples.map(quoted).join(' ')))));
+}

@@ -1,0 +1,136 @@
+// Undoes the changes between two revisions, as `heartwood rewind` does (docs/undo.md). Both ends are
+// fixed, so every run finds the same keys, and a page may be sent twice.
+
+import { hexOf, quoted } from '../bytes.js';
+import { DATABASE_COUNT, PageSize, call } from '../commands.js';
+
+const PAGE_KEYS = 10_000;
+const EXAMPLES = 3;
+
+/** The reply to a page comes only when all its keys are copied, and one key may be very large. */
+const TIMEOUT_SECONDS = 600;
+
+/**
+ * @typedef {object} Plan
+ * @property {number} to the last revision at which the data was right
+ * @property {number | null} until keys that were written after it are kept. Null only for one key
+ * @property {number | null} database null for all
+ * @property {string} [key] the only key; otherwise there is a pattern
+ * @property {string} [pattern]
+ * @property {boolean} [isOnlyRewound] whether to take only the keys that a REWIND wrote last
+ */
+
+/** Counts the results by database and outcome, and keeps a few examples. */
+export class Tally {
+  /** @type {{database: number, outcome: string, keyCount: number, examples: string[]}[]} */
+  lines = [];
+
+  add(database, key, outcome) {
+    let line = this.lines.find(each => each.database === database && each.outcome === outcome);
+    if (!line) {
+      line = { database, outcome, keyCount: 0, examples: [] };
+      this.lines.push(line);
+    }
+    if (line.keyCount++ < EXAMPLES) {
+      line.examples.push(key);
+    }
+  }
+
+  get total() {
+    return sum(this.lines);
+  }
+
+  /** The number of keys that get another value, or are deleted. */
+  get changed() {
+    return sum(this.lines.filter(({ outcome }) => outcome === 'restored' || outcome === 'deleted'));
+  }
+}
+
+const sum = lines => lines.reduce((total, line) => total + line.keyCount, 0);
+
+/**
+ * Goes over all keys of a plan, and yields after each page.
+ *
+ * @param {Plan} plan
+ * @param {boolean} isDryRun
+ * @param {Tally} tally
+ */
+export async function* pages(plan, isDryRun, tally) {
+  const run = (database, words) => call([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS });
+  if (plan.key !== undefined) {
+    const [[key, outcome]] = await run(plan.database, keyCommand(plan));
+    tally.add(plan.database, key, outcome);
+    return;
+  }
+  const pageSize = new PageSize(PAGE_KEYS);
+  const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, 'WITHKEYS',
+    ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
+  for (const database of plan.database === null ? Array(DATABASE_COUNT).keys() : [plan.database]) {
+    if (await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
+      continue; // Its pages would read the changes of all other databases.
+    }
+    let cursor = '0';
+    do {
+      const [, next, , results] = await pageSize.read(count => run(database, [...words, 'CURSOR', cursor, 'COUNT', count]));
+      results.forEach(([key, outcome]) => tally.add(database, key, outcome));
+      cursor = next;
+      yield;
+    } while (cursor !== '0');
+  }
+}
+
+const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
+
+/**
+ * REWIND DB TO means a whole database, so a key of that name is given twice.
+ *
+ * @param {Plan} plan
+ */
+const keyCommand = ({ key, to, until }) =>
+  ['REWIND', ...(key.toUpperCase() === 'DB' ? [key, key] : [key]), 'TO', `@${to}`, ...(until === null ? [] : ['UNTIL', `@${until}`])];
+
+export const lastRevision = async () => (await call(['TIMELINE', 'NOW']))[0];
+
+/** Differs from the name that `heartwood rewind` uses, so that neither removes the other's pin. */
+const pinOf = ({ to, until }) => `page-rewind-${to}-${until}`;
+
+/** Keeps the old values in the history. A REWIND of one key does that by itself. */
+export async function pin(plan, seconds) {
+  if (plan.key === undefined) {
+    await call(['TIMELINE', 'PIN', pinOf(plan), `@${plan.to}`, 'EX', seconds]);
+  }
+}
+
+export async function unpin(plan) {
+  if (plan.key === undefined) {
+    await call(['TIMELINE', 'UNPIN', pinOf(plan)]);
+  }
+}
+
+/**
+ * The plan that undoes a run, and keeps what clients have written meanwhile.
+ *
+ * @param {Plan} plan
+ * @param {number} before the last revision before the run
+ * @param {number} after the last revision after it
+ * @returns {Plan}
+ */
+export const undoOf = (plan, before, after) =>
+  (plan.key === undefined ? { ...plan, to: plan.until, until: after, isOnlyRewound: true } : { ...plan, to: before, until: after });
+
+/**
+ * A plan as a command: for the command bar if it has one key, otherwise for a shell.
+ *
+ * @param {Plan} plan
+ * @param {string} addresses of the members' ports for clients
+ */
+export function commandOf(plan, addresses) {
+  if (plan.key !== undefined) {
+    return keyCommand(plan).map(quoted).join(' ');
+  }
+  const pattern = /^[ -&(-~]*$/.test(plan.pattern) ? `'${plan.pattern}'`
+    : `$'${plan.pattern.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`;
+  return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : ` --match ${pattern}`}`
+    + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to} --until @${plan.until}`
+    + (plan.isOnlyRewound ? ' --only-rewound' : '');
+}

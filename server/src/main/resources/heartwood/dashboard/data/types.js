@@ -1,0 +1,125 @@
+// What the page knows about each data type: its words, and how to read its elements in pages.
+
+import { readable } from '../bytes.js';
+import { PageSize } from '../commands.js';
+import { byName, counted } from './elements.js';
+import { containing } from './scan.js';
+import { linesOf } from './strings.js';
+
+const PAGE_ELEMENTS = 1000;
+
+/** @typedef {import('./rows.js').Source} Source */
+
+const pairsOf = flat => flat.flatMap((name, i) => (i % 2 ? [] : [{ name: String(name), value: String(flat[i + 1]) }]));
+
+const byCellName = (one, other) => byName(one.name, other.name);
+const scoreOf = cell => Number(cell.value.replace('inf', 'Infinity'));
+const byScore = (one, other) => scoreOf(one) - scoreOf(other) || byCellName(one, other);
+
+/**
+ * For each type: its name, what its elements are called, the command that counts them, and their
+ * source. Types with an order are compared by the names of their elements, the others as sequences.
+ * A source gets the value (value.js) and the view's format, search and isComparing.
+ */
+export const TYPES = {
+  string: { name: 'String', units: ['byte'], rowUnits: ['line'], size: 'STRLEN', source: (value, { format }) => linesOf(value, format) },
+  list: {
+    name: 'List', units: ['element'], size: 'LLEN',
+    source: value => ranged(async (first, last) =>
+      (await value.call('LRANGE', first, last)).map((element, i) => ({ name: String(first + i), value: element })))
+  },
+  hash: {
+    name: 'Hash', units: ['field'], size: 'HLEN', order: byCellName, hasNames: true,
+    source: value => scanned(value, 'HSCAN', '', flat => pairsOf(flat).sort(byCellName))
+  },
+  set: {
+    name: 'Set', units: ['member'], size: 'SCARD', order: byCellName, hidesNames: true,
+    source: (value, { search }) => scanned(value, 'SSCAN', search, members => members.sort(byName).map(name => ({ name, value: name })))
+  },
+  zset: {
+    name: 'Sorted set', units: ['member'], size: 'ZCARD', order: byScore, hasNames: true, hasPlainValues: true,
+    source: (value, { search, isComparing }) => (search || isComparing
+      ? scanned(value, 'ZSCAN', search, flat => pairsOf(flat).sort(byScore))
+      : ranged(async (first, last) => pairsOf(await value.call('ZRANGE', first, last, 'WITHSCORES'))))
+  },
+  stream: {
+    name: 'Stream', units: ['entry', 'entries'], size: 'XLEN', hasNames: true,
+    order: (one, other) => Number(one.position - other.position), source: entriesOf
+  }
+};
+
+/** Such as "3 entries". */
+export const sizeText = (type, size) => counted(size, TYPES[type].units[0], TYPES[type].units[1]);
+
+/** @returns {Source} */
+function ranged(readRange) {
+  const pageSize = new PageSize(PAGE_ELEMENTS);
+  let next = 0;
+  return {
+    isDone: false,
+    async read() {
+      const cells = await pageSize.read(count => readRange(next, next + count - 1));
+      next += cells.length;
+      this.isDone = cells.length < pageSize.count;
+      return cells;
+    }
+  };
+}
+
+/**
+ * A cursor is a position in the order of the elements' hashes, which is the same at every moment.
+ *
+ * @returns {Source}
+ */
+function scanned(value, command, search, cellsOf) {
+  const pageSize = new PageSize(search ? 10 * PAGE_ELEMENTS : PAGE_ELEMENTS);
+  const match = search ? ['MATCH', containing(search)] : [];
+  return {
+    isDone: false,
+    position: 0,
+    async read() {
+      const [cursor, found] = await pageSize.read(count => value.call(command, this.position, 'COUNT', count, ...match));
+      this.isDone = cursor === '0';
+      this.position = this.isDone ? Infinity : Number(cursor);
+      return cellsOf(found);
+    }
+  };
+}
+
+/** A position before that of every stream id. */
+const GROUPS_POSITION = -(1n << 128n);
+
+/**
+ * The consumer groups of a stream, then its entries from the newest on.
+ *
+ * @returns {Source}
+ */
+function entriesOf(value) {
+  const pageSize = new PageSize(PAGE_ELEMENTS);
+  let end = '+';
+  return {
+    isDone: false,
+    position: GROUPS_POSITION,
+    async read() {
+      const groups = end === '+' ? (await value.groups()).map(groupCell) : [];
+      const entries = (await pageSize.read(count => value.call('XREVRANGE', end, '-', 'COUNT', count))).map(entryCell);
+      this.isDone = entries.length < pageSize.count;
+      this.position = this.isDone ? Infinity : entries.at(-1).position;
+      end = `(${entries.at(-1)?.name}`;
+      return [...groups, ...entries];
+    }
+  };
+}
+
+function entryCell([id, flat]) {
+  const [millis, sequence] = id.split('-').map(BigInt);
+  // The value is for comparing and searching. Its lengths keep different entries apart.
+  const value = flat.map(part => `${part}\0${part.length}\0`).join('');
+  return { name: id, value, fields: pairsOf(flat), position: -((millis << 64n) + sequence) };
+}
+
+function groupCell(reply) {
+  const group = Object.fromEntries(pairsOf(reply).map(({ name, value }) => [name, value]));
+  const value = `${group.pending} pending, read up to ${group['last-delivered-id']}`;
+  return { name: `group ${group.name}`, value, text: readable(value), position: GROUPS_POSITION };
+}

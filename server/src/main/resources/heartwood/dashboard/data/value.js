@@ -1,0 +1,219 @@
+// The pane with the value of a key, at one moment or at two side by side.
+
+import { quoted } from '../bytes.js';
+import { call, callAll, replyOf } from '../commands.js';
+import { html, say, set } from '../svg.js';
+import { count, duration } from '../words.js';
+import { makeRow } from './cells.js';
+import { byId, counted, timeOf } from './elements.js';
+import { at, nameOf } from './moments.js';
+import { NOTHING, aligned, joinedByName, unrelated } from './rows.js';
+import { searchedBytes } from './scan.js';
+import { hexRows, inspect } from './strings.js';
+import { TYPES, sizeText } from './types.js';
+
+/** Rows that are shown at a time. */
+const PAGE_ROWS = 200;
+
+/** A hex dump has 16 bytes in a row if each side has this width, otherwise 8. */
+const WIDE_PIXELS = 600;
+
+export class ValuePane {
+  /** The key's values at the moments; empty while they are read. */
+  #values = [];
+  #key = null;
+  /** The format that the user has chosen for this key; null leaves it to the value. */
+  #format = null;
+  /** The table that is being filled. Replies for any other are dropped. */
+  #table = null;
+
+  constructor() {
+    for (const each of byId('formats').children) {
+      each.addEventListener('click', () => {
+        this.#format = each.value;
+        this.#startTable();
+      });
+    }
+    byId('value-search').addEventListener('change', () => this.#startTable());
+    byId('only-differences').addEventListener('change', () => this.#startTable());
+    byId('more-rows').addEventListener('click', () => this.#fill(this.#table));
+  }
+
+  /** @param {import('./moments.js').Moment[]} moments one or two */
+  async show(database, key, moments) {
+    const loading = this.#table = {};
+    this.#values = [];
+    set(byId('value'), { 'aria-busy': true });
+    byId('more-rows').hidden = true;
+    if (this.#key !== `${database} ${key}`) {
+      this.#key = `${database} ${key}`;
+      this.#format = null;
+      byId('value-search').value = '';
+      this.#clear('');
+    }
+    say(byId('key-name'), quoted(key));
+    try {
+      const values = await Promise.all(moments.map(moment => valueAt(database, key, moment)));
+      if (loading === this.#table) {
+        this.#values = values;
+        this.#startTable();
+      }
+    } catch (error) {
+      if (loading === this.#table) {
+        this.#clear(error.message);
+        set(byId('value'), { 'aria-busy': false });
+      }
+    }
+  }
+
+  #clear(text) {
+    byId('sides').replaceChildren();
+    byId('rows').replaceChildren();
+    say(byId('value-summary'), text);
+  }
+
+  #startTable() {
+    const values = this.#values;
+    if (values.length === 0) {
+      return;
+    }
+    const types = values.map(value => TYPES[value.type]);
+    const isComparing = values.length === 2 && values[0].type === values[1].type && types[0] !== undefined;
+    const formats = values.map(value => value.format);
+    const canBeJson = formats.includes('json') || values.some(value => TYPES[value.type] && value.type !== 'string');
+    const format = this.#format ?? (formats.includes('hex') ? 'hex' : canBeJson ? 'json' : 'text');
+    const view = { format, isComparing, search: searchedBytes(byId('value-search').value) };
+    const isDump = format === 'hex' && values.every(value => value.type === 'string' || value.type === 'none');
+    for (const each of byId('formats').children) {
+      set(each, { 'aria-pressed': each.value === format });
+      each.disabled = each.value === 'json' && !canBeJson;
+    }
+    byId('only-differences').parentElement.hidden = !isComparing;
+    const names = types.some(type => type?.hasNames) ? 'named' : types.some(type => type && !type.hidesNames) ? 'numbered' : 'unnamed';
+    set(byId('value-table'), { class: `${names} ${values.length === 2 ? 'two' : 'one'}` });
+    byId('columns').replaceChildren(...values.flatMap(() => [html('col', { class: 'name' }), html('col')]));
+    this.#clear('');
+    byId('sides').append(...values.map(value => makeHead(value, values)));
+    this.#table = {
+      view, types, isDump, rows: isDump ? dumpOf(values, view) : rowsOf(values, view),
+      showsAll: !isComparing || !byId('only-differences').checked,
+      waiting: [], readCount: 0, differingCount: 0, foundCount: 0
+    };
+    this.#fill(this.#table);
+  }
+
+  /** Adds a page of rows. A search or a filter may have to read much of the value for that. */
+  async #fill(table) {
+    set(byId('value'), { 'aria-busy': true });
+    byId('more-rows').hidden = true;
+    let space = PAGE_ROWS;
+    try {
+      for (;;) {
+        const shown = table.waiting.splice(0, space);
+        space -= shown.length;
+        byId('rows').append(...shown.map(row => makeRow(row, table.types, table.view)));
+        say(byId('value-summary'), summaryOf(table, this.#values));
+        if (space === 0 || table.rows.isDone) {
+          break;
+        }
+        const rows = await table.rows.read();
+        if (table !== this.#table) {
+          return;
+        }
+        take(table, rows);
+      }
+      byId('more-rows').hidden = table.rows.isDone && table.waiting.length === 0;
+    } catch (error) {
+      if (table !== this.#table) {
+        return;
+      }
+      say(byId('value-summary'), error.message);
+    }
+    set(byId('value'), { 'aria-busy': false });
+  }
+}
+
+/** A key at a moment: its type, size and expiry, and a way to run commands on it. */
+async function valueAt(database, key, moment) {
+  const value = {
+    moment, type: 'none', size: 0, expiry: -1, memoryBytes: null, format: null,
+    call: (command, ...words) => call(at(moment, [command, key, ...words]), { database }),
+    groups: () => call(at(moment, ['XINFO', 'GROUPS', key]), { database })
+  };
+  value.type = await value.call('TYPE');
+  if (TYPES[value.type]) {
+    const commands = [[TYPES[value.type].size, key], ['PEXPIRETIME', key], ['MEMORY', 'USAGE', key]];
+    const [size, expiry, memory] = await callAll(commands.map(words => at(moment, words)), { database });
+    Object.assign(value, { size: replyOf(size), expiry: replyOf(expiry), memoryBytes: memory.reply ?? null });
+  }
+  return value.type === 'string' ? Object.assign(value, await inspect(value)) : value;
+}
+
+function rowsOf(values, view) {
+  const [left, right = NOTHING] = values.map(value => TYPES[value.type]?.source(value, view) ?? NOTHING);
+  const order = TYPES[values[0].type]?.order;
+  return !view.isComparing ? unrelated(left, right) : order ? joinedByName(left, right, order) : aligned(left, right);
+}
+
+function dumpOf(values, { search }) {
+  const [left, right = null] = values.map(value => (value.type === 'string' ? value : null));
+  return hexRows([left, right], search, byId('value').clientWidth / values.length >= WIDE_PIXELS ? 16 : 8);
+}
+
+/** Counts the rows that were read, and keeps those that pass the search and the filter. */
+function take(table, rows) {
+  const { search } = table.view;
+  const has = (cell, type) => cell !== undefined && ((type.hasNames && cell.name.includes(search))
+    || (cell.fields?.flatMap(({ name, value }) => [name, value]) ?? [cell.value]).some(bytes => bytes.includes(search)));
+  for (const row of rows) {
+    table.readCount++;
+    table.differingCount += Number(row.differs);
+    const isFound = search === '' || (row.isFound ?? (has(row.left, table.types[0]) || has(row.right, table.types[1])));
+    if (isFound && (table.showsAll || row.differs)) {
+      table.foundCount++;
+      table.waiting.push(row);
+    }
+  }
+}
+
+function summaryOf({ view, types, rows, isDump, readCount, differingCount, foundCount }, values) {
+  if (!types.some(Boolean)) {
+    return '';
+  }
+  if (view.search) {
+    return `${counted(foundCount, 'match', 'matches')}${rows.isDone ? '.' : ' so far.'}`;
+  }
+  if (!view.isComparing) {
+    return types.length === 2 && types.every(Boolean) ? 'The type has changed.' : '';
+  }
+  const [one, many] = isDump ? ['row'] : types[0].rowUnits ?? types[0].units;
+  if (!rows.isDone) {
+    return `${counted(differingCount, 'difference')} in the first ${counted(readCount, one, many)}.`;
+  }
+  if (differingCount > 0) {
+    return `${count(differingCount)} of ${counted(readCount, one, many)} ${differingCount === 1 ? 'differs' : 'differ'}.`;
+  }
+  const [left, right] = values;
+  if (view.format === 'json' && left.type === 'string' && (left.size !== right.size || left.head !== right.head)) {
+    return 'Only white space differs.';
+  }
+  return left.expiry === right.expiry ? 'The contents are the same.' : 'The contents are the same, but the expiry differs.';
+}
+
+function makeHead({ moment, type, size, expiry, memoryBytes }, values) {
+  const title = html('b', {}, moment.word === null ? 'Now' : nameOf(moment));
+  if (!TYPES[type]) {
+    return html('th', { colspan: 2, scope: 'colgroup' }, title, html('span', {}, 'The key does not exist.'));
+  }
+  const ttl = expiry < 0 ? 'no TTL' : `TTL ${duration(Math.max(0, expiry - moment.millis))}`;
+  const isChanged = values.some(other => TYPES[other.type] && other.expiry !== expiry);
+  const stored = memoryBytes === null || type === 'string' ? '' : `about ${bytesText(memoryBytes)} · `;
+  return html('th', { colspan: 2, scope: 'colgroup' }, title,
+    html('span', {}, `${TYPES[type].name} · ${sizeText(type, size)} · ${stored}`,
+      html(!isChanged ? 'span' : moment === values[0].moment ? 'del' : 'ins', { title: expiry < 0 ? null : `Expires at ${timeOf(expiry)}` }, ttl)));
+}
+
+function bytesText(bytes) {
+  const power = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${count(Number((bytes / 1024 ** power).toPrecision(2)))} ${['bytes', 'KB', 'MB', 'GB'][power]}`;
+}

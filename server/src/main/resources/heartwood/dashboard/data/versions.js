@@ -1,0 +1,121 @@
+// The versions of the open key, newest first, one line each. They page back to the horizon.
+
+import { quoted } from '../bytes.js';
+import { call, callAll } from '../commands.js';
+import { html, say, set } from '../svg.js';
+import { button, byId, timeOf } from './elements.js';
+import { TYPES, sizeText } from './types.js';
+
+const PAGE = 50;
+
+/** A line shows a string of up to this size, and otherwise its size. */
+const SHORT_BYTES = 32;
+
+/** The command of a version that was written before the oldest readable moment. */
+const EARLIER = 'earlier';
+
+export class Versions {
+  #moments;
+  /** The database, key and versions that are shown. Replies for any other list are dropped. */
+  #list = null;
+
+  /** @param {import('./moments.js').Moments} moments */
+  constructor(moments) {
+    this.#moments = moments;
+    byId('older-versions').addEventListener('click', () => this.#readPage(this.#list));
+    byId('jump-versions').addEventListener('click', () => {
+      const { database, key, start } = this.#list;
+      this.#open(database, key, start === null ? this.#moments.first.revision : null);
+    });
+  }
+
+  /** Keeps the pages of a key that is shown already, so that choosing an old version does not lose it. */
+  show(database, key, isFresh) {
+    if (isFresh || this.#list?.database !== database || this.#list.key !== key) {
+      this.#open(database, key, null);
+    } else {
+      this.#drawCurrent();
+    }
+  }
+
+  /** @param {number | null} start the revision at which the list begins; null for the newest */
+  #open(database, key, start) {
+    this.#list = { database, key, start, versions: [], isDone: false };
+    byId('versions').replaceChildren();
+    byId('jump-versions').hidden = true;
+    this.#moments.mark('version', []);
+    this.#readPage(this.#list);
+  }
+
+  async #readPage(list) {
+    byId('older-versions').hidden = true;
+    say(byId('versions-note'), '');
+    const page = await this.#read(list).catch(error => error);
+    if (list !== this.#list) {
+      return;
+    }
+    if (page instanceof Error) {
+      say(byId('versions-note'), page.message);
+      return;
+    }
+    list.versions.push(...page);
+    list.isDone = page.length < PAGE || page.at(-1).command === EARLIER;
+    byId('versions').append(...page.map(version => this.#makeLine(version)));
+    byId('older-versions').hidden = list.isDone;
+    say(byId('versions-note'), list.isDone ? `No ${list.versions.length ? 'older ' : ''}version is in the history.` : '');
+    this.#moments.mark('version', list.versions.map(({ millis }) => millis));
+    this.#drawCurrent();
+  }
+
+  /** Reads no whole values, because each may have megabytes. */
+  async #read({ database, key, start, versions }) {
+    const end = versions.length ? versions.at(-1).revision - 1 : start;
+    const events = await call(['HISTORY', key, 'NOVALUES', 'COUNT', PAGE, ...(end === null ? [] : ['TO', `@${end}`])], { database });
+    const page = events.map(([revision, millis, command, type, , otherKey], i) => ({
+      revision, millis, command, type, otherKey, result: '',
+      // The revision of an earlier version cannot be read, but its value lasted until the next one.
+      readable: command !== EARLIER ? revision : i > 0 ? events[i - 1][0] - 1 : end ?? this.#moments.now.revision
+    }));
+    const existing = page.filter(({ type }) => TYPES[type]);
+    const ask = (version, ...words) => ['AT', `@${version.readable}`, ...words];
+    const strings = existing.filter(({ type }) => type === 'string');
+    const results = await callAll([
+      ...existing.map(version => ask(version, TYPES[version.type].size, key)),
+      ...strings.map(version => ask(version, 'GETRANGE', key, 0, SHORT_BYTES))
+    ], { database });
+    existing.forEach((version, i) => {
+      version.result = results[i].error ? '' : sizeText(version.type, results[i].reply);
+    });
+    strings.forEach((version, i) => {
+      const { reply } = results[existing.length + i];
+      if (reply?.length > 0 && reply.length <= SHORT_BYTES) {
+        version.result = quoted(reply);
+      }
+    });
+    return page;
+  }
+
+  #makeLine({ revision, readable: shown, millis, command, type, otherKey, result }) {
+    const cause = command === EARLIER ? 'before the horizon'
+      : command.toUpperCase().replace('|', ' ') + (otherKey === undefined ? '' : ` ${quoted(otherKey)}`);
+    const text = ` → ${type === 'none' ? 'deleted' : result}`;
+    const open = button({ 'data-revision': revision, title: `@${revision} ${cause}${text}` }, () => this.#moments.move({ first: `@${shown}` }),
+      html('time', {}, millis < 0 ? '' : timeOf(millis)), html('code', {}, html('b', {}, cause), text));
+    const label = 'Compare with the version before';
+    return html('li', {}, open, command === EARLIER ? '' : button({ class: 'step', title: label, 'aria-label': label },
+      () => this.#moments.move({ first: `@${revision - 1}`, second: `@${revision}` }), '±'));
+  }
+
+  /** Marks the version of the first moment, and offers to jump there if it is not in the list. */
+  #drawCurrent() {
+    const { versions, start, isDone } = this.#list;
+    const { word, revision } = this.#moments.first;
+    const last = word === null ? Infinity : revision;
+    const current = start !== null && last > start ? undefined : versions.find(version => version.revision <= last);
+    for (const each of byId('versions').querySelectorAll('[data-revision]')) {
+      set(each, { 'aria-current': Number(each.dataset.revision) === current?.revision });
+    }
+    byId('jump-versions').hidden = start === null && (isDone || current !== undefined || versions.length === 0);
+    say(byId('jump-versions'), start === null ? 'Go to the moment' : 'Go to the newest');
+  }
+}

@@ -1,0 +1,105 @@
+// Chooses the node that gets the page's requests: the one that sent the page, and another member
+// once that one fails. Behind a proxy there is only one address, and the proxy chooses.
+
+import { isServedDirectlyBy, originOf } from './cluster.js';
+
+export const TOKEN = 'heartwood-admin-token';
+
+/** Relative, so that the page works under any path of a proxy. */
+const HOME = '';
+const STATUS_SECONDS = 20;
+
+/** A proxy's answers for a lost node, and that of an older node without the route. */
+const TRY_ANOTHER = [405, 502, 504];
+
+/** The addresses of the admin ports. The first one is in use. */
+let addresses = [HOME];
+let isDirect = false;
+
+/** The node did not answer. It may have received the request. */
+export class NoAnswer extends Error {}
+
+export class TokenNeeded extends Error {}
+
+/** The name of the node that last reported its status; empty before the first report. */
+export let nodeName = '';
+
+/**
+ * Sends one request to the node in use, and returns its JSON. If the node does not answer, the next
+ * request goes to another one.
+ *
+ * @param {string} path
+ * @param {string | null} form the body of a POST; null for a GET
+ * @param {number} timeoutSeconds
+ */
+export async function request(path, form, timeoutSeconds) {
+  const [address] = addresses;
+  const headers = new Headers(form === null ? {} : { 'Content-Type': 'application/x-www-form-urlencoded' });
+  if (sessionStorage.getItem(TOKEN)) {
+    headers.set('Authorization', `Bearer ${sessionStorage.getItem(TOKEN)}`);
+  }
+  let response;
+  let text;
+  try {
+    response = await fetch(address + path, {
+      method: form === null ? 'GET' : 'POST', body: form, headers, signal: AbortSignal.timeout(timeoutSeconds * 1000)
+    });
+    text = await response.text();
+  } catch (cause) {
+    leave(address);
+    throw new NoAnswer('The node did not answer.', { cause });
+  }
+  if (response.ok) {
+    return JSON.parse(text);
+  }
+  if (response.status === 401) {
+    throw new TokenNeeded(text.trim());
+  }
+  if (TRY_ANOTHER.includes(response.status)) {
+    leave(address);
+    throw new NoAnswer(`The node answered ${response.status}.`);
+  }
+  throw new Error(response.status === 413 ? 'Not sent: a request has at most 8 KB. Use heartwood cli.'
+    : text.trim() || `The node answered ${response.status}.`);
+}
+
+/**
+ * Goes on to the next node. Several requests may fail at one node, and only the first moves on.
+ *
+ * @param {string} address
+ */
+export function leave(address = addresses[0]) {
+  if (addresses[0] === address) {
+    addresses = [...addresses.slice(1), address];
+  }
+}
+
+/** The status of the first node that answers. That node is in use afterwards. */
+export async function status() {
+  for (let triesLeft = addresses.length; ; triesLeft--) {
+    const [address] = addresses;
+    try {
+      const report = await request('v1/status', null, STATUS_SECONDS);
+      learn(report, address);
+      return report;
+    } catch (error) {
+      if (!(error instanceof NoAnswer) || triesLeft <= 1) {
+        throw error;
+      }
+    }
+  }
+}
+
+/** The content policy cannot name an IPv6 address, so such members are left out. */
+function learn({ node, members }, address) {
+  nodeName = node;
+  const reachable = members.filter(({ host, adminPort }) => host && adminPort && !host.includes(':'));
+  if (address === HOME) {
+    isDirect = reachable.some(member => member.node === node && isServedDirectlyBy(member));
+  }
+  if (isDirect) {
+    const others = reachable.filter(member => member.node !== node).map(member => `${originOf(member)}/`);
+    const kept = addresses.filter(each => each === HOME || each === address || others.includes(each));
+    addresses = [...new Set([...kept, ...others])];
+  }
+}

@@ -1,0 +1,510 @@
+package heartwood.tests.compat;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.process.Await;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.Installed;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+
+/**
+ * The data browser, in one Chromium over one cluster of three nodes. The full size of the undone
+ * flush is {@code -Drewind.keys=200000 -Drewind.members=2000000}.
+ */
+@Tag("slow")
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DataBrowserTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+  private static final int KEYS = Integer.getInteger("rewind.keys", 3000);
+  private static final int MEMBERS = Integer.getInteger("rewind.members", 12_000);
+  private static final int BATCH = 1000;
+
+  private static final String CELLS = "#rows tr > *";
+  private static final String DIFFERING_CELLS = "#rows .differs > *";
+  private static final String VERSIONS = "#versions code";
+
+  private LocalCluster cluster;
+  private Browser browser;
+  private DataPage page;
+  private Jedis client;
+
+  /** The leader when the test began. It serves the page; the client uses another node. */
+  private int home;
+
+  private boolean isHomeKilled;
+
+  @BeforeAll
+  void start() {
+    Installed.require("chromium");
+    cluster = LocalCluster.withAdminPorts(3);
+    cluster.awaitVersion();
+    browser = Browser.open("about:blank");
+    page = new DataPage(browser);
+  }
+
+  @BeforeEach
+  void beginEmpty() {
+    home = cluster.awaitLeader();
+    cluster.call(other(), "FLUSHALL");
+    client = new Jedis("127.0.0.1", cluster.address(other()).proxyPort(), (int) BOUND.toMillis());
+  }
+
+  @AfterEach
+  void pageHadNoErrors() {
+    client.close();
+    if (isHomeKilled) {
+      isHomeKilled = false;
+      cluster.start(home);
+      cluster.call(home, "DBSIZE");
+    }
+    browser.evaluate("sessionStorage.clear()");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @AfterAll
+  void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void countsAreMarkedAsEstimatesUntilAllKeysAreScanned() {
+    fill(3000, i -> Stream.of("price:" + i, "v"), "MSET");
+    fill(9000, i -> Stream.of("sess:" + i, "v"), "MSET");
+    run("MSET rare:1 v rare:2 v");
+    load("");
+
+    browser.awaitText("#key-summary", "Sample: 10,000 of 12,002 keys");
+    assertThat(page.texts("#keys [aria-expanded]"))
+        .matches("price:≈ [23],\\d00\\|(rare:≥ 2\\|)?sess:≈ [89],\\d00");
+
+    page.click("#scan-all");
+    page.awaitTexts("#keys [aria-expanded]", "price:3,000|rare:2|sess:9,000");
+    page.click("[data-row='folder sess:']");
+    assertThat(page.texts("#keys ul code")).startsWith("0|1|2|").endsWith("|48|49");
+  }
+
+  @Test
+  void exactNameIsOpenedWithoutAScanEvenIfItLooksLikeAPattern() {
+    run("SET t:arr[0] found");
+    load("");
+    page.hold("word=SCAN");
+
+    browser.enter("#find", "t:arr[0]");
+
+    page.awaitTexts("#rows td", "found");
+    browser.awaitText("#keys", "t:arr[0]");
+  }
+
+  @Test
+  void treeShowsTheKeysOfAnyDatabaseAsTheyWere() {
+    client.select(5);
+    run("SET gone old EX 84600");
+    client.select(0);
+    Object millis = list("TIMELINE NOW").get(1);
+    run("SET timer v PX 1");
+    Await.until("a later time", BOUND, () -> !client.exists("timer"));
+    client.select(5);
+    run("DEL gone");
+    load("");
+    page.choose("#database", "5");
+    browser.awaitText("#line-node", "db 5");
+
+    browser.enter("#first-text", "" + millis);
+
+    page.awaitTexts("#keys button", "gone23 h · string");
+    page.click("#keys button");
+    page.awaitTexts("#sides th > span", "String · 3 bytes · TTL 23 h|The key does not exist.");
+    page.awaitTexts("#rows td", "old|");
+    page.awaitCount("#rows del, #rows .marked", 0);
+    page.awaitTexts("#database :checked", "db 5 · 1 key");
+  }
+
+  @Test
+  void binaryKeysAndValuesAreComparedAndRestoredExactly() {
+    client.select(3);
+    // REWIND DB TO would mean a whole database.
+    for (String name : List.of("\u00ac\u00ed\0\5", "a\tb \\x41 \"'", "db")) {
+      byte[] key = name.getBytes(ISO_8859_1);
+      client.flushDB();
+      client.set(key, new byte[] {'p', (byte) 0x80});
+      client.set(key, new byte[] {'p', (byte) 0x81});
+      load("db=3");
+
+      page.click("#keys button");
+      page.click("#versions li:nth-child(2) button");
+      page.awaitTexts("#rows del, #rows ins", "80|·|81|·");
+      page.click("#restore-key");
+      page.click("#restore-run");
+
+      browser.awaitText("#restore-status", "Changed 1 key.");
+      assertThat(client.get(key)).containsExactly('p', 0x80);
+    }
+
+    page.click("#restore-undo");
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    assertThat(client.get("db".getBytes(UTF_8))).containsExactly('p', 0x81);
+  }
+
+  @Test
+  void versionsShowResultsAndPageBackToTheFirst() {
+    try (Pipeline writes = client.pipelined()) {
+      IntStream.range(0, 120).forEach(i -> writes.incrBy("counter", 1));
+    }
+    load("key=counter");
+
+    page.awaitCount(VERSIONS, 50);
+    assertThat(page.texts(VERSIONS)).startsWith("INCRBY → 120|INCRBY → 119|");
+    page.click("#older-versions");
+    page.click("#older-versions");
+    page.click("#versions li:nth-child(120) button");
+    page.awaitTexts("#rows td", "1|120");
+
+    page.click("#versions li:nth-child(119) .step");
+    page.awaitTexts("#rows td", "1|2");
+  }
+
+  @Test
+  void sliderMovesTheTreeAndTheValueBackToTheHorizon() {
+    run("SET young v");
+    load("key=young");
+    page.awaitTexts("#key-summary", "1 key");
+
+    page.choose("#first-slider", "0");
+
+    page.awaitTexts("#first-revision", "@0");
+    page.awaitTexts("#key-summary", "0 keys");
+    page.awaitTexts("#sides th > span", "The key does not exist.|String · 1 byte · no TTL");
+  }
+
+  @Test
+  void everyTypeMarksOnlyWhatDiffers() {
+    run("RPUSH list a b c d e", "HSET hash f old g same", "SADD set a b", "ZADD board 1 a 2 b");
+    run("XGROUP CREATE stream g 0 MKSTREAM", "XADD stream 1 f v", "SET retyped v");
+    String before = now();
+    run("LPUSH list x", "HSET hash f new", "SREM set a", "ZINCRBY board 1.5 a", "DEL retyped");
+    run("XREADGROUP GROUP g c STREAMS stream >", "XADD stream 2 f w", "SADD retyped m");
+    load("at=" + before);
+
+    requireDifference("list", "1 of 6 elements differs.", "||0|x");
+    requireDifference("hash", "1 of 2 fields differs.", "f|old|f|new");
+    requireDifference("set", "1 of 2 members differs.", "|a||");
+    requireDifference("board", "1 of 2 members differs.", "a|1|a|2.5");
+    requireDifference(
+        "stream",
+        "2 of 3 entries differ.",
+        "group g|0 pending, read up to 0-0|group g|1 pending, read up to 1-0|||2-0|f: w");
+    requireDifference("retyped", "The type has changed.", "");
+    page.awaitTexts(CELLS, "1|v||m");
+  }
+
+  private void requireDifference(String key, String summary, String cells) {
+    page.click("[data-key=" + key + "]");
+    page.awaitTexts("#value-summary", summary);
+    page.awaitTexts(DIFFERING_CELLS, cells);
+  }
+
+  @Test
+  void jsonIsFormattedWithAllItsDigitsAndOnlyTheChangeIsMarked() {
+    run("SET doc {\"id\":9007199254740993,\"city\":\"Köln\",\"tags\":[]}");
+    String before = now();
+    run("SET doc {\"id\":9007199254740993,\"city\":\"Zürich\",\"tags\":[]}");
+    load("key=doc&at=" + before);
+
+    page.awaitTexts(
+        "#rows td.old", "{|  \"id\": 9007199254740993,|  \"city\": \"Köln\",|  \"tags\": []|}");
+    assertThat(page.texts("#rows del, #rows ins")).isEqualTo("Köln|Zürich");
+    String widths = "[...document.querySelectorAll('#sides th')].map(e => e.offsetWidth)";
+    assertThat(browser.evaluate("(([a, b]) => Math.abs(a - b) <= 1)(" + widths + ")"))
+        .isEqualTo("true");
+
+    page.click("#formats [value=hex]");
+    browser.awaitText("#rows", "7b 22 69 64");
+  }
+
+  @Test
+  void largeValuesArePagedSearchedAndCompared() {
+    fill(3000, i -> Stream.of("f" + i, "v" + i), "HSET", "hash");
+    fill(3000, i -> Stream.of("e" + i), "RPUSH", "list");
+    fill(2000, i -> Stream.of("m" + i), "SADD", "set");
+    client.set("text", "line\n".repeat(30_000) + "needle");
+    String before = now();
+    run("DEL hash"); // The second hash is another object.
+    fill(3000, i -> Stream.of("f" + i, i == 1234 ? "changed" : "v" + i), "HSET", "hash");
+    fill(2000, i -> Stream.of("new" + i), "LPUSH", "list");
+    run("SREM set m77");
+
+    load("key=hash");
+    page.awaitCount("#rows tr", 200);
+    page.click("#more-rows");
+    page.awaitCount("#rows tr", 400);
+    browser.enter("#value-search", "v2999");
+    page.awaitTexts(CELLS, "f2999|v2999");
+    page.click("[data-key=text]");
+    browser.enter("#value-search", "needle");
+    page.awaitTexts(CELLS, "30001|needle");
+
+    load("key=hash&at=" + before);
+    page.click("#only-differences");
+    requireDifference("hash", "1 of 3,000 fields differs.", "f1234|v1234|f1234|changed");
+    requireDifference("set", "1 of 2,000 members differs.", "|m77||");
+    page.click("[data-key=list]");
+    browser.awaitText("#value-summary", "2,000 differences in the first 3,000 elements.");
+  }
+
+  @Test
+  void pagesShrinkUntilTheirRepliesFit() {
+    for (int i = 0; i < 5; i++) {
+      client.rpush("heavy", i + "x".repeat(1 << 20));
+    }
+
+    load("key=heavy");
+
+    page.awaitTexts("#rows th", "0|1|2|3|4");
+  }
+
+  @Test
+  void slowReplyForOneKeyIsNeverShownForAnother() {
+    run("MSET slow slow-old fast fast-old");
+    String before = now();
+    run("MSET slow slow-new fast fast-new");
+    load("at=" + before);
+    page.hold("word=slow&length|word=slow&word");
+    page.click("[data-key=slow]");
+    page.click("[data-key=fast]");
+    page.awaitTexts("#rows td", "fast-old|fast-new");
+    browser.awaitText("#versions", "fast-old");
+
+    page.release();
+    page.awaitHeldReplies();
+
+    assertThat(page.texts("#rows td")).isEqualTo("fast-old|fast-new");
+    assertThat(browser.text("#open-key")).doesNotContain("slow");
+  }
+
+  @Test
+  void changesOfAnIntervalAreListedUndoneAndRedone() {
+    run("MSET price:1 good price:2 good price:3 good name old");
+    String before = now();
+    run("MSET price:1 bad price:3 bad price:4 bad name new", "DEL price:2");
+    String after = now();
+    run("SET price:3 corrected");
+    load("");
+    browser.enter("#first-text", before);
+    page.awaitTexts("#first-revision", before);
+    browser.enter("#second-text", after);
+    page.awaitTexts("#second-revision", after);
+    browser.enter("#find", "price:*");
+
+    page.click("#show-changes");
+    page.awaitTexts("#keys [data-key]", "1changed|2deleted|3changed|4created");
+    page.click("#restore-changes");
+    browser.awaitText("#restore-status", "This would change 3 keys.");
+    assertThat(page.texts("#restore-rows td:not(:last-child)"))
+        .isEqualTo(
+            "0|2|to restore|0|1|to delete (they did not exist)|0|1|kept (written after the interval)");
+    assertThat(client.get("price:1")).isEqualTo("bad");
+    assertThat(pins()).hasSize(1);
+
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 3 keys.");
+    assertThat(client.mget("price:1", "price:2", "price:3", "price:4", "name"))
+        .containsExactly("good", "good", "corrected", null, "new");
+    assertThat(browser.text("#restore-command"))
+        .matches(
+            "heartwood rewind -p \\S+ --match 'price:\\*' --db 0 --to "
+                + after
+                + " --until @\\d+ --only-rewound");
+
+    page.click("#restore-undo");
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 3 keys.");
+    assertThat(client.mget("price:1", "price:2", "price:3", "price:4"))
+        .containsExactly("bad", null, "corrected", "bad");
+    assertThat(pins()).isEmpty();
+  }
+
+  @Test
+  void flushIsUndoneWithLaterWritesKeptAlthoughTheLeaderIsKilled() {
+    List<Integer> databases = List.of(3, 1, 0);
+    long startBytes = writtenBytes();
+    for (int database : databases) {
+      client.select(database);
+      fill((KEYS + 2) / 3, i -> Stream.of("key:" + i, "old:" + i), "MSET");
+    }
+    fill(MEMBERS, i -> Stream.of("member:" + i), "SADD", "large");
+    long halfwayBytes = writtenBytes() + (writtenBytes() - startBytes) / 2;
+    String before = now();
+    run("FLUSHALL");
+    long flush = (Long) ((List<?>) list("HISTORY large NOVALUES COUNT 1").get(0)).get(0);
+    run("MSET key:0 later new later");
+
+    load("undo=" + flush);
+    awaitRewind("This would change");
+    assertThat(page.texts("#restore-rows td:nth-child(odd)"))
+        .isEqualTo("0|to restore|0|kept (written after the interval)|1|to restore|3|to restore");
+    page.hold("word=REWIND.*database=1&");
+    page.click("#restore-run");
+    // A large run is halfway inside the set. A small one is held after its first database.
+    Await.until(
+        "half of the rewind", BOUND, () -> page.isHolding() || writtenBytes() > halfwayBytes);
+    killHome();
+    client.select(3);
+    cluster.call(other(), "DBSIZE"); // There is a new leader.
+    run("SET key:1 meanwhile");
+    page.release();
+    awaitRewind("Changed ");
+
+    assertThat(client.get("key:1")).isEqualTo("meanwhile");
+    client.select(0);
+    assertThat(client.mget("key:0", "new")).containsOnly("later");
+    assertThat(client.scard("large")).isEqualTo(MEMBERS);
+    run("DEL new");
+    for (int database : databases) {
+      client.select(database);
+      assertThat(client.dbSize()).isEqualTo(reply("AT " + before + " DBSIZE"));
+      assertThat(client.get("key:7")).isEqualTo("old:7");
+    }
+    assertThat(pins()).isEmpty();
+  }
+
+  private void awaitRewind(String status) {
+    Await.until(
+        () -> status + ", but: " + browser.text("#restore-status"),
+        BOUND.multipliedBy(1 + MEMBERS / 500_000),
+        () -> browser.text("#restore-status").startsWith(status));
+  }
+
+  @Test
+  void stoppedRestoreKeepsItsPinAndIsResumedAfterAReload() {
+    for (int database : List.of(1, 0)) {
+      client.select(database);
+      run("SET key old");
+    }
+    run("FLUSHALL");
+    load("undo=" + ((List<?>) list("HISTORY key NOVALUES COUNT 1").get(0)).get(0));
+    browser.awaitText("#restore-status", "This would change 2 keys.");
+    page.hold("word=REWIND");
+    page.click("#restore-run");
+    Await.until("the first page", BOUND, page::isHolding);
+
+    page.click("#restore-close");
+    page.release();
+    browser.awaitText("#restore-status", "Stopped after changing 1 key.");
+    assertThat(pins()).hasSize(1);
+
+    load(browser.evaluate("location.hash.slice(1)"));
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    client.select(1);
+    assertThat(client.get("key")).isEqualTo("old");
+    assertThat(pins()).isEmpty();
+  }
+
+  @Test
+  void dataAndCommandBarWorkAfterThePagesNodeHasDied() {
+    run("SET key value");
+    load("");
+    page.awaitTexts("#keys code", "key");
+
+    killHome();
+
+    page.click("#keys button");
+    page.awaitTexts("#rows td", "value");
+    browser.enter("#line", "INCR typed");
+    page.awaitTexts("#reply", "1");
+    assertThat(browser.text("#line-node")).doesNotContain("n" + home);
+  }
+
+  @Test
+  void userSeesOnlyWhatItsRulesAllow() {
+    run("ACL SETUSER viewer on >look ~open:* +@read +@connection", "MSET open:1 a shut:1 secret");
+    load("key=shut:1");
+    page.awaitTexts("#rows td", "secret");
+
+    browser.enter("#line", "AUTH viewer look");
+
+    browser.awaitText("#value-summary", "NOPERM");
+    browser.awaitText("#moment-error", "NOPERM");
+    browser.awaitText("#versions-note", "NOPERM");
+    assertThat(browser.text("#open-key")).doesNotContain("secret");
+    page.click("[data-key='open:1']");
+    page.awaitTexts("#rows td", "a");
+  }
+
+  private int other() {
+    return home % 3 + 1;
+  }
+
+  private void killHome() {
+    isHomeKilled = true;
+    cluster.kill(home);
+  }
+
+  private void load(String fragment) {
+    page.load(cluster.address(home).adminPort(), fragment);
+  }
+
+  private String now() {
+    return "@" + list("TIMELINE NOW").get(0);
+  }
+
+  private List<?> pins() {
+    return list("TIMELINE PINS");
+  }
+
+  private long writtenBytes() {
+    return Long.parseLong(
+        requireNonNull(cluster.info(other(), "history").get("history_written_bytes")));
+  }
+
+  private void run(String... lines) {
+    Stream.of(lines).forEach(this::reply);
+  }
+
+  private List<?> list(String line) {
+    return (List<?>) reply(line);
+  }
+
+  private Object reply(String line) {
+    return send(List.of(line.split(" ", -1)));
+  }
+
+  /** Sends a command with the words for a number of items, in batches. */
+  private void fill(int count, IntFunction<Stream<String>> wordsOfItem, String... command) {
+    for (int first = 0; first < count; first += BATCH) {
+      Stream<String> items =
+          IntStream.range(first, Math.min(count, first + BATCH))
+              .boxed()
+              .flatMap(wordsOfItem::apply);
+      send(Stream.concat(Stream.of(command), items).toList());
+    }
+  }
+
+  private Object send(List<String> words) {
+    return client.sendCommand(
+        () -> words.get(0).getBytes(UTF_8), words.stream().skip(1).toArray(String[]::new));
+  }
+}
