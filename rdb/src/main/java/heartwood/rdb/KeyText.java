@@ -10,8 +10,17 @@ public final class KeyText {
 
   /** The key in quotes, escaped as by redis-cli. A long key is truncated. */
   public static String quote(byte[] key) {
+    return quote(key, MAX_BYTES);
+  }
+
+  /** The whole key in quotes, for output that programs read. */
+  public static String quoteWhole(byte[] key) {
+    return quote(key, key.length);
+  }
+
+  private static String quote(byte[] key, int maxBytes) {
     StringBuilder text = new StringBuilder("\"");
-    for (int i = 0; i < Math.min(key.length, MAX_BYTES); i++) {
+    for (int i = 0; i < Math.min(key.length, maxBytes); i++) {
       if (key[i] == '"' || key[i] == '\\') {
         text.append('\\').append((char) key[i]);
       } else if (key[i] >= ' ' && key[i] <= '~') {
@@ -20,6 +29,6 @@ public final class KeyText {
         text.append("\\x").append(HexFormat.of().toHexDigits(key[i]));
       }
     }
-    return text.append(key.length > MAX_BYTES ? "\"..." : "\"").toString();
+    return text.append(key.length > maxBytes ? "\"..." : "\"").toString();
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.tests.migration;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -9,6 +10,12 @@ import heartwood.tests.rig.Replied;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +40,7 @@ class RewindToolTest {
   }
 
   @Test
-  void flushIsUndoneWithLaterWritesKeptAlthoughTheLeaderStops() throws IOException {
+  void flushIsUndoneWhileClientsWriteAlthoughTheLeaderIsKilled() throws Exception {
     int leader = cluster.awaitLeader();
     int follower = cluster.follower();
     try (RawConnection client = cluster.connect(follower)) {
@@ -41,25 +48,87 @@ class RewindToolTest {
       String before = now(client);
       client.call("FLUSHALL");
       String after = now(client);
-      client.call("SELECT", "0");
       client.call("MSET", "key:0", "later", "new", "later");
 
-      try (ToolRun run = rewind(leader, "--all --yes --to " + before + " --until " + after)) {
-        run.awaitOutput("resume it with");
-        cluster.stop(leader);
-        assertThat(run.expect(0)).contains("to restore", "kept (written after the interval)");
+      long beginNanos = System.nanoTime();
+      CompletableFuture<Void> rewound = new CompletableFuture<>();
+      FutureTask<Integer> writer = new FutureTask<>(() -> writeUntil(rewound, follower));
+      new Thread(writer, "writer").start();
+      try {
+        String options = "--all --yes --list --to " + before + " --until " + after;
+        assertThat(rewindAndKillHalfway(leader, follower, options))
+            .contains("to restore", "kept (written after the interval)");
+      } finally {
+        rewound.complete(null);
       }
+      int writes = writer.get();
+      long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+      System.out.printf("The rewind took %d ms, beside %d writes.%n", millis, writes);
 
-      assertThat(client.call("GET", "key:0")).isEqualTo(client.call("GET", "new"));
-      client.call("DEL", "new");
+      assertThat(Replied.texts(client.call("MGET", "key:0", "new"))).containsOnly("later");
+      assertThat(Replied.number(client.call("STRLEN", "live"))).isEqualTo(writes);
+      assertThat(client.call("SCARD", "large")).isEqualTo(new Reply.IntegerReply(MEMBERS));
+      client.call("DEL", "new", "live");
+      client.call("SET", "key:0", "old:0");
       for (String database : DATABASES) {
         client.call("SELECT", database);
         assertThat(client.call("DBSIZE")).isEqualTo(client.call("AT", before, "DBSIZE"));
-        assertThat(client.call("GET", "key:7")).isEqualTo(client.call("ECHO", "old:7"));
+        for (int first = 0; first < KEYS / DATABASES.size(); first += BATCH) {
+          assertThat(Replied.texts(client.call(batch("key:", first, "MGET"))))
+              .isEqualTo(List.of(batch("old:", first)));
+        }
       }
-      assertThat(client.call("SCARD", "large")).isEqualTo(new Reply.IntegerReply(MEMBERS));
+      client.call("SELECT", "0");
+      for (int first = 0; first < MEMBERS; first += BATCH) {
+        assertThat(Replied.elements(client.call(batch("member:", first, "SMISMEMBER", "large"))))
+            .containsOnly(new Reply.IntegerReply(1));
+      }
       assertThat(Replied.elements(client.call("TIMELINE", "PINS"))).isEmpty();
     }
+  }
+
+  /**
+   * Kills the leader when the rewind has written half of the data, which is inside the large set. A
+   * small rewind is faster than INFO is updated, so it is held after its first database.
+   */
+  private String rewindAndKillHalfway(int leader, int follower, String options) {
+    long halfwayBytes = writtenBytes(follower) * 3 / 2;
+    CompletableFuture<Void> held = new CompletableFuture<>();
+    CompletableFuture<Void> killed = new CompletableFuture<>();
+    Consumer<String> onLine =
+        line -> {
+          if (line.startsWith("1 restored")) {
+            held.complete(null);
+            killed.join();
+          }
+        };
+    try (ToolRun run = ToolRun.observed(onLine, arguments(leader, options))) {
+      try {
+        run.awaitOutput("resume it with");
+        run.await("half of it", () -> held.isDone() || writtenBytes(follower) >= halfwayBytes);
+        cluster.kill(leader);
+      } finally {
+        killed.complete(null);
+      }
+      return run.expect(0);
+    }
+  }
+
+  private long writtenBytes(int node) {
+    return Long.parseLong(requireNonNull(cluster.info(node, "history").get("history_written_bytes")));
+  }
+
+  /** Appends to the key {@code live}, at least once. Returns the number of writes. */
+  private int writeUntil(Future<?> end, int node) throws IOException {
+    int writes = 0;
+    try (RawConnection client = cluster.connect(node)) {
+      do {
+        // The write is idempotent, so it may be repeated after an error.
+        Reply reply = client.call("SETRANGE", "live", Integer.toString(writes), "x");
+        writes += RawConnection.errorOf(reply) == null ? 1 : 0;
+      } while (!end.isDone() || writes == 0);
+    }
+    return writes;
   }
 
   @Test
@@ -81,10 +150,15 @@ class RewindToolTest {
       String undo = lines.get(lines.size() - 1).replaceFirst(".* --match", "--match");
       rewind(node, undo.replace("'", "") + " --yes").expect(0);
       assertThat(client.call("MGET", "price:1", "price:2", "name")).isEqualTo(damaged);
+
+      String longName = "price:" + "9".repeat(300);
+      client.call("SET", longName, "bad");
+      assertThat(rewind(node, options + " --dry-run --list").expect(0).lines())
+          .contains("0 deleted \"" + longName + "\"");
     }
   }
 
-  /** Leaves the last database selected, which also gets the large set. */
+  /** Leaves database 0 selected, which also gets the large set. */
   private static void fill(RawConnection client) throws IOException {
     for (String database : DATABASES) {
       client.call("SELECT", database);
@@ -96,13 +170,16 @@ class RewindToolTest {
         client.call(words.toArray(String[]::new));
       }
     }
+    client.call("SELECT", "0");
     for (int first = 0; first < MEMBERS; first += BATCH) {
-      List<String> words = new ArrayList<>(List.of("SADD", "large"));
-      for (int i = first; i < first + BATCH; i++) {
-        words.add("member:" + i);
-      }
-      client.call(words.toArray(String[]::new));
+      client.call(batch("member:", first, "SADD", "large"));
     }
+  }
+
+  /** Some words, and then a batch of numbered ones. */
+  private static String[] batch(String prefix, int first, String... start) {
+    Stream<String> numbered = IntStream.range(first, first + BATCH).mapToObj(i -> prefix + i);
+    return Stream.concat(Stream.of(start), numbered).toArray(String[]::new);
   }
 
   private static String now(RawConnection client) throws IOException {
@@ -111,7 +188,11 @@ class RewindToolTest {
   }
 
   private ToolRun rewind(int node, String options) {
+    return new ToolRun(arguments(node, options));
+  }
+
+  private Object[] arguments(int node, String options) {
     Stream<Object> start = Stream.of("rewind", "-p", cluster.address(node).proxyPort());
-    return new ToolRun(Stream.concat(start, Stream.of(options.split(" ", -1))).toArray());
+    return Stream.concat(start, Stream.of(options.split(" ", -1))).toArray();
   }
 }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A run of the {@code heartwood} command, on a thread of this JVM. Thread-safe. */
@@ -19,8 +20,23 @@ final class ToolRun implements AutoCloseable {
   private final Thread thread;
 
   ToolRun(Object... arguments) {
+    this(line -> {}, arguments);
+  }
+
+  /** A run that passes each line of its output to a listener, which may block the run. */
+  static ToolRun observed(Consumer<String> onLine, Object... arguments) {
+    return new ToolRun(onLine, arguments);
+  }
+
+  private ToolRun(Consumer<String> onLine, Object[] arguments) {
     String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
-    PrintWriter out = new PrintWriter(output, true);
+    PrintWriter out = new PrintWriter(output, true) {
+      @Override
+      public void println(String line) {
+        super.println(line);
+        onLine.accept(line);
+      }
+    };
     thread =
         new Thread(
             () ->

@@ -1,6 +1,5 @@
 package heartwood.tools.history;
 
-import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.tools.client.RetryingClient;
@@ -26,7 +25,7 @@ record Rewind(
   /** Receives the result of each key. */
   @FunctionalInterface
   interface Listener {
-    void onKey(int database, Outcome outcome, String key);
+    void onKey(int database, Outcome outcome, byte[] key);
   }
 
   void run(RetryingClient cluster, boolean isDryRun, Listener listener) {
@@ -40,7 +39,7 @@ record Rewind(
         for (Reply key : Words.list(page.get(3))) {
           List<Reply> result = Words.list(key);
           Outcome outcome = Outcome.valueOf(Words.text(result.get(1)).toUpperCase(Locale.ROOT));
-          listener.onKey(database, outcome, KeyText.quote(Words.bytes(result.get(0))));
+          listener.onKey(database, outcome, Words.bytes(result.get(0)));
         }
         cursor = Words.text(page.get(1));
       } while (!cursor.equals(FIRST_CURSOR));

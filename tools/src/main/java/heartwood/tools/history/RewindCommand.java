@@ -3,6 +3,7 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.server.keyspace.Keyspace;
@@ -171,7 +172,7 @@ public final class RewindCommand implements Callable<Integer> {
             tally.add(in, outcome, key);
             progress.add(1);
             if (isListed) {
-              say("%d %s %s", in, outcome.name().toLowerCase(Locale.ROOT), key);
+              say("%d %s %s", in, outcome.name().toLowerCase(Locale.ROOT), KeyText.quoteWhole(key));
             }
           });
     }

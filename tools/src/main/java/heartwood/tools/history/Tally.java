@@ -1,5 +1,6 @@
 package heartwood.tools.history;
 
+import heartwood.rdb.KeyText;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
@@ -20,12 +21,12 @@ final class Tally {
     private long count;
   }
 
-  void add(int database, Outcome outcome, String key) {
+  void add(int database, Outcome outcome, byte[] key) {
     Row row =
         rows.computeIfAbsent(database, each -> new EnumMap<>(Outcome.class))
             .computeIfAbsent(outcome, each -> new Row());
     if (row.count++ < EXAMPLES) {
-      row.examples.add(key);
+      row.examples.add(KeyText.quote(key));
     }
   }
 
