@@ -15,7 +15,8 @@ import java.util.TreeMap;
 
 /** A connection to Redis or to Heartwood that fails at an error. Confined to one thread. */
 final class Client implements AutoCloseable {
-  static final Duration BOUND = Duration.ofMinutes(2);
+  /** Runs at full size raise it with {@code -Dmigration.minutes}. */
+  static final Duration BOUND = Duration.ofMinutes(Long.getLong("migration.minutes", 2));
 
   final int port;
   private final RawConnection connection;

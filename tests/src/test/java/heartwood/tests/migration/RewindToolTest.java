@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code heartwood rewind}. The full size is {@code -Drewind.keys=200000 -Drewind.members=2000000}.
+ * {@code heartwood rewind}. The full size is {@code -Drewind.keys=200000 -Drewind.members=2000000
+ * -Dmigration.minutes=10}.
  */
 @Tag("slow")
 class RewindToolTest {
@@ -32,7 +33,8 @@ class RewindToolTest {
   private static final int BATCH = 1000;
   private static final List<String> DATABASES = List.of("0", "1", "3");
 
-  @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
+  /** The nodes share one heap, so their overlays are small. */
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(3, "--overlay-max-bytes", "32mb");
 
   @BeforeEach
   void awaitVersion() {
@@ -115,7 +117,8 @@ class RewindToolTest {
   }
 
   private long writtenBytes(int node) {
-    return Long.parseLong(requireNonNull(cluster.info(node, "history").get("history_written_bytes")));
+    return Long.parseLong(
+        requireNonNull(cluster.info(node, "history").get("history_written_bytes")));
   }
 
   /** Appends to the key {@code live}, at least once. Returns the number of writes. */

@@ -30,13 +30,14 @@ final class ToolRun implements AutoCloseable {
 
   private ToolRun(Consumer<String> onLine, Object[] arguments) {
     String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
-    PrintWriter out = new PrintWriter(output, true) {
-      @Override
-      public void println(String line) {
-        super.println(line);
-        onLine.accept(line);
-      }
-    };
+    PrintWriter out =
+        new PrintWriter(output, true) {
+          @Override
+          public void println(String line) {
+            super.println(line);
+            onLine.accept(line);
+          }
+        };
     thread =
         new Thread(
             () ->

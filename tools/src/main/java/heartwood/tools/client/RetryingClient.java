@@ -4,6 +4,7 @@ import heartwood.resp.Reply;
 import heartwood.storage.FileFault;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,6 +25,9 @@ public final class RetryingClient implements AutoCloseable {
   /** How long a server may be unavailable before the client gives up. */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+  /** With {@link #waitWhileAlive}, a reply may take so many timeouts: an hour by default. */
+  private static final int MAX_TIMEOUTS = 40;
+
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Requests of this size fit into the socket's buffers, even if the server stops reading. */
@@ -33,6 +37,8 @@ public final class RetryingClient implements AutoCloseable {
       Set.of("BUSY", "CLUSTERDOWN", "LOADING", "MASTERDOWN", "OOM", "TRYAGAIN", "UNCERTAIN");
 
   private final List<ClientOptions> addresses = new ArrayList<>();
+  private Duration timeout = TIMEOUT;
+  private int maxTimeouts = 1;
   private int current;
   private @Nullable RedisClient client;
   private int selectedDatabase;
@@ -86,6 +92,18 @@ public final class RetryingClient implements AutoCloseable {
     }
   }
 
+  /**
+   * From now on, waits for a late reply as long as its server answers on another connection. A
+   * command that takes longer than the timeout would otherwise be repeated, and never end.
+   *
+   * @param checkInterval the time between two checks of the server
+   */
+  public void waitWhileAlive(Duration checkInterval) {
+    close();
+    timeout = checkInterval;
+    maxTimeouts = MAX_TIMEOUTS;
+  }
+
   public ClientOptions options() {
     return addresses.get(current);
   }
@@ -93,7 +111,7 @@ public final class RetryingClient implements AutoCloseable {
   /** A connection for the caller's own pipeline, which must end before the next call here. */
   public RespConnection connection() throws IOException {
     if (client == null) {
-      client = RedisClient.logIn(options().withTimeout(TIMEOUT));
+      client = RedisClient.logIn(options().withTimeout(timeout));
       selectedDatabase = 0;
     }
     return client.connection();
@@ -154,7 +172,7 @@ public final class RetryingClient implements AutoCloseable {
     connection.sendAll(commands);
     List<Reply> replies = new ArrayList<>(commands.size());
     for (int i = 0; i < commands.size(); i++) {
-      Reply reply = connection.read();
+      Reply reply = awaitReply(connection);
       String error = Words.error(reply);
       if (error != null && isPassing(error)) {
         throw new IOException(error);
@@ -168,6 +186,21 @@ public final class RetryingClient implements AutoCloseable {
     }
     isFailing = false;
     return replies;
+  }
+
+  private Reply awaitReply(RespConnection connection) throws IOException {
+    for (int timeouts = 1; ; timeouts++) {
+      try {
+        return connection.read();
+      } catch (SocketTimeoutException e) {
+        if (timeouts == maxTimeouts) {
+          throw e;
+        }
+        try (RedisClient probe = new RedisClient(options().withTimeout(TIMEOUT))) {
+          probe.call("PING"); // Throws if the server is gone.
+        }
+      }
+    }
   }
 
   private void tryNext(ClientOptions next) {

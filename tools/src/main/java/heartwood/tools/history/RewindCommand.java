@@ -95,6 +95,7 @@ public final class RewindCommand implements Callable<Integer> {
     List<Integer> databases = databases();
     try (RetryingClient cluster =
         RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
+      cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
       long first = resolve(cluster, "--to", to);
       long last = resolve(cluster, "--until", until);
       if (first > last) {
