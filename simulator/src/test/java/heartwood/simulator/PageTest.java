@@ -68,6 +68,9 @@ class PageTest {
             document.querySelector('#past li:last-child button').click();
             tell(textOf('clock') + ' ' + textOf('title'));
             press('ArrowLeft');
+            const top = document.querySelector('header').getBoundingClientRect().top; // Below these lines.
+            const logs = [...document.querySelectorAll('#lanes .row')].slice(1);
+            tell(logs.filter(row => row.getBoundingClientRect().bottom - top <= 900).length + ' logs are in view.');
             """,
             "scene=2&t=5");
 
@@ -80,6 +83,7 @@ class PageTest {
             "n3 answers: k = 5. It first made sure that a majority still follows the leader.",
             "The network is cut.",
             "n1 leads term 3.",
-            "5 ms n3 takes k = 5.");
+            "5 ms n3 takes k = 5.",
+            "5 logs are in view.");
   }
 }

@@ -50,14 +50,18 @@ public final class ChromiumProcess implements AutoCloseable {
         "3<&0 4>&1 >/dev/null 2>&1", "--remote-debugging-pipe", "about:blank");
   }
 
-  /** Loads a page, and returns the document as it is once all scripts have run. */
+  /**
+   * Loads a page in a window of 1440 × 900, and returns the document as it is once all scripts have
+   * run.
+   */
   public static String document(String url) throws IOException, InterruptedException {
     Installed.require("chromium");
     try (ScratchDirectory directory = ScratchDirectory.create("heartwood-document")) {
       // A file, because a thread that reads a pipe cannot be interrupted by the test's time limit.
       Path file = directory.path().resolve("document");
       try (ChromiumProcess chromium =
-          new ChromiumProcess(">'" + file + "' 2>/dev/null", "--dump-dom", url)) {
+          new ChromiumProcess(
+              ">'" + file + "' 2>/dev/null", "--window-size=1440,900", "--dump-dom", url)) {
         chromium.process.waitFor();
       }
       return Files.readString(file);
