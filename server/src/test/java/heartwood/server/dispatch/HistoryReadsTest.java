@@ -252,6 +252,9 @@ class HistoryReadsTest {
         .isEqualTo("-ERR value is not an integer or out of range");
     assertThat(call("AT -1s")).isEqualTo("-ERR wrong number of arguments for 'at' command");
     assertThat(call("AT soon GET k")).isEqualTo("-ERR invalid time 'soon'");
+    assertThat(call("AT 10m GET k"))
+        .isEqualTo("-ERR invalid time '10m': for a time ago write -10m");
+    assertThat(call("AT 13:05 GET k")).startsWith("-ERR invalid time '13:05': add the date");
     assertThat(call("AT #nowhere GET k")).isEqualTo("-ERR no such pin 'nowhere'");
     assertThat(call("AT -1s MGET foo bar"))
         .isEqualTo("-CROSSSLOT Keys in request don't hash to the same slot");

@@ -29,18 +29,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code heartwood cli}: a client with the options of redis-cli. Without a command it shows a
- * prompt.
+ * {@code heartwood cli}: a client with the common options of redis-cli. Without a command it shows
+ * a prompt.
  */
 @Command(
     name = "cli",
-    description = "A command-line client with the options of redis-cli.",
+    description = "A command-line client with the common options of redis-cli.",
     footer = {
       "",
       "Without a command it shows a prompt at a terminal; otherwise it reads commands from standard"
           + " input, one per line.",
       "If the server replies with an error, the client prints it and exits with 0, unless -e is"
-          + " given."
+          + " given.",
+      "It lacks the other modes of redis-cli, such as --scan, --pipe, --eval and --bigkeys. Use"
+          + " redis-cli for those."
     })
 public final class CliCommand implements Callable<Integer> {
   @Option(names = "-h", paramLabel = "HOST", description = "Host. Default: ${DEFAULT-VALUE}.")
@@ -92,7 +94,9 @@ public final class CliCommand implements Callable<Integer> {
       description = "Print replies as plain bytes (default unless at a terminal).")
   private boolean isRaw;
 
-  @Option(names = "--no-raw", description = "Print formatted replies even if not at a terminal.")
+  @Option(
+      names = "--no-raw",
+      description = "Format replies exactly as redis-cli does at a terminal, also in a pipe.")
   private boolean isNotRaw;
 
   @Option(names = "--json", description = "Print replies as JSON. Uses RESP3 unless -2 is given.")
@@ -163,7 +167,10 @@ public final class CliCommand implements Callable<Integer> {
     if (isJson) {
       return OutputForm.JSON;
     }
-    return isRaw || (!isTerminal && !isNotRaw) ? OutputForm.RAW : OutputForm.PRETTY;
+    if (isRaw || (!isTerminal && !isNotRaw)) {
+      return OutputForm.RAW;
+    }
+    return isNotRaw ? OutputForm.PRETTY : OutputForm.LABELLED;
   }
 
   private ClientOptions options() {

@@ -40,14 +40,18 @@ public final class LineEditor {
 
   /** Reads and executes commands until the user quits. */
   public static int run(RedisClient client) throws IOException {
-    return new LineEditor(client, OutputForm.PRETTY).run();
+    return new LineEditor(client, OutputForm.LABELLED).run();
   }
 
   int run() throws IOException {
+    // Otherwise JLine reports each Ctrl-C at the prompt twice: as a key and as a signal.
+    System.setProperty(TerminalBuilder.PROP_SOFTWARE_SIGNALS, "false");
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       LineReader reader = reader(terminal);
       PrintStream out = new PrintStream(terminal.output(), false, UTF_8);
       Shell shell = new Shell(client, form, out, true);
+      // While it reads a line, JLine replaces this handler with its own.
+      terminal.handle(Terminal.Signal.INT, signal -> shell.cancel());
       try {
         client.connect();
         hints = DocHints.of(client.call("COMMAND", "DOCS"));
@@ -57,8 +61,14 @@ public final class LineEditor {
       while (true) {
         List<byte[]> words;
         try {
-          words = CommandWords.split(reader.readLine(prompt()));
-        } catch (EndOfFileException | UserInterruptException e) {
+          words = CommandWords.split(reader.readLine(prompt(shell)));
+        } catch (UserInterruptException e) {
+          if (e.getPartialLine().isEmpty()) {
+            out.println("To leave, type quit or press Ctrl-D.");
+            out.flush();
+          }
+          continue;
+        } catch (EndOfFileException e) {
           return ExitCode.OK;
         }
         if (words == null) {
@@ -83,6 +93,7 @@ public final class LineEditor {
     } else if (line.equals("help")) {
       out.println("help COMMAND   show the summary and syntax of a command");
       out.println("clear          clear the screen");
+      out.println("Ctrl-C         discard the line, or stop waiting for a reply or messages");
       out.println("quit           quit; also Ctrl-D");
     } else if (line.startsWith("help ")) {
       String help = hints.help(line.substring("help ".length()));
@@ -95,8 +106,8 @@ public final class LineEditor {
     return true;
   }
 
-  private String prompt() {
-    if (!client.isConnected()) {
+  private String prompt(Shell shell) {
+    if (!client.isConnected() && !shell.wasCancelled()) {
       return "not connected> ";
     }
     int database = client.options().database();

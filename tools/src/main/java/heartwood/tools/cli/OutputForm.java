@@ -6,6 +6,8 @@ import heartwood.resp.Reply;
 enum OutputForm {
   /** For people: types, quotes, numbered elements. */
   PRETTY,
+  /** Like {@link #PRETTY}, but with a table for HISTORY. Only for a terminal. */
+  LABELLED,
   /** For pipes: the plain bytes, one line each. */
   RAW,
   JSON;
@@ -13,7 +15,7 @@ enum OutputForm {
   /** Formats a reply, including the line ends after it. */
   byte[] format(Reply reply) {
     return switch (this) {
-      case PRETTY -> PrettyText.of(reply);
+      case PRETTY, LABELLED -> PrettyText.of(reply);
       case RAW -> RawText.of(reply);
       case JSON -> JsonReply.of(reply);
     };

@@ -13,12 +13,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Executes commands one after the other and prints their replies. Confined to one thread. */
+/**
+ * Executes commands one after the other and prints their replies. Confined to one thread, except
+ * {@link #cancel}.
+ */
 final class Shell {
   private static final double SLOW_SECONDS = 0.5;
   private static final Set<String> ENDLESS = Set.of("subscribe", "psubscribe", "ssubscribe");
@@ -29,6 +33,8 @@ final class Shell {
 
   /** Whether a user is at the terminal. Then slow commands show their time. */
   private final boolean isInteractive;
+
+  private volatile boolean isCancelled;
 
   Shell(RedisClient client, OutputForm form, PrintStream out, boolean isInteractive) {
     this.client = client;
@@ -45,14 +51,17 @@ final class Shell {
    */
   int execute(List<byte[]> words, boolean isStrict) {
     long startNanos = System.nanoTime();
+    boolean isAnswered = false;
+    isCancelled = false;
     try {
       Reply reply = client.call(words);
+      isAnswered = true;
       boolean isError = reply instanceof Reply.SimpleError || reply instanceof Reply.BulkError;
       if (isError && isStrict) {
         System.err.print(new String(OutputForm.RAW.format(reply), UTF_8).stripTrailing() + "\n");
         return ExitCode.FAILED;
       }
-      print(reply);
+      printReplyTo(words, reply);
       double seconds = (System.nanoTime() - startNanos) / 1e9;
       if (isInteractive && seconds >= SLOW_SECONDS) {
         out.printf(Locale.ROOT, "(%.2fs)%n", seconds);
@@ -63,11 +72,29 @@ final class Shell {
       }
       return ExitCode.OK;
     } catch (IOException e) {
-      tellLost(e);
+      if (isCancelled) {
+        out.println(isAnswered ? "" : "\nStopped waiting. The command may still be executed.");
+      } else {
+        tellLost(e);
+      }
       return ExitCode.FAILED;
     } finally {
+      if (isCancelled) {
+        client.close();
+      }
       out.flush();
     }
+  }
+
+  /** Ends the running command by closing its connection. The next command reconnects. */
+  void cancel() {
+    isCancelled = true;
+    client.abort();
+  }
+
+  /** Whether the last command was cancelled. */
+  boolean wasCancelled() {
+    return isCancelled;
   }
 
   /** Executes commands from standard input, one per line. */
@@ -111,6 +138,16 @@ final class Shell {
     return words.size() == 1 && (first.equals("quit") || first.equals("exit"));
   }
 
+  private void printReplyTo(List<byte[]> words, Reply reply) {
+    boolean isHistory = form == OutputForm.LABELLED && first(words).equals("history");
+    String table = isHistory ? HistoryTable.of(reply, ZoneId.systemDefault()) : null;
+    if (table == null) {
+      print(reply);
+    } else {
+      out.print(table);
+    }
+  }
+
   void print(Reply reply) {
     out.writeBytes(form.format(reply));
   }
@@ -123,12 +160,15 @@ final class Shell {
   private void remember(List<byte[]> words) {
     if (words.size() == 2 && first(words).equals("select")) {
       client.rememberDatabase(Integer.parseInt(new String(words.get(1), UTF_8)));
+    } else if (isInteractive && words.size() > 1 && first(words).equals("auth")) {
+      String user = words.size() == 2 ? "" : new String(words.get(1), UTF_8);
+      client.rememberLogin(user, new String(words.get(words.size() - 1), UTF_8));
     }
   }
 
   /**
    * After SUBSCRIBE or MONITOR, prints everything that arrives until the connection ends or the
-   * user quits.
+   * user cancels.
    */
   private void listen(List<byte[]> words) throws IOException {
     String first = first(words);
@@ -136,7 +176,7 @@ final class Shell {
       return;
     }
     if (isInteractive) {
-      out.println("Reading messages... (press Ctrl-C to quit)");
+      out.println("Reading messages... (press Ctrl-C to stop)");
     }
     while (true) {
       out.flush();

@@ -1,5 +1,5 @@
 /**
- * {@code heartwood cli}: a client with the options, output and behaviour of redis-cli.
+ * {@code heartwood cli}: a client with the common options and the output of redis-cli.
  *
  * <pre>
  *   CliCommand ─► Shell ─► RedisClient ─► Reply ─► ReplyText ─► terminal, pipe

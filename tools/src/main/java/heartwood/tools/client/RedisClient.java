@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client that logs in, reconnects after the connection was lost, and follows redirects if asked.
  * It never repeats a request that may have reached a server, because that could execute it twice.
- * Confined to one thread.
+ * Confined to one thread, except {@link #abort}.
  */
 public final class RedisClient implements AutoCloseable {
   private static final int MAX_REDIRECTS = 16;
@@ -27,7 +27,7 @@ public final class RedisClient implements AutoCloseable {
   private final Consumer<String> onNotice;
   private final Consumer<Reply.Push> onPush;
   private ClientOptions options;
-  private @Nullable RespConnection connection;
+  private volatile @Nullable RespConnection connection;
   private long lastUsedNanos;
 
   /**
@@ -111,7 +111,29 @@ public final class RedisClient implements AutoCloseable {
 
   /** Waits for the next message without sending a request: for subscriptions and MONITOR. */
   public Reply read() throws IOException {
-    return ready().read();
+    RespConnection present = connection;
+    if (present == null) {
+      throw new IOException("Not connected"); // A new connection would have no subscriptions.
+    }
+    try {
+      return present.read();
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Makes the running {@link #call} or {@link #read} fail. Any thread. */
+  public void abort() {
+    RespConnection present = connection;
+    if (present != null) {
+      present.close();
+    }
+  }
+
+  /** Remembers the login that AUTH has made, so that a new connection logs in again. */
+  public void rememberLogin(String user, String password) {
+    options = options.withLogin(user, password);
   }
 
   /** Remembers the database that SELECT has chosen, so that a new connection selects it again. */

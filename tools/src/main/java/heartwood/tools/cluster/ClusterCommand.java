@@ -161,9 +161,16 @@ public final class ClusterCommand implements Runnable {
 
   @Command(name = "stop", description = "Stops all nodes.", mixinStandardHelpOptions = true)
   int stop(@Mixin Place place) {
-    int count = place.cluster().stop();
-    System.out.println(count == 0 ? "no node was running." : count + " nodes stopped.");
+    System.out.println(stoppedText(place.cluster().stop()));
     return ExitCode.OK;
+  }
+
+  static String stoppedText(int count) {
+    return switch (count) {
+      case 0 -> "no node was running.";
+      case 1 -> "1 node stopped.";
+      default -> count + " nodes stopped.";
+    };
   }
 
   @Command(

@@ -80,7 +80,7 @@ public final class DemoCommand implements Callable<Integer> {
     Path directory =
         givenDirectory == null ? Files.createTempDirectory("heartwood-demo-") : givenDirectory;
     DemoCluster cluster = new DemoCluster(directory, isTemporary, isDev);
-    // The hook handles all ways to end: the end of the shell, Ctrl-C, and a failure.
+    // The hook handles all ways to end: the end of the shell, a signal, and a failure.
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "shutdown"));
     boolean isNew = !ClusterFiles.exists(directory);
     ClusterFiles files =
@@ -147,21 +147,10 @@ public final class DemoCommand implements Callable<Integer> {
       System.out.printf(
           "%n%d commands have written sample data, with a past of %d minutes. Try:%n",
           commandCount, SampleData.AGE.toMinutes());
-      System.out.print(
-          """
-
-            GET greeting
-            AT -10m GET greeting
-            SET greeting "written on a majority of disks"
-            HISTORY greeting
-            HGETALL user:1
-            SCAN 0 MATCH user:*
-            INFO raft
-
-          """);
-    } else {
       System.out.println();
+      SampleData.SUGGESTIONS.forEach(command -> System.out.println("  " + command));
     }
+    System.out.println();
     System.out.flush();
   }
 

@@ -12,6 +12,17 @@ final class SampleData {
   /** How old the oldest value is. */
   static final Duration AGE = Duration.ofMinutes(15);
 
+  /** Commands for the user to try. */
+  static final List<String> SUGGESTIONS =
+      List.of(
+          "GET greeting",
+          "AT -10m GET greeting",
+          "SET greeting \"written on a majority of disks\"",
+          "HISTORY greeting",
+          "HGETALL user:1",
+          "KEYS user:*",
+          "INFO raft");
+
   /** How long ago each round of writes appears to have happened. */
   private static final List<Duration> TIMES =
       List.of(AGE, Duration.ofMinutes(9), Duration.ofMinutes(4), Duration.ZERO);

@@ -1,8 +1,10 @@
 package heartwood.tools.node;
 
+import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +14,10 @@ import java.util.concurrent.TimeUnit;
  * something to watch. Runs until its thread is interrupted.
  */
 final class SampleLoad implements Runnable {
+  /** A node that is cut off holds a write for some seconds before it replies with an error. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private static final int RETRY_MILLIS = 100;
   private static final int MAX_PAUSE_MILLIS = 20;
   private static final int SHELF_COUNT = 40;
   private static final int ITEM_COUNT = 6;
@@ -21,7 +27,7 @@ final class SampleLoad implements Runnable {
   private final Random random = new Random();
 
   /**
-   * @param ports the nodes' proxy ports; if a node fails, the client picks a port again
+   * @param ports the nodes' proxy ports; if a node fails, the client moves to the next one
    */
   SampleLoad(List<Integer> ports) {
     this.ports = ports;
@@ -30,12 +36,12 @@ final class SampleLoad implements Runnable {
   @Override
   public void run() {
     try {
-      while (true) {
-        int port = ports.get(random.nextInt(ports.size()));
-        try (RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", port))) {
+      for (int next = 0; ; next = (next + 1) % ports.size()) {
+        ClientOptions node = ClientOptions.of("127.0.0.1", ports.get(next)).withTimeout(TIMEOUT);
+        try (RedisClient client = new RedisClient(node)) {
           work(client);
         } catch (IOException e) {
-          TimeUnit.SECONDS.sleep(1); // The next connection goes to any node.
+          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
       }
     } catch (InterruptedException e) {
@@ -47,7 +53,10 @@ final class SampleLoad implements Runnable {
     while (true) {
       String shelf = "stock:" + random.nextInt(SHELF_COUNT);
       String item = "item-" + random.nextInt(ITEM_COUNT);
-      client.call("HSET", shelf, item, "" + (1 + random.nextInt(MAX_PIECES)));
+      String pieces = "" + (1 + random.nextInt(MAX_PIECES));
+      if (client.call("HSET", shelf, item, pieces) instanceof Reply.SimpleError error) {
+        throw new IOException(error.message());
+      }
       client.call("HGETALL", shelf);
       TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS));
     }

@@ -10,21 +10,93 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ShellTest {
+  private static final String TIME = "\\d{4}-\\d\\d-\\d\\dT\\S+";
+
+  @Test
+  void historyIsATableOnlyAtATerminal(@TempDir Path directory) throws Exception {
+    try (ServerNode node = start(directory);
+        RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", node.port()))) {
+      client.call("RPUSH", "old", "a", "b");
+      client.call("RENAME", "old", "k");
+      client.call("DEL", "k");
+      client.call("SET", "k", "v", "EX", "3600");
+
+      assertThat(shown(client, OutputForm.LABELLED, "HISTORY k").replaceAll(TIME, "T"))
+          .matches(
+              """
+              REVISION +TIME +COMMAND +TYPE +EXPIRES +VALUE
+              @\\d+ +T +set +string +T +"v"
+              @\\d+ +T +del +none +\\(nil\\)
+              @\\d+ +T +renamed-from "old" +list +2 elements
+              """);
+      assertThat(shown(client, OutputForm.LABELLED, "HISTORY k NOVALUES"))
+          .contains("renamed-from \"old\"")
+          .doesNotContain("VALUE");
+      assertThat(shown(client, OutputForm.LABELLED, "HISTORY none")).isEqualTo("(empty array)\n");
+      assertThat(shown(client, OutputForm.PRETTY, "HISTORY k")).startsWith("1) 1) (integer) ");
+    }
+  }
+
+  @Test
+  void cancelEndsASubscriptionAndTheShellGoesOnAsTheSameUser(@TempDir Path directory)
+      throws Exception {
+    CountDownLatch isListening = new CountDownLatch(1);
+    ByteArrayOutputStream shown = new ByteArrayOutputStream();
+    PrintStream out =
+        new PrintStream(shown, false, UTF_8) {
+          @Override
+          public void println(String line) {
+            super.println(line);
+            isListening.countDown();
+          }
+        };
+    try (ServerNode node = start(directory, "--requirepass", "secret");
+        RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", node.port()))) {
+      Shell shell = new Shell(client, OutputForm.LABELLED, out, true);
+      shell.execute(Words.of("AUTH", "secret"), false);
+      Thread subscriber = new Thread(() -> shell.execute(Words.of("SUBSCRIBE", "news"), false));
+      subscriber.start();
+      assertThat(isListening.await(2, TimeUnit.MINUTES)).isTrue();
+
+      shell.cancel();
+      subscriber.join();
+
+      shell.execute(Words.of("ECHO", "again"), false);
+      assertThat(shown.toString(UTF_8)).contains("Reading messages", "\"again\"");
+    }
+  }
+
+  private static String shown(RedisClient client, OutputForm form, String command) {
+    ByteArrayOutputStream shown = new ByteArrayOutputStream();
+    new Shell(client, form, new PrintStream(shown, false, UTF_8), false)
+        .execute(Words.of((Object[]) command.split(" ", -1)), false);
+    return shown.toString(UTF_8);
+  }
+
+  private static ServerNode start(Path directory, String... more) throws Exception {
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.addAll(List.of("--port", "0", "--dir", directory.resolve("data").toString()));
+    return ServerNode.start(ConfigReader.read(flags), null);
+  }
+
   @Test
   void commandsFromAFileKeepTheirBytes(@TempDir Path directory) throws Exception {
-    List<String> flags = List.of("--port", "0", "--dir", directory.resolve("data").toString());
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
-    try (ServerNode node = ServerNode.start(ConfigReader.read(flags), null);
+    try (ServerNode node = start(directory);
         RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", node.port()))) {
       Shell shell = new Shell(client, OutputForm.RAW, new PrintStream(shown, false, UTF_8), false);
 

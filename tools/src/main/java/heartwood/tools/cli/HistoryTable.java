@@ -1,0 +1,74 @@
+package heartwood.tools.cli;
+
+import heartwood.resp.Reply;
+import heartwood.tools.console.TextTable;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Formats the reply of HISTORY for a terminal. Revisions and times are written as moments, so they
+ * can be pasted after AT. Stateless.
+ */
+final class HistoryTable {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
+
+  /** The number of fields of a version that has neither a value nor another name. */
+  private static final int MIN_FIELDS = 5;
+
+  private HistoryTable() {}
+
+  /** The table; null if the reply is not a list of versions. */
+  static @Nullable String of(Reply reply, ZoneId zone) {
+    if (!(reply instanceof Reply.Array versions) || versions.elements().isEmpty()) {
+      return null;
+    }
+    TextTable table = new TextTable("REVISION", "TIME", "COMMAND", "TYPE", "EXPIRES", "VALUE");
+    for (Reply version : versions.elements()) {
+      if (!(version instanceof Reply.Array fields) || !tryAdd(fields.elements(), zone, table)) {
+        return null;
+      }
+    }
+    return table.toString();
+  }
+
+  /** The fields are: revision, time, command, type, [value], expiry, [the other name of a key]. */
+  private static boolean tryAdd(List<Reply> fields, ZoneId zone, TextTable table) {
+    if (fields.size() < MIN_FIELDS) {
+      return false;
+    }
+    Reply last = fields.get(fields.size() - 1);
+    String otherName = last instanceof Reply.BulkString name ? " " + name.value() : "";
+    int expiryAt = fields.size() - (otherName.isEmpty() ? 1 : 2);
+    if (!(fields.get(0) instanceof Reply.IntegerReply revision
+        && fields.get(1) instanceof Reply.IntegerReply time
+        && fields.get(2) instanceof Reply.BulkString command
+        && fields.get(3) instanceof Reply.BulkString type
+        && fields.get(expiryAt) instanceof Reply.IntegerReply expiry)) {
+      return false;
+    }
+    table.row(
+        "@" + revision.value(),
+        time.value() < 0 ? "unknown" : timeOf(time.value(), zone),
+        command.value().utf8() + otherName,
+        type.value().utf8(),
+        expiry.value() < 0 ? "" : timeOf(expiry.value(), zone),
+        expiryAt == MIN_FIELDS ? valueOf(fields.get(expiryAt - 1)) : "");
+    return true;
+  }
+
+  private static String valueOf(Reply value) {
+    if (value instanceof Reply.IntegerReply size) {
+      return size.value() + (size.value() == 1 ? " element" : " elements");
+    }
+    return value instanceof Reply.BulkString text ? text.value().toString() : "(nil)";
+  }
+
+  private static String timeOf(long millis, ZoneId zone) {
+    return TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
+  }
+}

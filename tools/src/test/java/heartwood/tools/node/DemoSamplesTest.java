@@ -1,0 +1,68 @@
+package heartwood.tools.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.server.ServerNode;
+import heartwood.server.config.ConfigReader;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The data and the load of the demo. */
+class DemoSamplesTest {
+  @Test
+  void suggestedCommandListsAllUsersAmongManyOtherKeys(@TempDir Path directory) throws Exception {
+    try (ServerNode node = start(directory.resolve("data"));
+        RedisClient client = connect(node)) {
+      SampleData.write(client, ago -> {});
+      client.call("EVAL", "for i = 1, 200 do redis.call('SET', 'stock:' .. i, i) end", "0");
+      String command =
+          SampleData.SUGGESTIONS.stream().filter(each -> each.endsWith("user:*")).findFirst().get();
+
+      assertThat(Words.list(client.call(command.split(" ", -1)))).hasSize(5);
+    }
+  }
+
+  @Test
+  void loadLeavesNodesThatAreSilentOrReplyWithErrors(@TempDir Path directory) throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        ServerNode refusing =
+            start(directory.resolve("refusing"), "--requirepass", "unknown-to-the-load");
+        ServerNode working = start(directory.resolve("working"));
+        RedisClient client = connect(working)) {
+      List<Integer> ports = List.of(silent.getLocalPort(), refusing.port(), working.port());
+      Thread load = new Thread(new SampleLoad(ports), "load");
+      load.start();
+      try {
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+        while (client.call("DBSIZE").equals(new Reply.IntegerReply(0))) {
+          assertThat(deadline - System.nanoTime()).as("time for the first write").isPositive();
+          load.join(20);
+        }
+        assertThat(Words.number(client.call("DBSIZE"))).isPositive();
+      } finally {
+        load.interrupt();
+      }
+      load.join();
+    }
+  }
+
+  private static ServerNode start(Path directory, String... more) throws Exception {
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.addAll(List.of("--port", "0", "--dir", directory.toString()));
+    return ServerNode.start(ConfigReader.read(flags), null);
+  }
+
+  private static RedisClient connect(ServerNode node) {
+    return new RedisClient(ClientOptions.of("127.0.0.1", node.port()));
+  }
+}
