@@ -1,4 +1,4 @@
-// The last 15 minutes: one time and one cursor for all charts. The first strip shows the leader; a gap
+// Up to the last 15 minutes: one time and one cursor for all charts. The first strip shows the leader; a gap
 // is time without a leader.
 
 import { SECONDS } from './history.js';
@@ -6,18 +6,20 @@ import { say, set, svg, termClass } from './svg.js';
 import { clock, count, entries, tenths } from './words.js';
 
 const MEGABYTE = 1024 * 1024;
+/** The charts show the shortest of these spans that holds all samples. */
+const SPAN_SECONDS = [60, 120, 300, 600, SECONDS];
 const STEP_SECONDS = { ArrowLeft: -5, ArrowRight: 5, PageUp: -60, PageDown: 60, Home: -SECONDS, End: SECONDS };
 
-/** series: the first is drawn strongest. least: the top of a chart is never lower. */
+/** series: the first is drawn strongest. least: the top of a chart is never lower. axisUnit: if tell writes the unit. */
 const CHARTS = [
   { name: 'Writes', unit: '/s', series: ['writes'], least: 10 },
   { name: 'Write latency', what: 'p99 · p50', unit: 'ms', series: ['writeP99Millis', 'writeP50Millis'], least: 5, tell: tenths },
-  { name: 'Disk sync', what: 'p99', unit: 'ms', series: ['syncP99Millis'], least: 5, tell: tenths },
-  { name: 'Furthest behind', series: ['behind'], least: 10, tell: entries }
+  { name: 'Fsync latency', what: 'p99', unit: 'ms', series: ['syncP99Millis'], least: 5, tell: tenths },
+  { name: 'Replication lag', axisUnit: 'entries', series: ['behind'], least: 10, tell: entries }
 ];
 const MORE_CHARTS = [
   { name: 'Commands', unit: '/s', series: ['commands'], least: 10 },
-  { name: 'Apply queue', series: ['applyQueue'], least: 10, tell: entries },
+  { name: 'Apply queue', axisUnit: 'entries', series: ['applyQueue'], least: 10, tell: entries },
   { name: 'Memory', unit: 'MB', series: ['memoryBytes'], least: 10, divisor: MEGABYTE, tell: tenths },
   { name: 'Disk used', unit: 'MB', series: ['diskBytes'], least: 10, divisor: MEGABYTE, tell: tenths },
   { name: 'History', unit: 'MB', series: ['historyBytes'], least: 10, divisor: MEGABYTE, tell: tenths }
@@ -28,12 +30,14 @@ const MARKED = ['started', 'elected', 'voters', 'snapshot', 'disk'];
 
 export class Charts {
   #drawing;
+  #heading;
   #time;
   #history;
   #showsAll = false;
   /** The second that the values are of; null: now. */
   #chosen = null;
   #end = 0;
+  #span = SECONDS;
   #events = [];
   #frame = null;
   #values = [];
@@ -43,10 +47,12 @@ export class Charts {
 
   /**
    * @param drawing an SVG that can have the focus
+   * @param heading shows the span of time
    * @param time shows the time of the displayed values
    */
-  constructor(drawing, time, history) {
+  constructor(drawing, heading, time, history) {
     this.#drawing = drawing;
+    this.#heading = heading;
     this.#time = time;
     this.#history = history;
     drawing.append(this.#lines, this.#cursor, this.#figures);
@@ -71,14 +77,14 @@ export class Charts {
   /** Shows the values of a second since 1970; null: those of now. */
   choose(second) {
     const isNow = second === null || second >= this.#end;
-    this.#chosen = isNow ? null : Math.max(this.#end - SECONDS + 1, Math.round(second));
+    this.#chosen = isNow ? null : Math.max(this.#end - this.#span + 1, Math.round(second));
     this.#drawCursor();
   }
 
   #secondAt(event) {
     const { left, width } = this.#frame;
     const x = event.clientX - this.#drawing.getBoundingClientRect().left - left;
-    return this.#end - SECONDS + 1 + x / width * (SECONDS - 1);
+    return this.#end - this.#span + 1 + x / width * (this.#span - 1);
   }
 
   /** Draws the lines if there is something new: once a second. */
@@ -92,18 +98,21 @@ export class Charts {
   #drawLines() {
     const end = this.#history.end();
     this.#end = end;
+    const known = end - this.#history.begin();
+    this.#span = SPAN_SECONDS.find(span => span > known) ?? SECONDS;
+    say(this.#heading, this.#span === 60 ? 'Last minute' : `Last ${this.#span / 60} minutes`);
     const full = this.#drawing.clientWidth || 900;
     const isNarrow = full < 600;
-    const left = isNarrow ? 0 : 132;
+    const left = isNarrow ? 0 : 148;
     const right = isNarrow ? 0 : 92;
     const charts = this.#showsAll ? [...CHARTS, ...MORE_CHARTS] : CHARTS;
-    const rowHeight = isNarrow ? 60 : 50;
+    const rowHeight = isNarrow ? 64 : 56;
     this.#frame = {
       isNarrow, left, width: full - left - right, full, rowHeight, charts,
       height: 34 + charts.length * rowHeight + 20
     };
     set(this.#drawing, { height: this.#frame.height });
-    const seconds = [...Array(SECONDS)].map((_, i) => this.#history.at(end - SECONDS + 1 + i));
+    const seconds = [...Array(this.#span)].map((_, i) => this.#history.at(end - this.#span + 1 + i));
     this.#lines.replaceChildren(
       ...this.#drawEvents(), ...this.#drawLeaders(seconds),
       ...charts.flatMap((chart, i) => this.#drawChart(chart, i, seconds)),
@@ -112,11 +121,11 @@ export class Charts {
   }
 
   #x(second) {
-    return this.#frame.left + second / (SECONDS - 1) * this.#frame.width;
+    return this.#frame.left + second / (this.#span - 1) * this.#frame.width;
   }
 
   #drawEvents() {
-    const begin = this.#end - SECONDS + 1;
+    const begin = this.#end - this.#span + 1;
     return this.#events.filter(event => MARKED.includes(event.kind))
       .map(event => event.atMillis / 1000 - begin).filter(second => second >= 0)
       .map(second => svg('line', {
@@ -137,7 +146,7 @@ export class Charts {
     const name = this.#frame.isNarrow ? [] : [svg('text', { class: 'dim', x: 0, y: 17 }, 'Leader')];
     return name.concat(runs.flatMap(({ leader, term, start, end }) => {
       const x = this.#x(start);
-      const width = Math.max(1, this.#x(Math.min(end, SECONDS - 1)) - x);
+      const width = Math.max(1, this.#x(Math.min(end, this.#span - 1)) - x);
       const strip = svg('rect', { class: `band ${termClass(term)}`, x, y: 4, width, height: 18 });
       return width < 90 ? [strip]
         : [strip, svg('text', { class: `led ${termClass(term)}`, x: x + 7, y: 17 }, `${leader}, term ${term}`)];
@@ -147,7 +156,7 @@ export class Charts {
   #drawChart(chart, row, seconds) {
     const { left, full, width, rowHeight, isNarrow } = this.#frame;
     const base = 34 + (row + 1) * rowHeight - 6;
-    const height = rowHeight - (isNarrow ? 22 : 10);
+    const height = rowHeight - (isNarrow ? 24 : 14);
     const lines = chart.series.map(name =>
       seconds.map(second => (second?.[name] === undefined ? -1 : second[name] / (chart.divisor ?? 1))));
     const top = niceTop(Math.max(chart.least, ...lines.flat()));
@@ -160,27 +169,33 @@ export class Charts {
         return step;
       }).join('');
     };
+    const ceiling = base - height;
+    const scale = `${count(top)} ${chart.axisUnit ?? chart.unit}`;
     const names = isNarrow
-      ? [svg('text', { class: 'dim', x: 0, y: base - height - 5 }, `${chart.name} ${chart.what ?? ''}`)]
+      ? [
+        svg('text', { class: 'dim', x: 0, y: ceiling - 5 }, `${chart.name} ${chart.what ?? ''}`),
+        svg('text', { class: 'faint', x: 0, y: ceiling + 12 }, scale)
+      ]
       : [
-        svg('text', { class: 'dim', x: 0, y: base - (chart.what ? 14 : 6) }, chart.name),
-        svg('text', { class: 'faint', x: 0, y: base }, chart.what ?? ''),
-        svg('text', { class: 'faint right', x: left - 8, y: base - height + 4 }, count(top)),
-        svg('line', { class: 'tick', x1: left - 5, x2: left, y1: base - height, y2: base - height })
+        svg('text', { class: 'dim', x: 0, y: ceiling + 24 }, chart.name),
+        svg('text', { class: 'faint', x: 0, y: ceiling + 38 }, chart.what ?? ''),
+        svg('text', { class: 'faint right', x: left - 6, y: ceiling + 9 }, scale),
+        svg('text', { class: 'faint right', x: left - 6, y: base }, '0')
       ];
     return [
       ...names,
+      svg('line', { class: 'ceiling', x1: left, x2: left + width, y1: ceiling, y2: ceiling }),
       svg('line', { class: 'ground', x1: left, x2: left + width, y1: base, y2: base }),
       ...lines.map((values, i) => svg('path', { class: i ? 'line second' : 'line', d: path(values) })).reverse()
     ];
   }
 
   #drawTimes() {
-    const begin = this.#end - SECONDS + 1;
+    const begin = this.#end - this.#span + 1;
     const marks = [];
     for (let minute = Math.ceil(begin / 60); minute * 60 <= this.#end; minute++) {
       const x = this.#x(minute * 60 - begin);
-      if (minute % 5 === 0 && x > 20 && x < this.#frame.full - 20) {
+      if (minute % (this.#span > 300 ? 5 : 1) === 0 && x > 20 && x < this.#frame.full - 20) {
         marks.push(svg('text', { class: 'dim middle', x, y: this.#frame.height - 2 }, clock(minute * 60000, false)));
       }
     }
@@ -193,7 +208,7 @@ export class Charts {
     }
     const { isNarrow, left, width, full, rowHeight, height, charts } = this.#frame;
     const second = this.#chosen ?? this.#end;
-    const x = this.#x(second - this.#end + SECONDS - 1);
+    const x = this.#x(second - this.#end + this.#span - 1);
     set(this.#cursor, { x1: x, x2: x, y2: height - 18 });
     const values = this.#history.at(second);
     const told = charts.map(({ series, unit = '', divisor = 1, tell = count }) => series
@@ -214,8 +229,8 @@ export class Charts {
     const time = clock(second * 1000);
     say(this.#time, this.#chosen === null ? 'values: now' : `values: ${time}`);
     set(this.#drawing, {
-      'aria-valuemin': 0, 'aria-valuemax': SECONDS - 1,
-      'aria-valuenow': second - this.#end + SECONDS - 1, 'aria-valuetext': time
+      'aria-valuemin': 0, 'aria-valuemax': this.#span - 1,
+      'aria-valuenow': second - this.#end + this.#span - 1, 'aria-valuetext': time
     });
   }
 }

@@ -158,8 +158,11 @@ export class Cluster {
 
   #follow(entries) {
     for (const entry of entries) {
-      this.followed.delete(entry.index);
-      this.followed.set(entry.index, entry);
+      // A former leader goes on reporting its traces, also of entries that were replaced.
+      if (entry.term >= (this.followed.get(entry.index)?.term ?? 0)) {
+        this.followed.delete(entry.index);
+        this.followed.set(entry.index, entry);
+      }
     }
     for (const index of this.followed.keys()) {
       if (this.followed.size <= MAX_FOLLOWED) {

@@ -7,19 +7,29 @@ import { clock } from './words.js';
 const SAME_MILLIS = 5000;
 const FEW = 8;
 
+/** Slow commands are counted apart, so that they cannot push out an election. */
+const FEW_SLOW = 2;
+
+/** How long the top of the page points to a flush. */
+const NOTICE_MILLIS = 3600e3;
+
 export class Events {
   #list;
   #button;
+  #notice;
   #onTime;
   #showsAll = false;
   #text = '';
+  #noticeText = '';
 
   /**
+   * @param notice shows a recent flush
    * @param onTime gets the second since 1970 of an event that is chosen
    */
-  constructor(list, button, onTime) {
+  constructor(list, button, notice, onTime) {
     this.#list = list;
     this.#button = button;
+    this.#notice = notice;
     this.#onTime = onTime;
     button.addEventListener('click', () => {
       this.#showsAll = !this.#showsAll;
@@ -27,19 +37,34 @@ export class Events {
     });
   }
 
-  /** @param all as eventsOf returns them */
-  draw(all) {
-    const shown = this.#showsAll ? all : all.slice(0, FEW);
-    this.#button.hidden = all.length <= FEW;
+  /**
+   * @param all as eventsOf returns them
+   * @param report of the node that leads the picture; undefined if no node answers
+   */
+  draw(all, report) {
+    const canUndo = event => event.kind === 'flush' && event.change.revision > report?.history.horizonRevision;
+    const newest = few(all);
+    const shown = this.#showsAll ? all : newest;
+    this.#button.hidden = all.length === newest.length;
     say(this.#button, this.#showsAll ? 'Show fewer' : `Show all ${all.length}`);
-    const text = shown.map(event => event.atMillis + event.text).join();
+    const text = shown.map(event => event.atMillis + event.text + canUndo(event)).join();
     if (text !== this.#text) {
       this.#text = text;
-      this.#list.replaceChildren(...shown.map(event => this.#make(event)));
+      this.#list.replaceChildren(...shown.map(event => this.#make(event, canUndo(event))));
+    }
+    const last = all.find(event => event.kind === 'flush' || event.kind === 'rewind');
+    this.#drawNotice(last && canUndo(last) && report.atMillis - last.atMillis < NOTICE_MILLIS ? last : null);
+  }
+
+  #drawNotice(flush) {
+    const text = flush ? `${flush.text} at ${clock(flush.atMillis)}. ` : '';
+    if (text !== this.#noticeText) {
+      this.#noticeText = text;
+      this.#notice.replaceChildren(...(flush ? [text, undoLink(flush)] : []));
     }
   }
 
-  #make(event) {
+  #make(event, canUndo) {
     const button = html('button', {},
       html('time', {}, clock(event.atMillis)), html('span', {}, event.text));
     button.addEventListener('click', () => {
@@ -48,16 +73,29 @@ export class Events {
       }
       this.#onTime(Math.floor(event.atMillis / 1000));
     });
-    return html('li', {}, button);
+    return html('li', {}, button, ...(canUndo ? [undoLink(event)] : []));
   }
+}
+
+const undoLink = flush => html('a', { href: `data.html#undo=${flush.change.revision}` }, 'Undo…');
+
+/** The newest events of both sorts, in their order. */
+function few(all) {
+  const slow = all.filter(event => event.kind === 'slow').slice(0, FEW_SLOW);
+  const others = all.filter(event => event.kind !== 'slow').slice(0, FEW);
+  return all.filter(event => slow.includes(event) || others.includes(event));
 }
 
 /** The events of all nodes, the newest first; duplicates are removed. */
 export function eventsOf(cluster) {
   const kept = [];
   const all = [...cluster.views.values()].flatMap(view => view.report?.events ?? []);
-  for (const event of all.sort((a, b) => a.atMillis - b.atMillis)) {
-    if (!kept.some(other => isSame(other, event))) {
+  for (const event of all.sort((a, b) => a.atMillis - b.atMillis || a.id - b.id)) {
+    const same = kept.findIndex(other => isSame(other, event));
+    if (same < 0) {
+      kept.push(event);
+    } else if (event.change?.keys > kept[same].change?.keys) {
+      kept.splice(same, 1);
       kept.push(event);
     }
   }
@@ -67,6 +105,11 @@ export function eventsOf(cluster) {
 function isSame(one, other) {
   if (one.kind !== other.kind) {
     return false;
+  }
+  if (one.change) {
+    // A node that lags or was restarted has only a part of a series.
+    return one.change.user === other.change.user
+      && one.change.firstRevision <= other.change.revision && other.change.firstRevision <= one.change.revision;
   }
   // A term has one leader, but a node that was away hears of it late.
   return one.kind === 'elected' ? headline(one) === headline(other)

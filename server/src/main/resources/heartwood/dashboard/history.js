@@ -78,6 +78,11 @@ export class History {
     return this.#seconds.get(second);
   }
 
+  /** The oldest second that a node has reported. */
+  begin() {
+    return Math.min(this.end(), ...this.#seconds.keys());
+  }
+
   /** The newest second that every node has had time to report; 0: there is none. */
   end() {
     return Math.max(1, ...this.#seconds.keys()) - 1;

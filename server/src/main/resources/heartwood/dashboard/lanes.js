@@ -13,7 +13,7 @@ const CELLS_BEFORE_PARTING = 32;
 /** The width of "term 12". */
 const TERM_WIDTH = 52;
 
-/** A follower that lacks no more, or no more than a second of writes, is in step. */
+/** A follower that lacks no more, or no more than a second of writes, is in sync. */
 const FEW_ENTRIES = 100;
 
 export class Lanes {
@@ -197,7 +197,7 @@ function stepOf(node, picture) {
   }
   const behind = behindOf(node, picture);
   const secondOfWrites = Math.max(FEW_ENTRIES, picture.teller?.pace ?? 0);
-  return behind < 0 ? 'no leader' : behind > secondOfWrites ? 'catches up' : 'in step';
+  return behind < 0 ? 'no leader' : behind > secondOfWrites ? 'catching up' : 'in sync';
 }
 
 /** How many entries a node lacks; -1: it leads, or the lag is unknown. */

@@ -13,7 +13,7 @@ import { Ring } from './ring.js';
 import { State } from './state.js';
 import { say, set } from './svg.js';
 import { Way } from './way.js';
-import { count } from './words.js';
+import { count, list } from './words.js';
 import './theme.js';
 
 /** The nodes send ten frames a second; more pictures would show nothing new. */
@@ -40,8 +40,8 @@ const faults = new Faults({
 }, cluster);
 const messages = new Messages(ring);
 const way = new Way($('way-name'), $('way'));
-const charts = new Charts($('charts'), $('at'), cluster.history);
-const events = new Events($('events'), $('moreevents'), second => {
+const charts = new Charts($('charts'), $('span'), $('at'), cluster.history);
+const events = new Events($('events'), $('moreevents'), $('flushed'), second => {
   charts.choose(second);
 });
 
@@ -63,6 +63,7 @@ function drawPicture(picture) {
   const name = picture.teller?.report.cluster ?? '';
   say($('cluster-name'), name ? `cluster ${name}, ` : '');
   say($('home'), cluster.home ? `seen from ${cluster.home}` : '');
+  say($('version'), versions(picture));
   say($('slowness'), slowness(picture));
   state.draw(picture, name);
   ring.draw(picture);
@@ -71,7 +72,15 @@ function drawPicture(picture) {
   way.draw(cluster);
   const told = eventsOf(cluster);
   charts.draw(told);
-  events.draw(told);
+  events.draw(told, picture.teller?.report);
+}
+
+/** The release that the nodes run. During an upgrade, each node's own. */
+function versions({ nodes }) {
+  const reports = nodes.map(node => node.view.report).filter(Boolean);
+  const all = [...new Set(reports.map(report => report.version))];
+  const nodesOf = version => list(reports.filter(report => report.version === version).map(report => report.node));
+  return all.map(version => `, version ${version}${all.length > 1 ? ` on ${nodesOf(version)}` : ''}`).join('');
 }
 
 /** How much slower than life the messages travel. */
@@ -82,7 +91,7 @@ function slowness({ nodes }) {
   }
   const times = TRAVEL_MILLIS / (Math.min(...trips) / 2);
   const rounded = Number(times.toPrecision(1));
-  return `lines: round trip · ${count(rounded)} times slower than life`;
+  return `lines: round trip · slowed down ${count(rounded)} times`;
 }
 
 $('morecharts').addEventListener('click', () => {

@@ -135,7 +135,7 @@ function health(nodes, teller, leader, cutOff, cluster) {
     return {
       ...told,
       state: 'waiting',
-      title: 'No leader. Writes wait.',
+      title: 'No leader. Reads and writes wait.',
       cause: `${lost.name} stopped answering. ${waiting.length === 1 ? `The election timer of ${waiting[0]} is` : `The election timers of ${list(waiting)} are`} running out.`,
       advice: '',
       mayFail: 0

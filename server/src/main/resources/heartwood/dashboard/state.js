@@ -1,7 +1,30 @@
-// The cluster's health: a sentence, its cause, what to do, and four figures.
+// The cluster's health: a sentence, its cause, what to do, and the main figures.
 
 import { html, say, set } from './svg.js';
-import { count, duration, tenths } from './words.js';
+import { count, duration, size, tenths } from './words.js';
+
+const NONE = ['–'];
+
+/** Each function returns a value, its unit, and whether it needs attention. A node of release 0.1.0 reports no data. */
+const FIGURES = {
+  'Fault tolerance': ({ health, nodes }) =>
+    [count(health.mayFail), health.mayFail === 1 ? 'node' : 'nodes', health.mayFail === 0 && nodes.length > 1],
+  Keys: ({ teller: { report: { data } } }) => (data ? [count(data.keys)] : NONE),
+  'History reaches back': ({ teller: { report: { history, atMillis } } }) => {
+    const oldest = history.oldestMillis ?? history.horizonMillis;
+    return oldest ? [duration(Math.max(1000, atMillis - oldest)), `limit ${duration(history.retentionMillis)}`] : NONE;
+  },
+  'Free disk': ({ nodes }) => {
+    const disks = nodes.filter(({ view }) => view.isLive && view.report.data).map(({ view }) => view.report.data);
+    return disks.length === 0 ? NONE
+      : [...size(Math.min(...disks.map(disk => disk.freeDiskBytes))), disks.some(disk => disk.isDiskLow)];
+  },
+  Writes: ({ teller }) => [count(teller.report.load.writes), '/s'],
+  'Write latency, p50 · p99 · p99.9': ({ teller }) => {
+    const { p50, p99, p999 } = teller.report.load.writeMillis;
+    return p50 < 0 ? NONE : [[p50, p99, p999].map(tenths).join(' · '), 'ms'];
+  }
+};
 
 export class State {
   #title;
@@ -13,37 +36,26 @@ export class State {
     this.#title = title;
     this.#cause = cause;
     this.#advice = advice;
-    this.#figures = ['May fail', 'Writes', 'Write latency, p50 · p99 · p99.9', 'History'].map(name => {
+    this.#figures = Object.entries(FIGURES).map(([name, of]) => {
       const value = html('span');
       const unit = html('small');
       figures.append(html('div', {}, html('dt', {}, name), html('dd', {}, value, ' ', unit)));
-      return { value, unit };
+      return { value, unit, of };
     });
   }
 
-  draw({ health, teller, nodes }, clusterName) {
+  draw(picture, clusterName) {
+    const { health, teller } = picture;
     say(this.#title, health.title);
     say(this.#cause, health.cause);
     say(this.#advice, health.advice);
     const name = clusterName || 'Heartwood';
     document.title = `${name}: ${health.title.split('.')[0].toLowerCase()}${clusterName ? ' · Heartwood' : ''}`;
-    if (!teller) {
-      this.#figures.forEach(figure => this.#tell(figure, '–', ''));
-      return;
+    for (const figure of this.#figures) {
+      const [value, unit = '', isAlarm = false] = teller ? figure.of(picture) : NONE;
+      say(figure.value, value);
+      say(figure.unit, unit);
+      set(figure.value, { class: isAlarm ? 'alarm' : '' });
     }
-    const { load, history } = teller.report;
-    const [mayFail, writes, takes, past] = this.#figures;
-    const noneSpare = health.mayFail === 0;
-    this.#tell(mayFail, noneSpare ? 'no node' : `${health.mayFail} ${health.mayFail === 1 ? 'node' : 'nodes'}`, '');
-    set(mayFail.value, { class: noneSpare && nodes.length > 1 ? 'alarm' : '' });
-    this.#tell(writes, count(load.writes), '/s');
-    const { p50, p99, p999 } = load.writeMillis;
-    this.#tell(takes, p50 < 0 ? 'none' : [p50, p99, p999].map(tenths).join(' · '), p50 < 0 ? '' : 'ms');
-    this.#tell(past, duration(history.retentionMillis), '');
-  }
-
-  #tell(figure, value, unit) {
-    say(figure.value, value);
-    say(figure.unit, unit);
   }
 }

@@ -25,7 +25,7 @@ export class Way {
   }
 
   draw(cluster) {
-    const known = [...cluster.followed.values()];
+    const known = [...cluster.followed.values()].sort((a, b) => a.term - b.term || a.index - b.index);
     const chosen = this.#chosen && known.filter(
       ({ index }) => index >= this.#chosen.first && index <= this.#chosen.last);
     if (chosen?.length === 0) {

@@ -24,6 +24,13 @@ export function duration(millis) {
   return '';
 }
 
+/** A size as a number and its unit, such as ['1.5', 'GB']. */
+export function size(bytes) {
+  const units = ['MB', 'GB', 'TB'];
+  const power = units.findLastIndex((_, i) => i === 0 || bytes >= 1024 ** (i + 2));
+  return [tenths(bytes / 1024 ** (power + 2)), units[power]];
+}
+
 /** "n1", "n1 and n2", "n1, n2 and n3". */
 export const list = names => names.join(', ').replace(/, (\w+)$/, ' and $1');
 

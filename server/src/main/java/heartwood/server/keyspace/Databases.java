@@ -39,6 +39,7 @@ public final class Databases {
       return;
     }
     keyspace.writer().onWrite();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.FLUSH, database, dead.keys());
     GarbageQueue.add(keyspace.writes(), KeyLayout.DEAD_NAMESPACE, dead.namespace);
     namespaces().renew(database, keyspace.writes());
     select(selected);

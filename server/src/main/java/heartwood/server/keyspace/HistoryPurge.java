@@ -68,6 +68,8 @@ public final class HistoryPurge {
     removeExpired(key, revision);
     floors.write();
     flushed.forEach(this::forget);
+    int database = keyspace.databases().selected();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.PURGE, database, 1);
     return true;
   }
 

@@ -100,6 +100,7 @@ public final class KeyRewinder {
       if (!isDryRun) {
         keyspace.writer().remove(is);
         keyspace.events().ofKey(NotificationClass.GENERIC, "del", is);
+        countChange();
       }
       return new Result(Outcome.DELETED, 0);
     }
@@ -116,8 +117,14 @@ public final class KeyRewinder {
     if (!isDryRun) {
       restore.accept(is, was);
       keyspace.events().ofKey(NotificationClass.GENERIC, "restore", is);
+      countChange();
     }
     return new Result(Outcome.RESTORED, origin);
+  }
+
+  private void countChange() {
+    int database = keyspace.databases().selected();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
   /** About the most bytes that rewinding a key writes, not counting its elements. */

@@ -51,6 +51,7 @@ public final class Keyspace {
   private final CommandRandom random = new CommandRandom();
   private final KeyspaceEvents events = new KeyspaceEvents(this);
   private final KeyspaceChanges changes = new KeyspaceChanges();
+  private final DestructiveWrites destructiveWrites = new DestructiveWrites();
   private final ImportMode importMode = new ImportMode(this);
   final ScriptCount scripts = new ScriptCount();
 
@@ -233,6 +234,7 @@ public final class Keyspace {
     changes.discard();
     scripts.discard();
     importMode.discard();
+    destructiveWrites.discard();
     calls.onDiscard();
     state().discard();
     reads = null;
@@ -325,6 +327,10 @@ public final class Keyspace {
   /** The keys that the current revision changes, for client-side caching. */
   public KeyspaceChanges changes() {
     return changes;
+  }
+
+  public DestructiveWrites destructiveWrites() {
+    return destructiveWrites;
   }
 
   public ImportMode importMode() {

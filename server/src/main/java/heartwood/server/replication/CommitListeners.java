@@ -1,10 +1,12 @@
 package heartwood.server.replication;
 
+import heartwood.server.keyspace.DestructiveWrites;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.KeyspaceChanges;
 import heartwood.server.keyspace.KeyspaceEvent;
 import heartwood.server.keyspace.KeyspaceEvents;
 import heartwood.server.keyspace.WrittenKeys;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,13 @@ public final class CommitListeners {
   private KeyspaceChanges.@Nullable Listener changes;
   private KeyEventFlags flags = KeyEventFlags.NONE;
   private Consumer<KeyEventFlags> onFlags = shared -> {};
+  private volatile DestructiveListener destructive = (total, user, revision, stampMillis) -> {};
+
+  /** Gets the flushes, rewinds and purges that this node applies. Called on the apply thread. */
+  @FunctionalInterface
+  public interface DestructiveListener {
+    void onApplied(DestructiveWrites.Total total, String user, long revision, long stampMillis);
+  }
 
   CommitListeners(CurrentState state) {
     this.state = state;
@@ -61,6 +70,20 @@ public final class CommitListeners {
     flags = initial;
     onFlags = listener;
     followFlags();
+  }
+
+  /** Sets the listener for flushes, rewinds and purges. Any thread. */
+  public void onDestructiveWrites(DestructiveListener listener) {
+    destructive = listener;
+  }
+
+  /** Called after each write, with the number of its user. */
+  void reportDestructiveWrites(int user) {
+    List<DestructiveWrites.Total> totals = state.keyspace().destructiveWrites().take();
+    for (int i = 0; i < totals.size(); i++) {
+      String name = state.users().numbered(user).name();
+      destructive.onApplied(totals.get(i), name, state.revision(), state.stampMillis());
+    }
   }
 
   /** Called after each write, which may have changed the flags. */

@@ -67,7 +67,8 @@ public final class KeyspaceStatistics {
         new HorizonPoint(
             past.horizon(),
             past.stampOf(past.horizon()),
-            past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon()));
+            past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon()),
+            state.isInitialized() ? past.stampOf(Math.max(1, past.horizon())) : 0);
     if (!state.isInitialized()) {
       return;
     }

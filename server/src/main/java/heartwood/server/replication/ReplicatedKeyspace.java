@@ -467,6 +467,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     int user = CommandHeader.user(payload, offset);
     Rights rights = users().rightsOf(user, replies.calls().caller());
     long revision = state.nextRevision();
+    replies.calls().onRevision(revision);
     KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
     OnceToken token = CommandHeader.token(payload, offset);
     state
@@ -485,6 +486,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       state.loadUsers();
     }
     listeners.followFlags();
+    listeners.reportDestructiveWrites(user);
     reads.forgetPast();
     return end;
   }

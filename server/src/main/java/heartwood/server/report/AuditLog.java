@@ -24,19 +24,21 @@ public final class AuditLog {
   /**
    * @param error the first word of the error reply; null if there is none
    */
-  static void ran(CommandSpec command, Arguments args, Caller caller, @Nullable String error) {
+  static void ran(
+      CommandSpec command, Arguments args, Caller caller, @Nullable String error, long revision) {
     if (!command.isAudited() || !logger.isInfoEnabled()) {
       return;
     }
     List<byte[]> shortened = SlowLog.shortened(command, args);
     String line = shortened.stream().map(AuditLog::printable).collect(Collectors.joining(" "));
     logger.info(
-        "audit command=\"{}\" client={} name=\"{}\" error={} user={}",
+        "audit command=\"{}\" client={} name=\"{}\" error={} user={} revision={}",
         line,
         caller.address(),
         SlowLog.shortenedName(caller),
         error,
-        caller.user());
+        caller.user(),
+        revision == CommandObserver.NO_REVISION ? null : revision);
   }
 
   /** Records an attempt to log in with {@code rescue-password}. */

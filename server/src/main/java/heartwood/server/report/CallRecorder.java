@@ -42,6 +42,9 @@ public final class CallRecorder implements CallListener {
   /** The error of the last call, unless another has begun since. */
   private @Nullable String lastError;
 
+  /** The revision of the current command. */
+  private long revision;
+
   private boolean isInScript;
   private boolean isDiscarded;
 
@@ -75,6 +78,12 @@ public final class CallRecorder implements CallListener {
   public void begin(CommandSpec spec, Caller client) {
     isInScript = spec.has(CommandTrait.RUNS_SCRIPT);
     caller = client;
+    revision = CommandObserver.NO_REVISION;
+  }
+
+  /** The current command is a write with this revision. */
+  public void onRevision(long ofWrite) {
+    revision = ofWrite;
   }
 
   /** The client of the current command; null while this node only replicates. */
@@ -113,13 +122,15 @@ public final class CallRecorder implements CallListener {
     }
     boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
     if (isScript) {
-      observer.observe(spec, args, client, database, nanos, error, replyBytes, Origin.CLIENT);
+      observer.observe(
+          spec, args, client, database, nanos, error, replyBytes, revision, Origin.CLIENT);
     }
     if (!held.isEmpty()) {
       passOn(client, isAborted ? error : null);
     }
     if (!isScript && !spec.isOnlyCarrier()) {
-      observer.observe(spec, args, client, database, nanos, error, replyBytes, Origin.CLIENT);
+      observer.observe(
+          spec, args, client, database, nanos, error, replyBytes, revision, Origin.CLIENT);
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);
@@ -183,6 +194,7 @@ public final class CallRecorder implements CallListener {
             call.nanos,
             abort == null ? call.error : abort,
             0,
+            revision,
             originOf(call));
       }
     }

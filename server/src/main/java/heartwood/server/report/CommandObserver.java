@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * ended.
  */
 public final class CommandObserver {
+  /** Stands for the revision of a command that has none, or that another node has run. */
+  static final long NO_REVISION = 0;
+
   /** Where a command came from. */
   enum Origin {
     CLIENT,
@@ -63,7 +66,7 @@ public final class CommandObserver {
       long nanos,
       @Nullable String error,
       int replyBytes) {
-    observe(spec, args, caller, database, nanos, error, replyBytes, Origin.CLIENT);
+    observe(spec, args, caller, database, nanos, error, replyBytes, NO_REVISION, Origin.CLIENT);
     if (error != null) {
       executed.error(error);
     }
@@ -107,10 +110,19 @@ public final class CommandObserver {
                   0,
                   countError(replies.next()),
                   0,
+                  NO_REVISION,
                   Origin.FORWARDED_TRANSACTION));
     }
     observe(
-        spec, args, caller, database, nanos, countError(reply), reply.length(), Origin.FORWARDED);
+        spec,
+        args,
+        caller,
+        database,
+        nanos,
+        countError(reply),
+        reply.length(),
+        NO_REVISION,
+        Origin.FORWARDED);
   }
 
   private @Nullable String countError(EncodedReply ofLeader) {
@@ -131,6 +143,7 @@ public final class CommandObserver {
       long nanos,
       @Nullable String error,
       int replyBytes,
+      long revision,
       Origin origin) {
     (origin.isForwarded() ? forwarded : executed).count(spec, nanos, error != null);
     slowLog.ran(spec, args, caller, nanos);
@@ -139,7 +152,7 @@ public final class CommandObserver {
     if (measurement != null && origin != Origin.SCRIPT && measurement.isActive()) {
       measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
     }
-    AuditLog.ran(spec, args, caller, error);
+    AuditLog.ran(spec, args, caller, error, revision);
     if (monitors.isAny()) {
       boolean isTopLevel = origin == Origin.CLIENT || origin == Origin.FORWARDED;
       if (!isTopLevel || !spec.mayWait(args)) { // Otherwise blocked() has shown it.

@@ -29,6 +29,7 @@ public record NodeReport(
     List<Member> members,
     Load load,
     History history,
+    Data data,
     List<Entry> entries,
     List<Event> events,
     @Nullable Faults faults) {
@@ -192,9 +193,23 @@ public record NodeReport(
    * @param horizonRevision the oldest revision
    * @param horizonMillis the time of the oldest revision; 0 if the whole history is kept
    * @param retentionMillis how long history is kept
+   * @param oldestMillis the time of the oldest write that can be read; 0 if there is none
    */
   public record History(
-      long revision, long horizonRevision, long horizonMillis, long retentionMillis) {}
+      long revision,
+      long horizonRevision,
+      long horizonMillis,
+      long retentionMillis,
+      long oldestMillis) {}
+
+  /**
+   * The node's data and the space for it.
+   *
+   * @param keys the number of keys in all databases, with expired ones that are not deleted yet
+   * @param freeDiskBytes the free space of the data directory's file system
+   * @param isDiskLow whether the node would refuse commands that add data, as a leader
+   */
+  public record Data(long keys, long freeDiskBytes, boolean isDiskLow) {}
 
   /**
    * The replication of one entry, as the leader saw it.
@@ -219,10 +234,21 @@ public record NodeReport(
    * An event that an operator may want to know about later.
    *
    * @param id an increasing number, which starts again when the node is restarted
-   * @param kind started, elected, leaderless, voters, silent, back, snapshot, slow, disk or fault
+   * @param kind started, elected, leaderless, voters, silent, back, snapshot, slow, disk, fault,
+   *     flush, rewind or purge
    * @param text the event in a sentence
+   * @param change the details of a flush, rewind or purge; null for the other kinds
    */
-  public record Event(long id, long atMillis, String kind, String text) {}
+  public record Event(long id, long atMillis, String kind, String text, @Nullable Change change) {}
+
+  /**
+   * A flush, or a series of rewinds or purges by one user.
+   *
+   * @param keys the number of keys that were deleted, rewound or purged
+   * @param revision the last revision of the series
+   */
+  public record Change(
+      String user, List<Integer> databases, long keys, long firstRevision, long revision) {}
 
   /**
    * The state of fault injection on this node.

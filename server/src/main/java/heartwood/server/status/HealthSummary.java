@@ -122,7 +122,7 @@ final class HealthSummary {
     String all = count(configuration.voters().size()) + " nodes";
     return new Health(
         State.WAITING,
-        lacks + ". Writes wait.",
+        lacks + ". Reads and writes fail.",
         self + " cannot reach " + names(silent) + ", and most of " + all + " must agree.",
         "Start " + names(silent) + ", or repair the network between the nodes.",
         0);
@@ -135,7 +135,7 @@ final class HealthSummary {
     boolean asks = status.role() == Role.CANDIDATE || status.role() == Role.PRE_CANDIDATE;
     return new Health(
         State.WAITING,
-        asks ? "No leader. " + self + " is asking for votes." : "No leader. Writes wait.",
+        asks ? "No leader. " + self + " is asking for votes." : "No leader. Reads and writes wait.",
         former == null
             ? "The nodes are electing a leader."
             : "The leader " + former.id() + " does not answer. The nodes are electing another one.",
@@ -199,8 +199,9 @@ final class HealthSummary {
     return number < SMALL.size() ? SMALL.get(number) : String.valueOf(number);
   }
 
-  private static String names(Collection<NodeId> nodes) {
-    List<String> names = nodes.stream().map(NodeId::toString).toList();
+  /** Writes a list as "a, b and c". */
+  static String names(Collection<?> items) {
+    List<String> names = items.stream().map(Object::toString).toList();
     int last = names.size() - 1;
     return last <= 0
         ? String.join("", names)

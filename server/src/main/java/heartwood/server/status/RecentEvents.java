@@ -1,18 +1,25 @@
 package heartwood.server.status;
 
 import heartwood.raft.message.NodeId;
+import heartwood.server.keyspace.DestructiveWrites.Total;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.SlowLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Recent events of this node and its cluster, each in one sentence. Thread-safe. */
+/**
+ * Recent events of this node and its cluster, each in one sentence. Slow commands and changes of
+ * data have limits of their own, so that they cannot push out an election. Thread-safe.
+ */
 final class RecentEvents {
   private static final int MAX_EVENTS = 50;
   private static final int MAX_SLOW = 5;
@@ -21,6 +28,8 @@ final class RecentEvents {
   private final SlowLog slowLog;
   private final String self;
   private final ArrayDeque<Event> events = new ArrayDeque<>();
+  private final ArrayDeque<Event> slowEvents = new ArrayDeque<>();
+  private final DataEvents dataEvents = new DataEvents();
   private long lastId;
   private @Nullable String leader;
   private long leaderlessMillis;
@@ -46,10 +55,18 @@ final class RecentEvents {
   }
 
   private synchronized void add(String kind, String text) {
-    if (events.size() == MAX_EVENTS) {
-      events.removeFirst();
+    add(events, MAX_EVENTS, kind, text);
+  }
+
+  private void add(ArrayDeque<Event> queue, int limit, String kind, String text) {
+    if (queue.size() == limit) {
+      queue.removeFirst();
     }
-    events.addLast(new Event(++lastId, clock.millis(), kind, text));
+    queue.addLast(new Event(++lastId, clock.millis(), kind, text, null));
+  }
+
+  synchronized void onDestructiveWrite(Total total, String user, long revision, long stampMillis) {
+    dataEvents.add(++lastId, total, user, revision, stampMillis);
   }
 
   /**
@@ -117,6 +134,8 @@ final class RecentEvents {
         String name = new String(slow.arguments().get(0), StandardCharsets.ISO_8859_1);
         String command = name.toUpperCase(Locale.ROOT);
         add(
+            slowEvents,
+            MAX_SLOW,
             "slow",
             "Slow command: " + command + " took " + slow.micros() / 1000 + " ms on " + self);
       }
@@ -128,6 +147,9 @@ final class RecentEvents {
   }
 
   synchronized List<Event> events() {
-    return List.copyOf(events);
+    return Stream.of(events, slowEvents, dataEvents.events())
+        .flatMap(Collection::stream)
+        .sorted(Comparator.comparingLong(Event::id))
+        .toList();
   }
 }

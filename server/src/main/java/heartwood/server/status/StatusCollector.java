@@ -12,6 +12,7 @@ import heartwood.server.dispatch.Leadership;
 import heartwood.server.dispatch.LeadershipView;
 import heartwood.server.fault.Faults;
 import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.replication.KeyspaceStatistics;
 import heartwood.server.replication.LogClock;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterView;
@@ -51,6 +52,7 @@ public final class StatusCollector implements NodeReporter {
   private final LogStore log;
   private final ClusterView view;
   private final NodeStatistics statistics;
+  private final KeyspaceStatistics keyspace;
   private final LeadershipView leadership;
   private final PeerContacts contacts;
   private final NodeProbe probe;
@@ -61,8 +63,6 @@ public final class StatusCollector implements NodeReporter {
   private final long electionTimeoutMillis;
   private final Clock clock;
   private final RecentLoad recent = new RecentLoad();
-  private final long startMillis;
-  private final long startNanos = System.nanoTime();
   private volatile Load load = NO_LOAD;
 
   /** The revision at the last sample. Confined to the sampling thread. */
@@ -72,6 +72,11 @@ public final class StatusCollector implements NodeReporter {
   private volatile @Nullable NodeStatus sampledStatus;
 
   private volatile long sampledNanos = System.nanoTime();
+
+  /** The last change of the leader that was reported, by both clocks. Guarded by this. */
+  private long sinceNanos;
+
+  private long sinceMillis;
 
   public StatusCollector(
       NodeParts parts,
@@ -98,7 +103,8 @@ public final class StatusCollector implements NodeReporter {
     probe = parts.probe();
     clock = parts.clock();
     events = new RecentEvents(self, slowLog, clock);
-    startMillis = clock.millis();
+    keyspace = parts.engine().state().statistics();
+    parts.engine().state().listeners().onDestructiveWrites(events::onDestructiveWrite);
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
   }
@@ -184,6 +190,7 @@ public final class StatusCollector implements NodeReporter {
         members(),
         load,
         history(),
+        data(),
         probe.entries(),
         events.events(),
         faults.present());
@@ -198,9 +205,21 @@ public final class StatusCollector implements NodeReporter {
         raft.term(),
         leader == null ? null : leader.id().toString(),
         votedFor == null ? null : votedFor.toString(),
-        startMillis + TimeUnit.NANOSECONDS.toMillis(present.sinceNanos() - startNanos),
+        sinceMillis(present.sinceNanos()),
         leader == null ? 0 : TimeUnit.NANOSECONDS.toMillis(contacts.silentNanos(leader.id())),
         electionTimeoutMillis);
+  }
+
+  /**
+   * The wall-clock time of a change of the leader. It is counted back from now, because the clock
+   * may have been set since the start. It is kept, so that all reports have the same value.
+   */
+  private synchronized long sinceMillis(long nanos) {
+    if (sinceMillis == 0 || nanos != sinceNanos) {
+      sinceNanos = nanos;
+      sinceMillis = clock.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    }
+    return sinceMillis;
   }
 
   private NodeReport.Log log(RaftStatus raft) {
@@ -362,6 +381,14 @@ public final class StatusCollector implements NodeReporter {
         statistics.storage().revision(),
         past.horizonRevision(),
         past.horizonMillis(),
-        past.settings().retentionMillis());
+        past.settings().retentionMillis(),
+        keyspace.horizon().oldestMillis());
+  }
+
+  private NodeReport.Data data() {
+    NodeStatistics.Disk disk = statistics.disk();
+    long keys =
+        statistics.databases().stream().mapToLong(NodeStatistics.DatabaseStatistics::keys).sum();
+    return new NodeReport.Data(keys, disk.freeBytes(), disk.isLow());
   }
 }

@@ -40,14 +40,27 @@ class ObservedCommandsTest {
   }
 
   @Test
+  void auditLineOfAFlushHasItsRevision() {
+    send("SET k v");
+    long before = rig.state.revision();
+
+    send("FLUSHALL", "SET k later");
+
+    assertThat(auditLines()).singleElement().asString().endsWith(" revision=" + (before + 1));
+  }
+
+  @Test
   void commandInsideAScriptIsAudited() {
+    long before = rig.state.revision();
+
     send("CLIENT SETNAME me", "EVAL return(redis.call('FLUSHDB')) 0");
 
     assertThat(auditLines())
         .containsExactly(
             "audit command=\"FLUSHDB\" client="
                 + client.address()
-                + " name=\"me\" error=null user=default");
+                + " name=\"me\" error=null user=default revision="
+                + (before + 1));
   }
 
   @Test

@@ -87,7 +87,7 @@ class AuditLogTest {
         + command
         + "\" client=127.0.0.1:1234 name=\"admin\" error="
         + error
-        + " user=default";
+        + " user=default revision=null";
   }
 
   private interface Runner {

@@ -48,7 +48,7 @@ class HealthSummaryTest {
     Health health = health(3, 2, Role.FOLLOWER, Set.of(2), 0);
 
     assertThat(health.state()).isEqualTo(State.WAITING);
-    assertThat(health.title()).isEqualTo("No leader. Writes wait.");
+    assertThat(health.title()).isEqualTo("No leader. Reads and writes wait.");
     assertThat(health.cause()).startsWith("The leader n2 does not answer.");
   }
 
@@ -63,7 +63,7 @@ class HealthSummaryTest {
     Health health = health(3, 1, Role.LEADER, Set.of(2, 3), 0);
 
     assertThat(health.state()).isEqualTo(State.WAITING);
-    assertThat(health.title()).isEqualTo("No majority. Writes wait.");
+    assertThat(health.title()).isEqualTo("No majority. Reads and writes fail.");
     assertThat(health.cause())
         .isEqualTo("n1 cannot reach n2 and n3, and most of three nodes must agree.");
   }

@@ -1,15 +1,24 @@
 package heartwood.server.status;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.NodeId;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.node.FakeNode;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.DestructiveWrites.Kind;
+import heartwood.server.keyspace.DestructiveWrites.Total;
+import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.SlowLog;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -19,9 +28,59 @@ class RecentEventsTest {
   private static final NodeId OTHER = new NodeId(2);
   private static final Set<NodeId> BOTH = Set.of(SELF, OTHER);
 
+  private static final Caller CALLER =
+      new Caller() {
+        @Override
+        public String address() {
+          return "127.0.0.1:1234";
+        }
+
+        @Override
+        public String name() {
+          return "";
+        }
+      };
+
   private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
   private final LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
-  private final RecentEvents events = new RecentEvents(SELF, new SlowLog(config, clock), clock);
+  private final SlowLog slowLog = new SlowLog(config, clock);
+  private final RecentEvents events = new RecentEvents(SELF, slowLog, clock);
+
+  @Test
+  void slowCommandsAndFlushesDoNotPushOutAnElection() throws Exception {
+    CommandObserver observer = new CommandObserver(slowLog);
+    CommandSpec keys = requireNonNull(new FakeNode().table.named("keys"));
+    events.onLeader("n2", 1, 0);
+
+    for (int i = 1; i <= 100; i++) {
+      observer.ran(keys, Arguments.of("KEYS", "*"), CALLER, 0, 1_000_000_000, null, 0);
+      events.look(BOTH, Set.of(), BOTH, 0);
+      events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 1), "ada", i, 0);
+    }
+
+    assertThat(events.events()).extracting(Event::kind).contains("elected", "slow", "flush");
+  }
+
+  @Test
+  void rewindsOfOneUserAreOneEventUntilAPauseOrAFlush() {
+    for (int i = 0; i < 3000; i++) {
+      events.onDestructiveWrite(new Total(Kind.REWIND, List.of(i % 3), 2), "ada", 10 + i, i * 100L);
+    }
+    events.onDestructiveWrite(new Total(Kind.REWIND, List.of(0), 1), "bob", 4000, 300_000);
+    events.onDestructiveWrite(new Total(Kind.REWIND, List.of(0), 1), "bob", 4001, 400_000);
+    events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 1), "bob", 4002, 400_000);
+    events.onDestructiveWrite(new Total(Kind.REWIND, List.of(0), 1), "bob", 4003, 400_000);
+
+    assertThat(events.events())
+        .extracting(Event::text)
+        .containsExactly(
+            "n1 started",
+            "User ada rewound 6,000 keys in databases 0, 1 and 2 (revisions @10 to @3009)",
+            "User bob rewound 1 key in database 0 (revision @4000)",
+            "User bob rewound 1 key in database 0 (revision @4001)",
+            "User bob flushed 1 key in database 0 (revision @4002)",
+            "User bob rewound 1 key in database 0 (revision @4003)");
+  }
 
   @Test
   void nodeThatNeverAnsweredIsNotReportedAsLost() {

@@ -4,6 +4,7 @@ import static java.util.Comparator.comparingLong;
 
 import heartwood.server.admin.JsonText;
 import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health.State;
 import java.util.ArrayList;
@@ -72,6 +73,8 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
     for (Event event : all) {
       if (kept.stream().noneMatch(other -> isSame(other, event))) {
         kept.add(event);
+      } else if (kept.removeIf(other -> isSame(other, event) && keys(other) < keys(event))) {
+        kept.add(event);
       }
     }
     Collections.reverse(kept);
@@ -83,11 +86,24 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
     if (!one.kind().equals(later.kind())) {
       return false;
     }
+    Change first = one.change();
+    Change second = later.change();
+    if (first != null && second != null) {
+      // A node that lags or was restarted has only a part of a series.
+      return first.user().equals(second.user())
+          && first.firstRevision() <= second.revision()
+          && second.firstRevision() <= first.revision();
+    }
     // A term has one leader, but a node that was away learns of it late.
     return one.kind().equals("elected")
         ? before(one, ',').equals(before(later, ','))
         : later.atMillis() - one.atMillis() < SAME_MILLIS
             && (one.kind().equals("leaderless") || before(one, ' ').equals(before(later, ' ')));
+  }
+
+  private static long keys(Event event) {
+    Change change = event.change();
+    return change == null ? 0 : change.keys();
   }
 
   private static String before(Event event, char end) {

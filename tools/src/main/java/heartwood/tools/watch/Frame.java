@@ -1,6 +1,7 @@
 package heartwood.tools.watch;
 
 import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReport.Percentiles;
@@ -11,9 +12,12 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Draws the state of the cluster as lines of text. Stateless. */
@@ -165,10 +169,17 @@ final class Frame {
   }
 
   private void events(List<String> lines, ClusterReports sight, int count) {
-    List<String> events =
-        sight.events().stream()
-            .map(event -> time(event.atMillis()) + "  " + event.text())
+    List<Event> all = sight.events();
+    // Slow commands get only the lines that the other events leave free.
+    Set<Event> shown =
+        all.stream()
+            .sorted(Comparator.comparing(event -> event.kind().equals("slow")))
             .limit(count)
+            .collect(Collectors.toSet());
+    List<String> events =
+        all.stream()
+            .filter(shown::contains)
+            .map(event -> time(event.atMillis()) + "  " + event.text())
             .toList();
     if (!events.isEmpty()) {
       lines.add("");

@@ -16,6 +16,7 @@ import heartwood.server.report.NodeReport.TermStart;
 import heartwood.tools.status.ClusterReports;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,18 @@ class FrameTest {
   private final Frame frame = new Frame(ZoneOffset.UTC);
 
   private static NodeReport report(String node, String role, long last, long committed) {
+    return report(
+        node,
+        role,
+        last,
+        committed,
+        List.of(
+            new Event(1, NOW - 2000, "elected", "n1 leads in term 3, as " + node + " heard", null),
+            new Event(2, NOW - 1000, "back", node + " sees n3 again", null)));
+  }
+
+  private static NodeReport report(
+      String node, String role, long last, long committed, List<Event> events) {
     return new NodeReport(
         NOW,
         node,
@@ -42,11 +55,10 @@ class FrameTest {
             List.of(new TermStart(1, 1), new TermStart(2, 8), new TermStart(3, 11))),
         List.of(member("n1", 0), member("n2", 2)),
         new Load(5, 0, new Percentiles(1, 7.25, 9), Percentiles.NONE, 0, 0, 1, 0, 0, 0),
-        new History(1, 1, 0, 0),
+        new History(1, 1, 0, 0, 0),
+        new NodeReport.Data(0, 0, false),
         List.of(),
-        List.of(
-            new Event(1, NOW - 2000, "elected", "n1 leads in term 3, as " + node + " heard"),
-            new Event(2, NOW - 1000, "back", node + " sees n3 again")),
+        events,
         null);
   }
 
@@ -91,6 +103,41 @@ class FrameTest {
             """
                 .strip());
     assertThat(sight.isHealthy()).isFalse();
+  }
+
+  @Test
+  void slowCommandsDoNotPushOutAnElection() {
+    List<Event> events = new ArrayList<>(List.of(new Event(0, 0, "elected", "n1 leads", null)));
+    for (int i = 1; i <= 30; i++) {
+      events.add(new Event(i, i * 10_000L, "slow", "Slow command", null));
+    }
+    ClusterReports sight =
+        new ClusterReports(NOW, List.of(sight(report("n1", "leader", 1, 1, events))));
+
+    assertThat(frame.lines(sight, 100, 20)).last().asString().endsWith("n1 leads");
+  }
+
+  @Test
+  void seriesOfRewindsAppearsOnceAndTwoFlushesTwice() {
+    List<Event> ofLagging =
+        List.of(change("flush", 1, 1), change("flush", 2, 2), change("rewind", 3, 5));
+    List<Event> ofLeader =
+        List.of(change("flush", 1, 1), change("flush", 2, 2), change("rewind", 3, 9));
+
+    ClusterReports sight =
+        new ClusterReports(
+            NOW,
+            List.of(
+                sight(report("n1", "leader", 1, 1, ofLeader)),
+                sight(report("n2", "follower", 1, 1, ofLagging))));
+
+    assertThat(sight.events()).containsExactlyInAnyOrderElementsOf(ofLeader);
+  }
+
+  private static Event change(String kind, long first, long last) {
+    NodeReport.Change change =
+        new NodeReport.Change("ada", List.of(0), last - first + 1, first, last);
+    return new Event(last, NOW + last, kind, "User ada", change);
   }
 
   @Test

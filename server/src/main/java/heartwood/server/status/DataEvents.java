@@ -1,0 +1,90 @@
+package heartwood.server.status;
+
+import heartwood.server.keyspace.DestructiveWrites.Kind;
+import heartwood.server.keyspace.DestructiveWrites.Total;
+import heartwood.server.report.NodeReport.Change;
+import heartwood.server.report.NodeReport.Event;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest flushes, rewinds and purges. A bulk rewind or purge is many commands, so those of one
+ * user are one event until they pause for a minute. Events name no keys, because not everyone who
+ * sees them may read the data. Guarded by its {@link RecentEvents}.
+ */
+final class DataEvents {
+  private static final int MAX_EVENTS = 20;
+  private static final long MAX_PAUSE_MILLIS = 60_000;
+
+  private record Series(
+      long id, Total total, String user, long firstRevision, long revision, long stampMillis) {}
+
+  /** The newest last. */
+  private final ArrayDeque<Series> series = new ArrayDeque<>();
+
+  void add(long id, Total total, String user, long revision, long stampMillis) {
+    Series before = removeContinued(total.kind(), user, stampMillis);
+    series.addLast(
+        before == null
+            ? new Series(id, total, user, revision, revision, stampMillis)
+            : new Series(
+                id, before.total.plus(total), user, before.firstRevision, revision, stampMillis));
+    if (series.size() > MAX_EVENTS) {
+      series.removeFirst();
+    }
+  }
+
+  /** Each flush is an event of its own, because it has its own undo. It also ends every series. */
+  private @Nullable Series removeContinued(Kind kind, String user, long stampMillis) {
+    for (Iterator<Series> newest = series.descendingIterator(); newest.hasNext(); ) {
+      Series each = newest.next();
+      if (each.total.kind() == Kind.FLUSH || stampMillis - each.stampMillis > MAX_PAUSE_MILLIS) {
+        return null;
+      } else if (each.total.kind() == kind && each.user.equals(user)) {
+        newest.remove();
+        return each;
+      }
+    }
+    return null;
+  }
+
+  List<Event> events() {
+    return series.stream().map(DataEvents::eventOf).toList();
+  }
+
+  private static Event eventOf(Series each) {
+    Total total = each.total;
+    return new Event(
+        each.id,
+        each.stampMillis,
+        total.kind().name().toLowerCase(Locale.ROOT),
+        textOf(each),
+        new Change(
+            each.user, total.databases(), total.keyCount(), each.firstRevision, each.revision));
+  }
+
+  private static String textOf(Series each) {
+    Total total = each.total;
+    String verb =
+        switch (total.kind()) {
+          case FLUSH -> "flushed";
+          case REWIND -> "rewound";
+          case PURGE -> "purged the history of";
+        };
+    return String.format(
+        Locale.ROOT,
+        "User %s %s %,d %s in %s %s (%s)",
+        each.user,
+        verb,
+        total.keyCount(),
+        total.keyCount() == 1 ? "key" : "keys",
+        total.databases().size() == 1 ? "database" : "databases",
+        HealthSummary.names(total.databases()),
+        each.firstRevision == each.revision
+            ? "revision @" + each.revision
+            : "revisions @" + each.firstRevision + " to @" + each.revision);
+  }
+}

@@ -1,0 +1,87 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which writes the state machine reports for the node's events. */
+class DestructiveWritesTest {
+  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private final List<String> reported = new ArrayList<>();
+
+  @BeforeEach
+  void listen() {
+    rig.state
+        .listeners()
+        .onDestructiveWrites(
+            (total, user, revision, stampMillis) ->
+                reported.add(
+                    "%s %s %d %s @%d"
+                        .formatted(
+                            total.kind(), total.databases(), total.keyCount(), user, revision)));
+  }
+
+  @Test
+  void flushIsReportedWithItsUserAndTheDatabasesThatHadKeys() {
+    call("ACL SETUSER ada on nopass ~* +@all");
+    call("MSET a 1 b 2|SELECT 3|SET c 3");
+
+    call("AUTH ada any|FLUSHALL");
+
+    assertThat(reported).containsExactly("FLUSH [0, 3] 3 ada " + lastWrite());
+  }
+
+  @Test
+  void flushesInsideATransactionAreOneReport() {
+    call("MULTI|SET a 1|FLUSHDB|SET b 1|EVAL redis.call('FLUSHDB') 0|EXEC");
+
+    assertThat(reported).containsExactly("FLUSH [0] 2 default " + lastWrite());
+  }
+
+  @Test
+  void discardedFlushIsNotReported() {
+    call("SET a 1");
+
+    call("EVAL redis.call('FLUSHDB');while(true)do(type)(1)end 0");
+    call("SET b 1");
+
+    assertThat(call("DBSIZE")).isEqualTo(":2");
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void rewindIsReportedOnlyIfItChangesKeys() {
+    call("SET a 1");
+    String rewind = "REWIND MATCH * TO " + lastWrite();
+    call("MSET a 2 b 2");
+
+    call(rewind + " DRYRUN");
+    call(rewind);
+    String revision = lastWrite();
+    call(rewind);
+
+    assertThat(reported).containsExactly("REWIND [0] 2 default " + revision);
+  }
+
+  @Test
+  void purgeIsReported() {
+    call("SELECT 2|SET a 1|SET a 2|TIMELINE PURGE a");
+
+    assertThat(reported).containsExactly("PURGE [2] 1 default " + lastWrite());
+  }
+
+  /** Each entry ends with one revision of its own. */
+  private String lastWrite() {
+    return "@" + (rig.state.revision() - 1);
+  }
+
+  /** Sends commands, separated by bars, on a new connection. Returns the last reply. */
+  private String call(String commands) {
+    ScriptedClient caller = rig.proxiedClient().send(commands.split("\\|", -1));
+    rig.settle();
+    return caller.heard.get(caller.heard.size() - 1);
+  }
+}

@@ -1,0 +1,155 @@
+package heartwood.tests.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Installed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.json.JSONObject;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The figures, charts and events of the dashboard's first page. The tests share one page. */
+@Tag("slow")
+class OverviewTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+
+  private static LocalCluster cluster;
+  private static Browser browser;
+
+  @BeforeAll
+  static void start() {
+    Installed.require("chromium");
+    cluster = LocalCluster.withAdminPorts(3);
+    cluster.awaitVersion();
+    browser = Browser.open("http://127.0.0.1:" + cluster.address(1).adminPort() + "/");
+    browser.awaitText("#version", "version ");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void flushIsOneEventOfAllNodesAndOffersItsUndo() throws IOException {
+    cluster.call(1, "MSET", "a", "1", "b", "2");
+    browser.awaitText("#figures", "Keys2 ");
+
+    cluster.call(1, "FLUSHALL");
+
+    long revision;
+    try (RawConnection client = cluster.connect(1)) {
+      revision =
+          Replied.number(
+              Replied.elements(Replied.elements(client.call("HISTORY", "a")).get(0)).get(0));
+    }
+    String text = "User default flushed 2 keys in database 0 (revision @" + revision + ")";
+    for (int node = 1; node <= 3; node++) {
+      String status = "http://127.0.0.1:" + cluster.address(node).adminPort() + "/v1/status";
+      Await.until("the event on node " + node, BOUND, () -> get(status).contains(text));
+    }
+    browser.awaitText("#flushed", text);
+    assertThat(browser.evaluate("document.querySelector('#flushed a').getAttribute('href')"))
+        .isEqualTo("data.html#undo=" + revision);
+    browser.evaluate("document.querySelector('#moreevents[aria-expanded=false]')?.click()");
+    browser.awaitText("#events", text + "Undo");
+    assertThat(browser.text("#events")).containsOnlyOnce("flushed");
+
+    cluster.call(1, "REWIND", "MATCH", "*", "TO", "@" + (revision - 1));
+
+    browser.awaitText("#events", "rewound 2 keys");
+    assertThat(browser.text("#flushed")).isEmpty();
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void figuresAndAxesHaveUnits() {
+    awaitMatch("#figures", ".*History reaches back\\d+ (s|min) limit 24 h.*");
+    awaitMatch("#figures", ".*Free disk[\\d.,]+ [MGT]B.*");
+    awaitMatch("#charts", ".*\\d /s.*\\d ms.*\\d entries.*");
+  }
+
+  @Test
+  void slowCommandsDoNotPushOutAnElection() {
+    String shown =
+        run(
+            "events.js",
+            """
+            const slow = [...Array(20)].map(() => ({ kind: 'slow', atMillis: 1, text: 'Slow' }));
+            const list = document.createElement('ol');
+            new module.Events(list, document.createElement('button'), document.createElement('p'))
+              .draw([...slow, { kind: 'elected', atMillis: 0, text: 'n2 leads' }]);
+            return list.textContent;
+            """);
+
+    assertThat(shown).contains("Slow", "n2 leads");
+  }
+
+  @Test
+  void recentWriteIsOfTheNewLeaderAlthoughTheOldOneReportsLast() {
+    String shown =
+        run(
+            "way.js",
+            """
+            const entry = (index, term) => [index, { index, term, bytes: 1, steps: [] }];
+            const name = document.createElement('h3');
+            new module.Way(name, document.createElement('ol'))
+              .draw({ followed: new Map([entry(8, 2), entry(9, 1)]) });
+            return name.textContent;
+            """);
+
+    assertThat(shown).startsWith("A recent write: entry 8,");
+  }
+
+  @Test
+  void timeOfTheElectionFollowsAClockThatHasJumped() {
+    try (LocalCluster single = LocalCluster.withAdminPorts(1)) {
+      single.clock(1).advance(Duration.ofHours(1)); // The demo's clock jumps too.
+
+      String status = get("http://127.0.0.1:" + single.address(1).adminPort() + "/v1/status");
+
+      assertThat(new JSONObject(status).getJSONObject("raft").getLong("sinceMillis"))
+          .isGreaterThan(System.currentTimeMillis());
+    }
+  }
+
+  /** Runs statements with a module of the page, and returns their result or their error. */
+  private static String run(String file, String statements) {
+    browser.evaluate(
+        "(window.result = '', import('/%s').then(module => { %s }).catch(String)"
+                .formatted(file, statements)
+            + ".then(text => { window.result = text; }))");
+    Await.until("a result", BOUND, () -> !browser.evaluate("window.result").isEmpty());
+    return browser.evaluate("window.result");
+  }
+
+  private static void awaitMatch(String selector, String pattern) {
+    Await.until(
+        () -> pattern + ", but: " + browser.text(selector),
+        BOUND,
+        () -> browser.text(selector).matches(pattern));
+  }
+
+  private static String get(String url) {
+    try (InputStream body = URI.create(url).toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+}
