@@ -88,6 +88,14 @@ public interface Past {
 
   /** Iterates over changes. A new iterator starts before the first change. */
   interface Changes extends AutoCloseable {
+    /**
+     * Skips up to {@code count} changes of the range's first revision, as far as that is possible
+     * without reading them, and returns how many. Only allowed before the first move.
+     */
+    default long skip(long count) {
+      return 0;
+    }
+
     boolean next();
 
     long revision();

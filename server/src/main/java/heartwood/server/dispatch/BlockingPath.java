@@ -136,7 +136,8 @@ final class BlockingPath {
    * submitted.
    */
   private void unblockHere(DispatchedClient client, boolean withError) {
-    if (!routes.waits().tryUnblock(client, withError)) {
+    if (!routes.waits().tryUnblock(client, withError)
+        && !routes.feeds().tryUnblock(client, withError)) {
       routes.blocked().unblock(client, withError ? Ending.ERROR : Ending.TIMEOUT);
     }
   }

@@ -185,14 +185,16 @@ public final class CommandEngine {
     logTimeAdvancer =
         new LogTimeAdvancer(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
     upgrade = new ClusterUpgrade(self, newNode, writes, state, settings, clock::monotonicNanos);
+    ReadPath reads = new ReadPath(newNode, apply, ends, settings.readsAtFollowers(), leaderWait);
     routes =
         new Routes(
             writes,
-            new ReadPath(newNode, apply, ends, settings.readsAtFollowers(), leaderWait),
+            reads,
             new BoundedStaleness(
                 newNode, clock, raftLoop, apply, ends, settings.maxStalenessMillis()),
             new ReplicationWaits(newNode, self, clock, raftLoop, apply, ends),
             blocked,
+            new FeedWaits(state.feeds(), reads, apply, clock.monotonicNanos()),
             new SliceQueue(
                 table.requireId(SlicedRewind.SLICE),
                 step -> raftLoop.execute(() -> writes.submit(step)),
@@ -241,6 +243,7 @@ public final class CommandEngine {
     upgrade.tick();
     routes.waits().check();
     routes.blocked().tick(clock.monotonicNanos());
+    routes.feeds().tick(clock.monotonicNanos());
     writes.maybePropose();
     if (copies.isOverfull()) { // CONFIG SET has lowered the limit.
       threads.apply().execute(() -> copies.evict(MAX_EVICTED_KEYS));
@@ -408,7 +411,7 @@ public final class CommandEngine {
 
   /** Counts the clients that wait on this leader, and this node's own that wait on another. */
   public Blocking blocking(ClientRegistry own) {
-    int[] count = {waitingCount()};
+    int[] count = {waitingCount() + state.feeds().blockedCount()};
     Set<WaitedKey> keys = new HashSet<>();
     routes.blocked().addKeysTo(keys);
     own.forEach(

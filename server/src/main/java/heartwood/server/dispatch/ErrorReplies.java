@@ -17,6 +17,8 @@ public final class ErrorReplies {
       "CLUSTERDOWN The leader changed, the command was not executed";
   public static final String INTERRUPTED =
       "ERR REWIND was interrupted because the leader changed, and changed nothing";
+  static final String FEED_WITHOUT_LEADER =
+      "CLUSTERDOWN This node cannot reach a leader, so it receives no changes";
   static final String TOO_STALE =
       "MASTERDOWN Link with MASTER is down and this node's data may be older than"
           + " read-staleness-max";

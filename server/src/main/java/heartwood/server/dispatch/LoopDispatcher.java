@@ -65,6 +65,7 @@ public final class LoopDispatcher {
   private final TrackingPath tracking;
   private final TransactionPath transactions;
   private final BlockingPath blocking;
+  private final FeedPath feeds;
   private final SlicedPath sliced;
   private final LocalCommands local;
   private final UserChangePath userChanges;
@@ -96,6 +97,7 @@ public final class LoopDispatcher {
     past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding, backlog);
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
+    feeds = new FeedPath(engine, threads, answers, held, backlog);
     sliced = new SlicedPath(engine, threads, backlog);
     local = new LocalCommands(engine, slots, answers, held, past);
     transactions =
@@ -175,9 +177,12 @@ public final class LoopDispatcher {
     }
     tracking.beforeRead(client, spec, request);
     Moment frozenAt = client.state().frozenAt();
-    return frozenAt == null
-        ? route(client, spec, request)
-        : past.frozen(client, frozenAt, spec, request);
+    if (frozenAt != null) {
+      return past.frozen(client, frozenAt, spec, request);
+    }
+    return FeedPath.takes(client, spec, request)
+        ? feeds.take(client, spec, request)
+        : route(client, spec, request);
   }
 
   /** The command inside ONCE passes all checks again, and takes its usual route. */

@@ -11,6 +11,7 @@ import heartwood.server.replication.SliceQueue;
  * @param staleReads takes reads after READONLY
  * @param waits takes WAIT and WAITAOF
  * @param blocked takes blocking commands such as BLPOP
+ * @param feeds takes reads of the change feed
  * @param slices takes the later steps of REWIND
  * @param membership takes requests to change the membership
  * @param ends answers commands that are not applied
@@ -22,6 +23,7 @@ record Routes(
     BoundedStaleness staleReads,
     ReplicationWaits waits,
     BlockedClients blocked,
+    FeedWaits feeds,
     SliceQueue slices,
     MembershipRequests membership,
     BatchCompletion ends,

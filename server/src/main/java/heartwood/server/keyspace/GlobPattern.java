@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,51 @@ public final class GlobPattern {
         return false;
       }
     }
+  }
+
+  /**
+   * A pattern that checks only the beginning of a text: this pattern's elements before its first
+   * star, and at most {@code maxElements} of them.
+   */
+  public GlobPattern upToFirstStar(int maxElements) {
+    int p = 0;
+    for (int i = 0; i < maxElements && p < pattern.length && pattern[p] != '*'; i++) {
+      int end = endOfElement(p);
+      if (end == pattern.length) {
+        break; // A star after an unfinished class or escape would become part of it.
+      }
+      p = end;
+    }
+    byte[] beginning = Arrays.copyOf(pattern, p + 1);
+    beginning[p] = '*';
+    return new GlobPattern(beginning);
+  }
+
+  /** The longest run of bytes that every matching text contains; the last one of equal length. */
+  public byte[] longestLiteral() {
+    byte[] longest = new byte[0];
+    byte[] run = new byte[pattern.length];
+    int length = 0;
+    for (int p = 0; p < pattern.length; ) {
+      boolean isLiteral = pattern[p] != '*' && pattern[p] != '?' && pattern[p] != '[';
+      p = endOfElement(p);
+      if (isLiteral) {
+        run[length++] = pattern[p - 1];
+      }
+      if (!isLiteral || p == pattern.length) {
+        longest = length >= longest.length ? Arrays.copyOf(run, length) : longest;
+        length = 0;
+      }
+    }
+    return longest;
+  }
+
+  private int endOfElement(int p) {
+    if (pattern[p] == '[') {
+      int next = matchClass(p + 1, (byte) 0);
+      return next >= 0 ? next : ~next;
+    }
+    return pattern[p] == '\\' && p + 1 < pattern.length ? p + 2 : p + 1;
   }
 
   private static void count(@Nullable ReadBudget budget, long steps) {

@@ -63,6 +63,11 @@ public record HistoryEvent(
     return new HistoryEvent(laterRevision, type, objectId, size, expiry, goneAt, value, packed);
   }
 
+  /** Returns a copy of this event with the value of a long string. */
+  HistoryEvent withValue(byte[] string) {
+    return new HistoryEvent(revision, type, objectId, size, expiry, goneAt, string, packed);
+  }
+
   /** Whether both events belong to the same object. Its fields or members may differ. */
   boolean isSameObject(HistoryEvent other) {
     return hasFields() && other.hasFields() && objectId == other.objectId;

@@ -537,6 +537,11 @@ final class KeyLayout {
     return tail;
   }
 
+  /** The first bytes from the client, which is all that a hashed raw key holds. */
+  static byte[] hashedTailStart(ByteBuffer raw, int head) {
+    return tail(raw.slice(raw.position(), raw.remaining() - DIGEST_BYTES), head);
+  }
+
   private static int tailLength(byte[] tail) {
     int length = tail.length;
     if (length <= MAX_WHOLE_BYTES) {

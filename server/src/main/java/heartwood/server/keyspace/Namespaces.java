@@ -131,6 +131,16 @@ final class Namespaces {
     return spans;
   }
 
+  /** The database that has a namespace, or {@link ChangeScan#NO_DATABASE}. */
+  int databaseOf(int namespace) {
+    for (int database = 0; database < ofDatabases.length; database++) {
+      if (ofDatabases[database] == namespace) {
+        return database;
+      }
+    }
+    return ChangeScan.NO_DATABASE;
+  }
+
   int databaseCount() {
     return ofDatabases.length;
   }

@@ -33,6 +33,11 @@ public interface Rights {
     return this;
   }
 
+  /** The same for a read of the change feed, whose name is not checked as a key. */
+  default Rights inFeed() {
+    return this;
+  }
+
   /** Whether a request may read keys that it does not name. */
   default boolean mayReadAnyKey(Request request) {
     return true;

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * earlier replies.
  */
 final class BatchReads {
+  static final String LOADING = "LOADING Redis is loading the dataset in memory";
+
   /**
    * The maximum age of the stamp from which TTLs are computed. So a client that keeps requesting
    * them causes at most one entry in this time, not one per request.
@@ -276,7 +278,7 @@ final class BatchReads {
     int offset = batch.commandOffset(operation);
     arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, offset));
     if (!state.isInitialized()) {
-      reply.error("LOADING Redis is loading the dataset in memory");
+      reply.error(LOADING);
       return false;
     }
     if (batch.isPastRead(operation) && !beginPastRead(batch, operation, reply)) {

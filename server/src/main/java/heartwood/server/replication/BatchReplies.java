@@ -132,6 +132,11 @@ final class BatchReplies {
     replies.end(reply);
   }
 
+  /** See {@link Replies#hasRoom}. */
+  boolean hasRoom(Client client) {
+    return replies.hasRoom(client);
+  }
+
   /** Creates the queue of reads that wait for room for their replies. */
   PostponedReads lateReads(LongReads longReads, PostponedReads.Runner runner) {
     return new PostponedReads(replies, longReads, runner);

@@ -66,6 +66,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final Sweeper sweeper;
   private final KeyspaceStatistics statistics;
   private final BlockedExecution blocking;
+  private final FeedReaders feeds;
   private final CommitListeners listeners;
   private final Arguments arguments = new Arguments();
   private final ReplySink nobody = new SilentSink();
@@ -114,6 +115,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.sweeper = new Sweeper(state, clockMillis);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
     this.blocking = new BlockedExecution(state, reads, this.replies);
+    this.feeds = new FeedReaders(state, this.replies, table, clockMillis);
     this.listeners = new CommitListeners(state);
     this.configuration = new byte[0];
     load(store);
@@ -215,6 +217,10 @@ public final class ReplicatedKeyspace implements StateMachine {
     return blocking;
   }
 
+  public FeedReaders feeds() {
+    return feeds;
+  }
+
   public CommitListeners listeners() {
     return listeners;
   }
@@ -266,6 +272,7 @@ public final class ReplicatedKeyspace implements StateMachine {
         .countKeys(); // Count before the replies are sent, so INFO shows a client its own writes.
     applied.set(state.revision(), state.stampMillis());
     waitingReads.onApplied();
+    feeds.onApplied();
     forwardOutcomes.onApplied(entry.term());
     replies.flush();
     if (proposal != null) {

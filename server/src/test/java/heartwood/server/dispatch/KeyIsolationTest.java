@@ -121,6 +121,29 @@ class KeyIsolationTest {
     assertThat(reaching).hasSizeGreaterThan((int) withKeys / 2);
   }
 
+  @Test
+  void changeFeedShowsNoOtherKey() {
+    Node one = new Node("7", "~a:* %W~b:*");
+    Node other = new Node("81", "~a:* %W~b:*");
+    moment = one.fill();
+    other.fill();
+
+    for (String feed : List.of("__changes__:*", "__changes__:b:*", "__changes__:?:1")) {
+      for (String request :
+          List.of("XREAD STREAMS F 0", "XREAD BLOCK 1 STREAMS F 0", "XRANGE F - +")) {
+        for (int turn = 0; turn < 6; turn++) {
+          String[] sent =
+              wrapped(request.replace(" F ", " " + feed + " "), turn, one.rig.clockMillis);
+          assertThat(one.asAlice(sent))
+              .isEqualTo(other.asAlice(sent))
+              .noneMatch(reply -> reply.contains(" b:"));
+        }
+      }
+    }
+    assertThat(one.asAlice("XRANGE __changes__:* - +").get(1)).contains(" a:1 ", " a:7 ");
+    assertThat(one.asAdmin("XRANGE __changes__:* - +").get(0)).contains(" b:1 ");
+  }
+
   private static List<CommandSpec> commands(DispatchRig rig) {
     return rig.engine.table().all().stream()
         .filter(command -> !command.isContainer() && !command.has(CommandTrait.LOGS_IN))

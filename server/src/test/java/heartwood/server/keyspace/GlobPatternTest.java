@@ -41,6 +41,31 @@ class GlobPatternTest {
     assertThat(matches(pattern, text)).isEqualTo(matches);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "user:*, user:",
+    "*:name, :name",
+    "a*b?long[xyz]cd, long",
+    "a\\*b*, a*b",
+    "ab*cd, cd",
+    "[abc*def, ''",
+    "*, ''"
+  })
+  void longestLiteralLeavesOutWildcardsAndClasses(String pattern, String literal) {
+    assertThat(new GlobPattern(pattern.getBytes(StandardCharsets.UTF_8)).longestLiteral())
+        .asString(StandardCharsets.UTF_8)
+        .isEqualTo(literal);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ab*z, abc, true", "ab*z, xbc, false", "[*]b*, abc, false", "abcdef, abc, true"})
+  void beginningOfAPatternMatchesATruncatedText(String pattern, String text, boolean matches) {
+    GlobPattern whole = new GlobPattern(pattern.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(whole.upToFirstStar(3).matches(text.getBytes(StandardCharsets.UTF_8)))
+        .isEqualTo(matches);
+  }
+
   @Test
   void manyStarsDoNotCauseExponentialBacktracking() {
     assertThat(matches("*a".repeat(50) + "b", "a".repeat(10_000))).isFalse();

@@ -13,8 +13,8 @@ import java.util.Arrays;
  * page.
  *
  * <pre>
- *   revision 8 │ part 4   → a segment that begins with a change of this revision. If the part is
- *                           above 0, the revision began in the segment before
+ *   revision 8 │ part 4   → a segment that begins with a change of this revision. The part is
+ *                           the number of the revision's changes in earlier segments
  *   for each change:
  *     step(varint)        its revision minus that of the change before; 0 for the first
  *     operation(varint)
@@ -146,6 +146,19 @@ public final class ChangeList {
       this.cursor = cursor;
       this.after = after;
       this.last = last;
+    }
+
+    /**
+     * Skips whole segments of the first revision, with at most this many changes. Returns how many
+     * changes they have. Only allowed before the first move.
+     */
+    public long skip(long count) {
+      int part = (int) Math.min(count, Integer.MAX_VALUE - 1);
+      if (part == 0 || !cursor.seekBefore(segmentKey(after + 1, part + 1))) {
+        return 0;
+      }
+      isStarted = enter(true);
+      return revision == after + 1 ? cursor.key().getInt(cursor.key().position() + Long.BYTES) : 0;
     }
 
     /** Must not be called again after it has returned false. */

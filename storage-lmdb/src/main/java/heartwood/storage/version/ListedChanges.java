@@ -37,6 +37,22 @@ final class ListedChanges implements Past.Changes {
   }
 
   @Override
+  public long skip(long count) {
+    if (tables != null) {
+      return tables.skip(count);
+    }
+    if (overlay == null || count == 0) {
+      return 0;
+    }
+    if (overlay != layers.active() && at + 1 == layers.log(overlay).changeCount()) {
+      enter(layers.active());
+    }
+    long skipped = Math.min(count, layers.log(overlay).firstChangeAfter(after + 1) - (at + 1L));
+    at += (int) skipped;
+    return skipped;
+  }
+
+  @Override
   public boolean next() {
     layers.visit();
     ChangeList.Reader inTables = tables;

@@ -12,6 +12,7 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,27 @@ abstract class TimelineContract extends StoreContract {
 
   TimelineContract(TestTables source) {
     super(source);
+  }
+
+  @Test
+  void changesOfALargeRevisionAreSkippedWithoutReadingThem() {
+    VersionedStore store = store();
+    writeEntry(store, 1);
+    String[] rows = new String[2 * 5000];
+    Arrays.setAll(rows, i -> i % 2 == 0 ? "k" + (10_000 + i / 2) : "v");
+    put(store, 2, rows);
+    writeEntry(store, 3);
+
+    for (int round = 0; round < 2; round++) {
+      try (Past.Changes walk = store.past().changes(1, 3)) {
+        long skipped = walk.skip(4500);
+
+        assertThat(skipped).isBetween(3500L, 4500L);
+        assertThat(walk.next()).isTrue();
+        assertThat(keyText(walk.key())).isEqualTo("k" + (10_000 + skipped));
+      }
+      store.checkpoint();
+    }
   }
 
   /** Covers changes and stamps, and those that were deleted in the meantime. */

@@ -56,6 +56,7 @@ class DeterminismTest {
           "heartwood.server.replication.BatchReplies",
           "heartwood.server.replication.CommandBatch",
           "heartwood.server.replication.EntryProposal",
+          "heartwood.server.replication.FeedReaders",
           "heartwood.server.replication.LongRead",
           "heartwood.server.replication.LongReads",
           "heartwood.server.replication.PubSubRequests",

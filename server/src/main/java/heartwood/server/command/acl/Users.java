@@ -6,6 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
+import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Rights;
 import heartwood.storage.ReadTxn;
@@ -65,7 +66,7 @@ public final class Users {
    */
   public Rights rightsOf(int number, @Nullable Caller caller) {
     User user = numbered(number);
-    return user.isUnrestricted() ? Rights.ALL : new Restricted(user, caller, false);
+    return user.isUnrestricted() ? Rights.ALL : new Restricted(user, caller, Scope.PRESENT);
   }
 
   /**
@@ -77,6 +78,14 @@ public final class Users {
    */
   public @Nullable Denial check(User user, Request request, boolean isFrozen) {
     CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
+    if (command != null && FeedName.isReadBy(command, request)) {
+      return check(user, request, Scope.FEED); // A real key is checked when the command runs.
+    }
+    return check(user, request, isFrozen ? Scope.HISTORY : Scope.PRESENT);
+  }
+
+  private @Nullable Denial check(User user, Request request, Scope scope) {
+    CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
     if (command == null) {
       return null;
     }
@@ -84,7 +93,7 @@ public final class Users {
       return checkAt(user, request);
     }
     CommandSpec run = commands.lookup(request);
-    return check(user, command, request, isFrozen && run != null && run.isRead());
+    return check(user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT);
   }
 
   private @Nullable Denial checkAt(User user, Request request) {
@@ -99,17 +108,14 @@ public final class Users {
     }
     CommandSpec inner = read != null && read.hasCommand() ? commands.called(read.request()) : null;
     return read == null || inner == null
-        ? check(user, commands.at(), request, false)
-        : check(user, inner, read.request(), true);
+        ? check(user, commands.at(), request, Scope.PRESENT)
+        : check(user, inner, read.request(), Scope.HISTORY);
   }
 
-  private @Nullable Denial check(User user, CommandSpec command, Request request, boolean isPast) {
+  private @Nullable Denial check(User user, CommandSpec command, Request request, Scope scope) {
     Denial furthest = null;
     for (Selector selector : user.selectors()) {
-      Denial denial = isPast ? selector.checkCommand(commands.at(), request) : null;
-      if (denial == null) {
-        denial = selector.check(command, request);
-      }
+      Denial denial = check(selector, command, request, scope);
       if (denial == null) {
         return null;
       }
@@ -120,33 +126,54 @@ public final class Users {
     return furthest;
   }
 
+  private @Nullable Denial check(
+      Selector selector, CommandSpec command, Request request, Scope scope) {
+    Denial denial = scope == Scope.PRESENT ? null : selector.checkCommand(commands.at(), request);
+    if (denial != null) {
+      return denial;
+    }
+    return scope == Scope.FEED
+        ? selector.checkCommand(command, request)
+        : selector.check(command, request);
+  }
+
+  /** What a request reads. For history and the feed, only the selectors count that allow AT. */
+  private enum Scope {
+    PRESENT,
+    HISTORY,
+    FEED
+  }
+
   private final class Restricted implements Rights {
     private final User user;
     private final @Nullable Caller caller;
+    private final Scope scope;
 
-    /** Whether only the selectors count that allow AT. */
-    private final boolean isInHistory;
-
-    Restricted(User user, @Nullable Caller caller, boolean isInHistory) {
+    Restricted(User user, @Nullable Caller caller, Scope scope) {
       this.user = user;
       this.caller = caller;
-      this.isInHistory = isInHistory;
+      this.scope = scope;
     }
 
     @Override
     public Rights inHistory() {
-      return new Restricted(user, caller, true);
+      return new Restricted(user, caller, Scope.HISTORY);
+    }
+
+    @Override
+    public Rights inFeed() {
+      return new Restricted(user, caller, Scope.FEED);
     }
 
     @Override
     public @Nullable String refusal(Request request, Place place) {
-      Denial denial = check(user, request, isInHistory);
+      Denial denial = check(user, request, scope);
       return denial == null ? null : refuse(denial, place);
     }
 
     @Override
     public boolean allows(Request request) {
-      return check(user, request, isInHistory) == null;
+      return check(user, request, scope) == null;
     }
 
     @Override
@@ -163,8 +190,7 @@ public final class Users {
     private Stream<Selector> selectorsAllowing(Request request) {
       CommandSpec command = commands.called(request);
       return user.selectors().stream()
-          .filter(selector -> !isInHistory || selector.checkCommand(commands.at(), request) == null)
-          .filter(selector -> command != null && selector.check(command, request) == null);
+          .filter(selector -> command != null && check(selector, command, request, scope) == null);
     }
 
     @Override

@@ -7,6 +7,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.feed.FeedName;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.IdempotentIds;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * StreamInfoCommands} XINFO.
  */
 public final class StreamCommands {
-  private static final long UNLIMITED = -1;
   private static final long MAX_IDMP_SECONDS = 86_400;
   private static final long MAX_IDMP_IDS = 10_000;
 
@@ -306,21 +306,28 @@ public final class StreamCommands {
   private static void range(Arguments args, Keyspace keyspace, ReplySink reply, boolean isReverse) {
     StreamId from = StreamIds.requireStart(args, isReverse ? 3 : 2);
     StreamId to = StreamIds.requireEnd(args, isReverse ? 2 : 3);
-    long count = UNLIMITED;
+    long count = requireRangeCount(args);
+    StreamValue stream = keyspace.stream(args.bytes(1));
+    FeedName.requireOrdinary(args, 1, stream, keyspace);
+    if (count == 0 && stream.exists()) {
+      reply.nullArray();
+      return;
+    }
+    FoundEntries found = new FoundEntries(keyspace);
+    collect(found, stream, from, to, isReverse, count);
+    found.reply(reply);
+  }
+
+  /** The most entries that XRANGE or XREVRANGE may return. */
+  static long requireRangeCount(Arguments args) {
+    long count = Long.MAX_VALUE;
     for (int i = 4; i < args.count(); i += 2) {
       if (!args.is(i, "count") || i + 1 == args.count()) {
         throw Errors.syntax();
       }
       count = Math.max(0, Numbers.requireLong(args, i + 1));
     }
-    StreamValue stream = keyspace.stream(args.bytes(1));
-    if (count == 0 && stream.exists()) {
-      reply.nullArray();
-      return;
-    }
-    FoundEntries found = new FoundEntries(keyspace);
-    collect(found, stream, from, to, isReverse, count == UNLIMITED ? Long.MAX_VALUE : count);
-    found.reply(reply);
+    return count;
   }
 
   /** Collects up to {@code max} entries of a range. */

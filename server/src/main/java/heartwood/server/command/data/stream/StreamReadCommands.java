@@ -8,6 +8,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.common.FoundBytes;
+import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
@@ -45,6 +46,7 @@ final class StreamReadCommands {
       KeyEntry entry = keyspace.find(args.bytes(request.key(i)));
       if (isFirst || !entry.exists() || entry.type() == KeyType.STREAM) {
         StreamValue stream = keyspace.stream(entry);
+        FeedName.requireOrdinary(args, request.key(i), stream, keyspace);
         hasEntries |= stream.hasAfter(request.requireAfter(args, i, stream));
       }
     }
@@ -125,6 +127,7 @@ final class StreamReadCommands {
     List<StreamId> after = new ArrayList<>();
     for (int i = 0; i < request.keyCount(); i++) {
       streams.add(keyspace.stream(args.bytes(request.key(i))));
+      FeedName.requireOrdinary(args, request.key(i), streams.get(i), keyspace);
       keyspace.meter().collectOpenKey(streams.get(i).entry());
       after.add(request.requireAfter(args, i, streams.get(i)));
     }

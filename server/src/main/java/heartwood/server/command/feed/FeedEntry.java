@@ -1,0 +1,103 @@
+package heartwood.server.command.feed;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.RevisionCauses;
+import heartwood.server.keyspace.ChangeId;
+import heartwood.server.keyspace.ChangeScan;
+import heartwood.server.keyspace.HistoryEvent;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One entry of the feed, with its fields. Immutable once it is built. */
+final class FeedEntry {
+  private static final int MAX_VALUE_BYTES = 64 << 10;
+
+  /** The memory of an entry besides its key and its value. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  private final ChangeId id;
+  private final List<String> names = new ArrayList<>();
+  private final List<byte[]> values = new ArrayList<>();
+  private long bytes = OVERHEAD_BYTES;
+
+  private FeedEntry(ChangeId id, String event) {
+    this.id = id;
+    add("event", event);
+  }
+
+  /** Reports that there is no other entry up to a position. */
+  static FeedEntry progress(ChangeId position) {
+    return new FeedEntry(position, "progress");
+  }
+
+  static FeedEntry of(ChangeScan change, long timeMillis, CommandTable table) {
+    HistoryEvent state = change.isReset() ? null : change.state(MAX_VALUE_BYTES);
+    KeyType type = state == null ? null : state.type();
+    String event;
+    if (state == null) {
+      event = change.isReset() ? "reset" : "changed";
+    } else if (type == null) {
+      event = change.operation() == RevisionCauses.EXPIRED ? "expired" : "del";
+    } else {
+      event = "set";
+    }
+    FeedEntry entry = new FeedEntry(change.id(), event);
+    if (!change.isReset()) {
+      entry.add("key", change.key());
+      if (change.isTruncated()) {
+        entry.add("truncated", "1");
+      }
+    }
+    if (type != null) {
+      entry.add("type", type.redisName());
+    }
+    entry.add("command", RevisionCauses.name(change.operation(), table));
+    entry.add("time", Long.toString(timeMillis));
+    if (state != null && state.expiry() != KeyEntry.NO_EXPIRY) {
+      entry.add("expires", Long.toString(state.expiry()));
+    }
+    if (state != null && state.value() != null) {
+      entry.add("value", state.value());
+    }
+    return entry;
+  }
+
+  private void add(String name, String value) {
+    add(name, RedisText.ascii(value));
+  }
+
+  private void add(String name, byte[] value) {
+    names.add(name);
+    values.add(value);
+    bytes += value.length;
+  }
+
+  long revision() {
+    return id.revision();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /**
+   * @param isLast whether the reader gets no further entry of this revision
+   */
+  void reply(boolean isLast, ReplySink reply) {
+    reply.array(2);
+    reply.bulk(id.toString());
+    reply.array(2 * names.size() + (isLast ? 2 : 0));
+    for (int i = 0; i < names.size(); i++) {
+      reply.bulk(names.get(i));
+      reply.bulk(values.get(i));
+    }
+    if (isLast) {
+      reply.bulk("last");
+      reply.bulk("1");
+    }
+  }
+}

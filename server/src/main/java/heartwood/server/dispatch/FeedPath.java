@@ -1,0 +1,102 @@
+package heartwood.server.dispatch;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.feed.FeedName;
+import heartwood.server.dispatch.InFlightCommands.Lane;
+import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.FeedReader;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes reads of the change feed, which the client's own node answers. Like a blocking command,
+ * such a read begins when the client's earlier commands are answered. Confined to an event loop.
+ *
+ * <p>Only the apply thread knows whether a real key has the feed's name. It then returns the
+ * command, which takes the usual route.
+ */
+final class FeedPath {
+  /** A longer timeout counts as none, so that its deadline cannot overflow. */
+  private static final long MAX_TIMEOUT_MILLIS = TimeUnit.DAYS.toMillis(36_500);
+
+  private final CommandEngine engine;
+  private final LoopThreads threads;
+  private final LocalReplies answers;
+  private final HeldClients held;
+  private final PendingBytes backlog;
+
+  FeedPath(
+      CommandEngine engine,
+      LoopThreads threads,
+      LocalReplies answers,
+      HeldClients held,
+      PendingBytes backlog) {
+    this.engine = engine;
+    this.threads = threads;
+    this.answers = answers;
+    this.held = held;
+    this.backlog = backlog;
+  }
+
+  /** A node forwards a read with the name of a feed only if that name is a real key. */
+  static boolean takes(DispatchedClient client, CommandSpec spec, Request request) {
+    return spec.isRead() && FeedName.isReadBy(spec, request) && !client.isForwarded();
+  }
+
+  Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
+    if (client.lane() != Lane.NONE
+        || held.tryHoldForFirstEntry(client, engine.leadership().present())) {
+      return Outcome.HELD;
+    }
+    Arguments arguments = Arguments.from(request);
+    BlockingRequest.Reader parser = spec.blocking();
+    BlockingRequest wait;
+    try {
+      wait = parser == null ? null : parser.read(arguments);
+    } catch (CommandException e) {
+      return answers.reject(client, spec, e.reply());
+    }
+    long now = engine.leaderWait().nowNanos();
+    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request), backlog);
+    if (wait != null) {
+      client.blocked().beginForElements(now, wait.timeoutMillis());
+      engine.observer().blocked(spec, arguments, client, client.database());
+    }
+    CommandBatch batch = new CommandBatch();
+    batch.addRead(client, spec, arguments);
+    Routes routes = engine.routes();
+    FeedReader reader =
+        new FeedReader(
+            batch,
+            wait != null,
+            deadlineNanos(wait, now),
+            () -> routes.ends().giveBack(List.of(batch)),
+            invalidation(client, spec, arguments));
+    threads.raftLoop().execute(() -> routes.feeds().add(reader));
+    return Outcome.TAKEN;
+  }
+
+  private static long deadlineNanos(@Nullable BlockingRequest wait, long nowNanos) {
+    return wait == null || wait.timeoutMillis() == 0 || wait.timeoutMillis() > MAX_TIMEOUT_MILLIS
+        ? FeedReader.FOR_EVER
+        : nowNanos + TimeUnit.MILLISECONDS.toNanos(wait.timeoutMillis());
+  }
+
+  /** No write invalidates the name of a feed, so a caching client must drop its reply at once. */
+  private Runnable invalidation(DispatchedClient client, CommandSpec spec, Arguments arguments) {
+    if (!client.state().tracking().isOn()) {
+      return () -> {};
+    }
+    ByteBuffer name = ByteBuffer.wrap(arguments.bytes(FeedName.positionIn(spec, arguments)));
+    return () -> engine.copies().onChanged(Set.of(name), KeyspaceChanges.NO_AUTHOR);
+  }
+}
