@@ -16,6 +16,7 @@ import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Subcommand;
 import heartwood.tools.export.ExportCommand;
+import heartwood.tools.history.ChangesCommand;
 import heartwood.tools.history.RewindCommand;
 import heartwood.tools.importing.ImportCommand;
 import heartwood.tools.node.DemoCommand;
@@ -60,6 +61,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RestoreCommand.class,
       CertsCommand.class,
       RewindCommand.class,
+      ChangesCommand.class,
       RecoverCommand.class
     },
     footer = {

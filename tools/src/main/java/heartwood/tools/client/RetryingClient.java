@@ -80,6 +80,10 @@ public final class RetryingClient implements AutoCloseable {
   private void learnMembers() {
     Reply members = call("RAFT", "MEMBERS");
     String error = Words.error(members);
+    if (error != null && error.startsWith("NOPERM")) {
+      isCluster = true; // This user has only the addresses that were given.
+      return;
+    }
     if (error != null) {
       boolean isOther = error.startsWith("ERR unknown command");
       throw Failure.failed(this + (isOther ? " is not a Heartwood node." : " replies: " + error));

@@ -129,7 +129,7 @@ public final class RewindCommand implements Callable<Integer> {
     return revision;
   }
 
-  private static Reply require(Reply reply, String what) {
+  static Reply require(Reply reply, String what) {
     String error = Words.error(reply);
     if (error != null) {
       throw Failure.failed(what + ": " + error);

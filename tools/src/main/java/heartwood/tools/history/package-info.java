@@ -1,4 +1,4 @@
-/** The subcommands that work on history: {@code heartwood rewind}. */
+/** The subcommands that work on history: {@code heartwood rewind} and {@code heartwood changes}. */
 @NullMarked
 package heartwood.tools.history;
 

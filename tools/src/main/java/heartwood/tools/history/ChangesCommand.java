@@ -1,0 +1,151 @@
+package heartwood.tools.history;
+
+import static heartwood.tools.history.RewindCommand.require;
+import static java.util.Objects.requireNonNull;
+
+import heartwood.resp.Reply;
+import heartwood.server.command.feed.FeedName;
+import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code heartwood changes}: prints the change feed. Confined to the main thread. */
+@Command(
+    name = "changes",
+    description = "Prints the changes of keys as JSON lines, and can wait for new ones.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Without --from or --after it begins with the oldest change that is kept,",
+      "or with --follow at the next change.",
+      "A moment is -5m, @48213, 2026-11-21T03:15:55Z or #pin.",
+      "Example: heartwood changes -p 6379 --match 'user:*' --from -10m --follow"
+    })
+public final class ChangesCommand implements Callable<Integer> {
+  private static final int BLOCK_MILLIS = 1000;
+
+  @Option(
+      names = {"-p", "--ports"},
+      split = ",",
+      paramLabel = "[HOST:]PORT",
+      description = "Addresses of one or more members, which report the others. Default: 6379.")
+  private List<String> addresses = List.of("6379");
+
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
+  @Option(names = "--from", paramLabel = "MOMENT", description = "Begin after this moment.")
+  private @Nullable String from;
+
+  @Option(names = "--after", paramLabel = "ID", description = "Resume after a line with this id.")
+  private @Nullable String after;
+
+  @Option(names = "--match", paramLabel = "PATTERN", description = "Only keys with this pattern.")
+  private String pattern = "*";
+
+  @Option(names = "--db", paramLabel = "N", description = "The database. Default: 0.")
+  private int database;
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "Keep waiting for changes.")
+  private boolean follows;
+
+  @Option(names = "--progress", description = "Also print progress lines, for --after.")
+  private boolean showsProgress;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  /** The connection whose cluster was last checked, and the incarnation of the first one. */
+  private @Nullable RespConnection checked;
+
+  private @Nullable String incarnation;
+
+  @Override
+  public Integer call() throws IOException {
+    if (from != null && after != null) {
+      throw Failure.usage("give either --from or --after");
+    }
+    if (after != null && !after.matches("\\d+-\\d+")) {
+      throw Failure.usage("--after '" + after + "' (expected: an id such as 48213-1)");
+    }
+    try (RetryingClient cluster =
+        RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
+      requireSameCluster(cluster);
+      long now = revisionOf(cluster, "now");
+      String id = after != null ? after : follows ? (now + 1) + "-0" : "0";
+      if (from != null) {
+        id = (revisionOf(cluster, from) + 1) + "-0";
+      }
+      print(cluster, id, follows ? Long.MAX_VALUE : now);
+      return ExitCode.OK;
+    }
+  }
+
+  private static long revisionOf(RetryingClient cluster, String moment) {
+    Reply found = require(cluster.call("TIMELINE", "RESOLVE", moment), "TIMELINE RESOLVE");
+    return Words.number(Words.list(found).get(0));
+  }
+
+  /** Prints until the last revision, or until the output is closed. */
+  private void print(RetryingClient cluster, String firstId, long lastRevision) throws IOException {
+    PrintWriter out = requireNonNull(spec).commandLine().getOut();
+    String id = firstId;
+    // Both streams swallow a broken pipe. Asking them also flushes them.
+    while (!out.checkError() && !System.out.checkError() && !Thread.interrupted()) {
+      List<Reply> entries = read(cluster, id);
+      if (entries.isEmpty() && !follows) {
+        return;
+      }
+      for (Reply entry : entries) {
+        ChangeLine line = new ChangeLine(entry);
+        if (line.revision() > lastRevision) {
+          out.flush();
+          return;
+        }
+        if (showsProgress || !line.isProgress()) {
+          out.println(line.json());
+        }
+        id = line.id();
+      }
+    }
+  }
+
+  /** Ids are the same on all nodes, so a read may be repeated on any of them. */
+  private List<Reply> read(RetryingClient cluster, String id) throws IOException {
+    List<byte[]> xread = follows ? Words.of("XREAD", "BLOCK", BLOCK_MILLIS) : Words.of("XREAD");
+    xread.addAll(Words.of("STREAMS", FeedName.PREFIX + pattern, id));
+    Reply reply = cluster.callAll(database, List.of(xread)).get(0);
+    requireSameCluster(cluster);
+    return require(reply, "XREAD") instanceof Reply.Null
+        ? List.of()
+        : Words.list(Words.list(Words.list(reply).get(0)).get(1));
+  }
+
+  /** A cluster that was recovered or restored uses some ids again, for other changes. */
+  private void requireSameCluster(RetryingClient cluster) throws IOException {
+    if (cluster.connection() == checked) {
+      return;
+    }
+    Reply info = require(cluster.call("TIMELINE", "INFO"), "TIMELINE INFO");
+    String found = Words.text(Words.field(info, "incarnation"));
+    if (incarnation != null && !incarnation.equals(found)) {
+      throw Failure.failed(
+          cluster + " belongs to a cluster that was recovered or replaced: earlier ids are void");
+    }
+    incarnation = found;
+    checked = cluster.connection();
+  }
+}
