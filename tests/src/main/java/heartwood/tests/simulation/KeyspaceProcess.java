@@ -2,6 +2,7 @@ package heartwood.tests.simulation;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
@@ -68,6 +69,7 @@ final class KeyspaceProcess {
         "config|set", (args, client, reply) -> reply.error("ERR not a shared setting"));
   }
 
+  private final Simulation simulation;
   private final SimNode node;
   private final Executor clientLoop;
   private final CommandEngine engine;
@@ -87,6 +89,7 @@ final class KeyspaceProcess {
       long leaderWaitMillis,
       int maxClusterVersion,
       long maxBudgetBytes) {
+    this.simulation = simulation;
     this.node = node;
     this.clientLoop = threads.clients();
     engine =
@@ -227,6 +230,10 @@ final class KeyspaceProcess {
     KeyspaceRequest request = connection.peer().waitingIn(connection);
     if (request == null) {
       return false;
+    }
+    Member leader = engine.leadership().present().leader();
+    if (leader != null && simulation.isBlocked(node.id(), leader.id())) {
+      return true; // The command never reached the leader. A SimWire has no timeout, unlike TCP.
     }
     CommandBatch batch = new CommandBatch();
     Arguments arguments = request.arguments();

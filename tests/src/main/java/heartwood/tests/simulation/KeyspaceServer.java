@@ -314,6 +314,7 @@ final class KeyspaceServer implements SimServer {
       simulation.coverage().hit("rewind: abandoned job swept");
     }
     history.onApplied(node, entry, state());
+    workload.onApplied(state());
   }
 
   private boolean hasAbandonedJob() {

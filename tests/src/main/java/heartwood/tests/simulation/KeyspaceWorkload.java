@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.SimServer;
@@ -51,6 +52,7 @@ final class KeyspaceWorkload implements Workload {
   private static final String OTHER_OF_PAIR = "{p}b";
 
   private static final int PAST_MOMENTS = 16;
+  private static final int FEED_CLIENTS = 2;
 
   /**
    * The search limit. One history in several hundred needs more, and would take as long as all the
@@ -73,6 +75,10 @@ final class KeyspaceWorkload implements Workload {
   /** Whether every second client uses ONCE. They do with every third seed. */
   private final boolean hasOnce;
 
+  /** Null unless clients read the change feed. They do with two seeds in five. */
+  private final @Nullable FeedChecker feed;
+
+  private int feedClientCount;
   private int userCount;
 
   /** The share of commands that use queues. In some runs nearly all of them do. */
@@ -98,6 +104,7 @@ final class KeyspaceWorkload implements Workload {
     this.rewinds = new RewindRequests(random, this::newValue);
     this.hasRewinds = (simulation.seed() & 1) == 1;
     this.hasOnce = simulation.seed() % 3 == 0;
+    this.feed = Math.floorMod(simulation.seed(), 5) < 2 ? new FeedChecker() : null;
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
 
@@ -123,6 +130,19 @@ final class KeyspaceWorkload implements Workload {
 
   @Override
   public User any() {
+    return feed != null && ++feedClientCount <= FEED_CLIENTS
+        ? FeedClient.beside(anyWriter(), simulation, this, feed)
+        : anyWriter();
+  }
+
+  /** A node has applied an entry. */
+  void onApplied(ReplicatedKeyspace state) {
+    if (feed != null) {
+      feed.onApplied(state);
+    }
+  }
+
+  private User anyWriter() {
     if (hasOnce && ++userCount % 2 == 0) {
       return new OnceClient(simulation, this, "o" + userCount);
     }

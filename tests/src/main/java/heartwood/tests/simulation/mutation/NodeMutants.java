@@ -30,11 +30,34 @@ final class NodeMutants {
     addQueues(all);
     all.addAll(ForwardMutants.all());
     addOnce(all);
+    addFeed(all);
     return all;
   }
 
   private static Mutant node(String name, String file, String snippet, String replacement) {
     return new Mutant(name, file, snippet, replacement, Mode.NODE);
+  }
+
+  private static void addFeed(List<Mutant> all) {
+    all.add(
+        node(
+            "the feed repeats the entry at its cursor",
+            SERVER + "command/feed/FeedRead.java",
+            "new ChangeScan(present, position, to)",
+            "new ChangeScan(present, position.before(), to)"));
+    all.add(
+        node(
+            "the feed skips the change that wakes a reader",
+            SERVER + "command/feed/FeedWatch.java",
+            "if (matched != null) {",
+            "position = change.id(); if (matched != null) {"));
+    all.add(
+        node(
+            "the feed is read without a read index",
+            SERVER + "dispatch/FeedWaits.java",
+            "    readers.add(reader);",
+            "readers.add(reader); apply.execute(() -> readers.start(reader));"
+                + " if (reader != null) { return; }"));
   }
 
   private static void addOnce(List<Mutant> all) {

@@ -1,0 +1,178 @@
+package heartwood.tests.simulation;
+
+import static heartwood.simulation.SimulationFailure.require;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.feed.FeedName;
+import heartwood.server.keyspace.ChangeId;
+import heartwood.simulation.SimClient;
+import heartwood.simulation.Simulation;
+import heartwood.simulation.Workload;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that follows the change feed, and sends each read to another node. It must get every
+ * change of its pattern once, in order. Confined to the simulation.
+ */
+final class FeedClient extends SimClient implements SimPeer {
+  private static final List<String> PREFIXES = List.of("", "", "r", "e", "{p}", "c1");
+
+  private final KeyspaceWorkload workload;
+  private final FeedChecker checker;
+  private final String prefix;
+  private ChangeId cursor = ChangeId.endOf(0);
+  private @Nullable SimConnection connection;
+  private List<String> sent = List.of();
+
+  /** What was committed when the read was sent. An empty reply must not hide any of it. */
+  private ChangeId endWhenSent = cursor;
+
+  private FeedClient(Simulation simulation, KeyspaceWorkload workload, FeedChecker checker) {
+    super(simulation);
+    this.workload = workload;
+    this.checker = checker;
+    this.prefix = PREFIXES.get(random.below(PREFIXES.size()));
+  }
+
+  /** Returns a user that runs a reader of the feed beside another client. */
+  static Workload.User beside(
+      Workload.User other, Simulation simulation, KeyspaceWorkload workload, FeedChecker checker) {
+    FeedClient reader = new FeedClient(simulation, workload, checker);
+    return new Workload.User() {
+      @Override
+      public void begin() {
+        other.begin();
+        reader.begin();
+      }
+
+      @Override
+      public void end() {
+        other.end();
+        reader.end();
+      }
+
+      @Override
+      public long writes() {
+        return other.writes();
+      }
+
+      @Override
+      public long reads() {
+        return other.reads();
+      }
+    };
+  }
+
+  @Override
+  protected void ask() {
+    if (!isActive()) {
+      return;
+    }
+    KeyspaceProcess process = workload.server(simulation.someNode()).process();
+    if (process == null || process.state().applied().clusterVersion() < 2) {
+      next();
+      return;
+    }
+    SimConnection mine = process.accept(workload.nextConnectionId(), this);
+    connection = mine;
+    sent = draw();
+    endWhenSent = checker.end();
+    process.receive(mine, Arguments.of(sent.toArray(new String[0])));
+    events.schedule(20_000 + random.skewedUpTo(2_000_000), () -> leave(mine));
+  }
+
+  private List<String> draw() {
+    String name = FeedName.PREFIX + prefix + "*";
+    String count = Integer.toString(random.chance(0.3) ? 1 + random.below(3) : 100);
+    if (random.chance(0.15)) {
+      return List.of("XRANGE", name, "(" + cursor, "+", "COUNT", count);
+    }
+    List<String> words = new ArrayList<>(List.of("XREAD", "COUNT", count));
+    if (random.chance(0.8)) {
+      words.addAll(List.of("BLOCK", Integer.toString(1 + random.below(300))));
+    }
+    words.addAll(List.of("STREAMS", name, cursor.toString()));
+    return words;
+  }
+
+  @Override
+  public void reply(SimConnection from, String text) {
+    events.schedule(random.between(20, 500), () -> onReply(from, text));
+  }
+
+  @Override
+  public void disconnected(SimConnection from) {
+    events.schedule(random.between(20, 500), () -> leave(from));
+  }
+
+  private void onReply(SimConnection from, String text) {
+    if (from != connection) {
+      return;
+    }
+    simulation.trace().add(from.nodeNumber(), "answers", oldest() + ": " + text, text.hashCode());
+    if (text.startsWith("-COMPACTED")) {
+      cursor = checker.end();
+    } else if (text.startsWith("-")) {
+      require(
+          text.startsWith("-CLUSTERDOWN") || text.startsWith("-LOADING"),
+          () -> oldest() + " is refused: " + text);
+      simulation.coverage().hit("feed: node without a leader");
+    } else if (text.equals("*-1") || text.equals("*0")) {
+      checker.requireNoGap(prefix, cursor, endWhenSent);
+    } else {
+      List<String> words = List.of(text.split(" ", -1));
+      onEntries(words.subList(sent.get(0).equals("XREAD") ? 4 : 0, words.size()).iterator());
+    }
+    leave(from);
+  }
+
+  /** No key or value of the workload has a space. */
+  private void onEntries(Iterator<String> words) {
+    for (int count = lengthOf(words); count > 0; count--) {
+      words.next();
+      String[] parts = bulkOf(words).split("-", 2);
+      ChangeId id = new ChangeId(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+      Map<String, String> fields = new HashMap<>();
+      for (int left = lengthOf(words); left > 0; left -= 2) {
+        fields.put(bulkOf(words), bulkOf(words));
+      }
+      simulation.coverage().hit("feed: " + fields.get("event"));
+      checker.requireNext(prefix, cursor, id, fields);
+      if (id.isAfter(endWhenSent)) {
+        simulation.coverage().hit("feed: change during the read");
+      }
+      cursor = id;
+    }
+  }
+
+  private static int lengthOf(Iterator<String> words) {
+    return Integer.parseInt(words.next().substring(1));
+  }
+
+  private static String bulkOf(Iterator<String> words) {
+    words.next();
+    return words.next();
+  }
+
+  private void leave(SimConnection from) {
+    if (from == connection) {
+      connection = null;
+      from.close();
+      next();
+    }
+  }
+
+  private void next() {
+    events.schedule(1 + random.skewedUpTo(60_000), this::ask);
+  }
+
+  @Override
+  public String oldest() {
+    return sent.toString();
+  }
+}
