@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The entries of the change feed, their ids and their pages. {@code -Dfeed.keys=100000} sets the size of the huge revision. */
+/**
+ * The entries of the change feed, their ids and their pages. {@code -Dfeed.keys=100000} sets the
+ * size of the huge revision.
+ */
 class FeedTest {
   private static final String ALL = "XRANGE __changes__:* - +";
   private static final String LONG = "k".repeat(500);

@@ -1,0 +1,201 @@
+package heartwood.tests.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.ClusterRig;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.Replied;
+import heartwood.tests.rig.RunningCluster;
+import heartwood.testsupport.Installed;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Copies that Jedis and redis-py keep from the change feed equal AT, through kills, snapshots,
+ * expiry, flushes and swaps. {@code -Dfeed.kills=20} runs longer.
+ */
+@Tag("slow")
+@Tag("long")
+class FeedCopyTest {
+  private static final int KILLS = Integer.getInteger("feed.kills", 2);
+  private static final int WRITES_A_MARK = 60;
+  private static final int KEYS = 20;
+  private static final Duration BOUND = Duration.ofMinutes(2);
+  private static final String PYTHON = "/usr/bin/python3";
+
+  @RegisterExtension final RunningCluster cluster = new RunningCluster(3, "--log-max-bytes", "1mb");
+
+  private final Random random = new Random(1);
+  private int markCount;
+
+  @Test
+  void copiesEqualTheHistory(@TempDir Path directory) throws Exception {
+    Installed.require(Files.isExecutable(Path.of(PYTHON)), PYTHON);
+    Installed.require(
+        new ProcessBuilder(PYTHON, "-c", "import redis").start().waitFor() == 0, "python3-redis");
+    ClusterRig rig = cluster.rig();
+    rig.awaitVersion();
+    int node = rig.awaitLeader();
+    int other = node % rig.size() + 1;
+    // These two nodes are killed in turn. So the readers lose their node each time, and from the
+    // second kill on they move to one that has installed a snapshot.
+    List<Integer> ports = List.of(rig.address(node).proxyPort(), rig.address(other).proxyPort());
+    List<String> command = new ArrayList<>(List.of(PYTHON, "src/test/python/feed_copy.py"));
+    ports.forEach(port -> command.add(port.toString()));
+    Path output = directory.resolve("python.txt");
+    Process python =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    JedisFeedCopy copy = new JedisFeedCopy(ports);
+    Readers readers = new Readers(copy, thread.submit(() -> follow(copy)), python, output);
+    try {
+      for (int kill = 0; kill < KILLS; kill++) {
+        readers.await(write(node, "SWAPDB 0 1"));
+        write(node, "PING");
+        rig.kill(node);
+        write(other, kill % 2 == 0 ? "FLUSHDB" : "FLUSHALL");
+        outgrowLog(node, other);
+        rig.restart(node);
+        rig.awaitAllAnswering();
+        int restarted = node;
+        node = other;
+        other = restarted;
+      }
+      call(node, "SELECT 0", "SET short-lived v PX 1");
+      Await.until("the expiry", BOUND, () -> isExpiryInFeed(rig.awaitLeader()));
+      call(node, "SET mark end");
+      readers.await("end");
+      rig.requireEqualDigests();
+      assertThat(python.waitFor()).isZero();
+      assertThat(readers.jedis().get()).containsKeys("set", "del", "expired", "reset");
+      System.out.println("Jedis: " + readers.jedis().get() + "\n" + Files.readString(output));
+    } finally {
+      python.destroyForcibly();
+      thread.shutdownNow();
+    }
+  }
+
+  private static Map<String, Integer> follow(JedisFeedCopy copy) {
+    try (copy) {
+      return copy.follow();
+    }
+  }
+
+  private record Readers(
+      JedisFeedCopy copy, Future<Map<String, Integer>> jedis, Process python, Path output) {
+    /** Waits until both have compared their copies at the last mark that was written. */
+    void await(String mark) throws ExecutionException, InterruptedException {
+      Await.until("Jedis at " + mark, BOUND, () -> copy.compared.equals(mark) || jedis.isDone());
+      if (jedis.isDone()) {
+        jedis.get();
+      }
+      String line = "compared " + mark + "\n";
+      Await.until(this::printed, BOUND, () -> !python.isAlive() || printed().contains(line));
+      assertThat(printed()).contains(line);
+    }
+
+    String printed() {
+      try {
+        return Files.readString(output);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /**
+   * Writes to two databases around a command, with a mark before and after it. Returns the last.
+   */
+  private String write(int node, String command) {
+    for (String between : List.of(command, "PING")) {
+      List<String> commands = new ArrayList<>();
+      for (int i = 0; i < WRITES_A_MARK; i++) {
+        commands.add("SELECT " + (random.nextInt(4) == 0 ? 1 : 0));
+        commands.addAll(someWrite());
+      }
+      commands.addAll(List.of("SELECT 0", "SET mark m" + ++markCount, between));
+      call(node, commands.toArray(String[]::new));
+    }
+    return "m" + markCount;
+  }
+
+  private List<String> someWrite() {
+    String key = "k" + random.nextInt(KEYS);
+    String hash = "h" + random.nextInt(KEYS / 4);
+    int value = random.nextInt(1000);
+    return switch (random.nextInt(8)) {
+      case 0 -> List.of("DEL " + key + " " + hash);
+      case 1 -> List.of("SET " + key + " " + value + " PX " + (1 + value));
+      case 2 -> List.of("HSET " + hash + " f" + value % 5 + " " + value);
+      case 3 -> List.of("MSET " + key + " " + value + " k0 " + value + " k1 " + value);
+      case 4 -> List.of("MULTI", "INCR " + key, "PEXPIRE " + hash + " " + (1 + value), "EXEC");
+      default -> List.of("SET " + key + " " + value);
+    };
+  }
+
+  /** Writes to a third database until a node can return only by a snapshot. */
+  private void outgrowLog(int away, int other) {
+    ClusterRig rig = cluster.rig();
+    long last = rig.lastLogIndex(rig.awaitLeader());
+    String write = "SET filler " + "v".repeat(256 << 10);
+    Await.until(
+        "the logs begin after " + last,
+        BOUND,
+        () -> {
+          call(other, "SELECT 2", write);
+          return rig.firstLogIndex(other) > last + 1
+              && rig.firstLogIndex(6 - away - other) > last + 1;
+        });
+  }
+
+  private boolean isExpiryInFeed(int node) {
+    try (RawConnection connection = cluster.rig().connectProxy(node)) {
+      Reply reply = connection.call("XRANGE", "__changes__:short-lived", "-", "+");
+      return RawConnection.errorOf(reply) == null
+          && Replied.elements(reply).stream()
+              .map(entry -> Replied.elements(Replied.elements(entry).get(1)).get(1))
+              .anyMatch(event -> Replied.text(event).equals("expired"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Sends the commands until none fails. The copies must follow whatever was executed. */
+  private void call(int node, String... commands) {
+    Await.until(
+        "node " + node + " executes commands",
+        BOUND,
+        () -> {
+          try (RawConnection connection = cluster.rig().connectProxy(node)) {
+            for (String command : commands) {
+              if (RawConnection.errorOf(connection.call(command.split(" ", -1))) != null) {
+                return false;
+              }
+            }
+            return true;
+          } catch (IOException e) {
+            return false;
+          }
+        });
+  }
+}
