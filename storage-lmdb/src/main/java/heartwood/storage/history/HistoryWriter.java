@@ -7,6 +7,7 @@ import heartwood.storage.TablesWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -121,15 +122,35 @@ public final class HistoryWriter {
 
   /** Visits the versions in the run of a checkpoint that a crash interrupted. */
   public void forEachUnfinished(TablesView view, VersionVisitor visitor) {
+    forEachUnfinished(view, new byte[0], Integer.MAX_VALUE, visitor);
+  }
+
+  /**
+   * Visits the versions of some keys in that run.
+   *
+   * @param from the first key; empty: no bound
+   * @return the key at which to continue, or null after the last one
+   */
+  public byte @Nullable [] forEachUnfinished(
+      TablesView view, byte[] from, int maxKeys, VersionVisitor visitor) {
     int slot = UnfinishedRun.slot(view, runTables.list());
-    if (slot >= 0) {
-      try (RunCursor versions = new RunCursor(view.cursor(runTables.slot(slot)))) {
-        for (boolean on = versions.first(); on; on = versions.next()) {
-          BlockReader version = versions.version();
-          visitor.visit(version.copyOfKey(), version.born(), version.value());
+    if (slot < 0) {
+      return null;
+    }
+    try (RunCursor versions = new RunCursor(view.cursor(runTables.slot(slot)))) {
+      byte[] last = null;
+      boolean on = from.length == 0 ? versions.first() : versions.seek(from, 0);
+      for (int keys = 0; on; on = versions.next()) {
+        BlockReader version = versions.version();
+        byte[] key = version.copyOfKey();
+        if (!Arrays.equals(key, last) && keys++ == maxKeys) {
+          return key;
         }
+        visitor.visit(key, version.born(), version.value());
+        last = key;
       }
     }
+    return null;
   }
 
   /** Drops the run of the interrupted checkpoint. */

@@ -99,7 +99,7 @@ final class CheckpointDriver {
     this.target =
         new CheckpointWriter.Target(
             current, meta, new UndoTable(tables), kinds, history, changeList, stampList);
-    UnfinishedCheckpoint.rollBack(tables, target);
+    UnfinishedCheckpoint.rollBack(tables, target, sliceSize);
     try (TablesReader reader = tables.read()) {
       this.durable = MetaRows.applied(reader, meta);
       this.durableHorizon = MetaRows.history(reader, meta).horizon();
@@ -168,6 +168,8 @@ final class CheckpointDriver {
       present.close();
       history.setFloors(history.floors().with(present.urgentFloors()));
       finish(next);
+    } else {
+      tablesVersion.incrementAndGet();
     }
     return true;
   }
@@ -215,7 +217,7 @@ final class CheckpointDriver {
     return durable;
   }
 
-  /** Changes whenever the tables have new contents that the present layers should see. */
+  /** Changes whenever the tables have a new commit, to which the present layers should move. */
   long tablesVersion() {
     return tablesVersion.get();
   }

@@ -61,7 +61,7 @@ final class CheckpointThread implements Runnable {
     thread.start();
   }
 
-  /** Tells the checkpoint thread that there is a new checkpoint. */
+  /** Tells the other thread that there is a new checkpoint, or a new slice. */
   void wake() {
     lock.lock();
     try {
@@ -71,14 +71,19 @@ final class CheckpointThread implements Runnable {
     }
   }
 
-  /** Blocks until a checkpoint is written or has failed. */
-  void await(Checkpoint checkpoint) {
+  /**
+   * Blocks until a checkpoint is written or has failed.
+   *
+   * @param afterSlice runs on the calling thread when slices have been written
+   */
+  void await(Checkpoint checkpoint, Runnable afterSlice) {
     lock.lock();
     try {
       isAwaited = true;
       changed.signalAll();
       while (!checkpoint.isWritten() && driver.isPending() && !isClosing) {
         changed.awaitUninterruptibly();
+        afterSlice.run();
       }
     } finally {
       isAwaited = false;
@@ -113,6 +118,7 @@ final class CheckpointThread implements Runnable {
             "checkpoint finished index={} durationMs={}", driver.durable().index(), millis);
         return;
       }
+      wake();
     }
     LockSupport.parkNanos(LOG_POLL_NANOS); // The log is not durable yet.
   }

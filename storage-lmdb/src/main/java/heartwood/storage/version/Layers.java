@@ -162,8 +162,8 @@ final class Layers {
   Cursor scan(byte[] from, byte[] to, boolean isForward, long at) {
     List<RowSource> sources = new ArrayList<>();
     addOverlays(sources, overlay -> overlay.historyCursor(at));
-    // At most one of these sources has the row, because the lifetimes of its versions do not
-    // overlap.
+    // These sources agree on a row, because the lifetimes of its versions do not overlap. Between
+    // two slices of a checkpoint, two of them may have the same version.
     sources.add(new TableSource(reader.cursor(current), at));
     runs.walks(at).forEach(walk -> sources.add(new RunSource(walk)));
     return merge(sources, from, to, isForward);

@@ -6,6 +6,7 @@ import heartwood.storage.Tables;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows that the slices of an unfinished checkpoint have overwritten. After a crash between two
@@ -43,10 +44,22 @@ final class UndoTable {
     writer.clear(table);
   }
 
-  /** Restores the rows that the slices have overwritten. */
-  void putBack(TablesWriter writer, Table current) {
+  /**
+   * Restores some of the rows that the slices have overwritten.
+   *
+   * @param from the first key; empty: no bound
+   * @return the key at which to continue, or null after the last row
+   */
+  byte @Nullable [] putBack(TablesWriter writer, Table current, byte[] from, int maxRows) {
     try (TableCursor rows = writer.cursor(table)) {
-      for (boolean on = rows.first(); on; on = rows.next()) {
+      boolean on = from.length == 0 ? rows.first() : rows.seek(ByteBuffer.wrap(from));
+      for (int count = 0; on; on = rows.next()) {
+        if (count++ == maxRows) {
+          ByteBuffer key = rows.key();
+          byte[] next = new byte[key.remaining()];
+          key.get(key.position(), next);
+          return next;
+        }
         if (rows.value().hasRemaining()) {
           writer.put(current, rows.key(), rows.value());
         } else {
@@ -54,6 +67,7 @@ final class UndoTable {
         }
       }
     }
+    return null;
   }
 
   boolean isEmpty(TablesView view) {

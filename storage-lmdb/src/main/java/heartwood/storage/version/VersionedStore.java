@@ -504,8 +504,9 @@ public final class VersionedStore implements Store {
   }
 
   /**
-   * Retires the sealed overlay once it is in the tables, and adopts the results of merges. Not
-   * during a checkpoint, because its slices must become visible together.
+   * Retires the sealed overlay once it is in the tables, and moves to the last commit of the
+   * tables. A reader that stayed at the start of a checkpoint would pin every page that its slices
+   * replace. Between two slices the layers show what a snapshot does: see {@link CheckpointWriter}.
    */
   private void maybeAdopt() {
     View old = view;
@@ -516,7 +517,7 @@ public final class VersionedStore implements Store {
       layers.adoptCheckpoint(limits.bytes() / 2 + MAX_KEPT_EXCESS_BYTES);
       view = new View(old.active, null);
       seenTablesVersion = version;
-    } else if (old.checkpoint == null && version != seenTablesVersion) {
+    } else if (version != seenTablesVersion) {
       layers.renew();
       seenTablesVersion = version;
     }
@@ -659,9 +660,11 @@ public final class VersionedStore implements Store {
     Checkpoint pending = view.checkpoint;
     if (pending != null && !pending.isWritten()) {
       if (checkpointThread != null) {
-        checkpointThread.await(pending);
+        checkpointThread.await(pending, this::maybeAdopt);
       } else {
-        while (!pending.isWritten() && maybeCheckpoint()) {}
+        while (!pending.isWritten() && maybeCheckpoint()) {
+          maybeAdopt();
+        }
       }
       driver.requireHealthy();
       if (!pending.isWritten()) {

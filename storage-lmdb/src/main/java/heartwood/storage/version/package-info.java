@@ -25,9 +25,10 @@
  * <p>Knows revisions, not Redis, not Raft, not LMDB. Threads: the apply thread writes and reads;
  * one checkpoint thread writes the tables. Any number of readers work at a fixed revision, each
  * with a {@link heartwood.storage.version.StoreSnapshot} that the apply thread has taken. A
- * snapshot may begin between two slices. Then it finds the replaced rows in the sealed overlay for
- * the present, and in the unfinished run for the past; it ignores the changes and stamps that the
- * slices added. Begin with {@link heartwood.storage.version.VersionedStore}, then {@link
+ * snapshot may begin between two slices, and the apply thread renews its own view there. Then it
+ * finds the replaced rows in the sealed overlay for the present, and in the unfinished run for the
+ * past; it ignores the changes and stamps that the slices added. Begin with {@link
+ * heartwood.storage.version.VersionedStore}, then {@link
  * heartwood.storage.version.CheckpointDriver}.
  */
 @NullMarked

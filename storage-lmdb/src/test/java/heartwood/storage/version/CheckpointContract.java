@@ -168,6 +168,44 @@ abstract class CheckpointContract extends StoreContract {
     assertThat(slices).isGreaterThan(10);
   }
 
+  @Test
+  void theApplyThreadReadsTheSameAfterEachSlice() {
+    VersionedStore store = store();
+    writeOldRows(store);
+    writeNewRows(store);
+    List<String> history = asOf(store, 1, 5);
+    List<String> versions = SampleRows.versions(store.past(), 5);
+    List<String> changes = SampleRows.changes(store.past(), 5);
+
+    while (store.maybeCheckpoint()) {
+      store.refresh();
+      assertThat(asOf(store, 1, 5)).isEqualTo(history);
+      assertThat(SampleRows.versions(store.past(), 5)).isEqualTo(versions);
+      assertThat(SampleRows.changes(store.past(), 5)).isEqualTo(changes);
+    }
+  }
+
+  /**
+   * A slice may end after the old version of a row is in the run, and before the row is written.
+   */
+  @Test
+  void theApplyThreadSeesEachVersionOfAHalfWrittenRowOnce() {
+    VersionedStore store = store();
+    put(store, 1, "k", "first", "other", "1");
+    applied(store, 1);
+    store.checkpoint();
+    writeHotKey(store);
+    long last = store.lastRevision();
+    List<String> versions = SampleRows.versions(store.past(), "k", last);
+
+    while (store.maybeCheckpoint()) {
+      store.refresh();
+      assertThat(SampleRows.versions(store.past(), "k", last)).isEqualTo(versions);
+      assertThat(rows(store.past().at(1))).containsExactly("k=first@1", "other=1@1");
+      assertThat(RowText.reversed(store.past().at(1))).containsExactly("other=1@1", "k=first@1");
+    }
+  }
+
   private List<String> wholeHistory() {
     VersionedStore store = store();
     writeOldRows(store);

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.storage.StorageException;
 import heartwood.storage.Tables;
+import heartwood.storage.TestKinds;
 import heartwood.storage.memory.MemoryTables;
+import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +57,26 @@ class MemoryStoreTest {
   class Failures extends StoreContract {
     Failures() {
       super(source);
+    }
+
+    @Test
+    void aRollbackThatIsInterruptedStartsAgain() {
+      VersionedStore store = store();
+      SampleRows.writeOldRows(store);
+      List<String> before = SampleRows.asOf(store, 1, 2);
+      SampleRows.writeNewRows(store);
+      for (int slice = 0; slice < 12; slice++) {
+        store.maybeCheckpoint();
+      }
+      assertThat(store.isCheckpointPending()).isTrue();
+      close(store);
+
+      Tables tables = source.afterCrash();
+      source.failNextCommit(true);
+      assertThatThrownBy(() -> VersionedStore.openStepped(tables, TestKinds.KINDS, LIMIT, () -> 0))
+          .isInstanceOf(StorageException.class);
+
+      assertThat(SampleRows.asOf(crash(store), 1, 2)).isEqualTo(before);
     }
 
     @Test

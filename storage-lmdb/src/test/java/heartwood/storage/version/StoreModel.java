@@ -109,6 +109,7 @@ final class StoreModel {
         endEntry();
       } else if (action < 79) {
         store.maybeCheckpoint();
+        maybeCheckBetweenSlices();
       } else if (action < 82) {
         store.maybeMerge();
       } else if (action < 86) {
@@ -229,6 +230,16 @@ final class StoreModel {
     }
     for (int i = random.nextInt(20); i > 0; i--) {
       store.maybeCheckpoint();
+    }
+    maybeCheckBetweenSlices();
+  }
+
+  /** Moves the apply thread's view to the last slice, or leaves it at an earlier one. */
+  private void maybeCheckBetweenSlices() {
+    if (store.isCheckpointPending() && random.nextBoolean()) {
+      store.refresh();
+      check(store.read(), rows);
+      checkPast(store.past());
     }
   }
 

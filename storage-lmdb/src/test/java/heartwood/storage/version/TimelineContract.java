@@ -14,6 +14,7 @@ import heartwood.storage.TablesReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The changes and the stamps of revisions. */
@@ -96,6 +97,7 @@ abstract class TimelineContract extends StoreContract {
       }
       isWhole = !store.isCheckpointPending();
       if (!isWhole) {
+        assertThat(timeline(store.past(), ENTRIES)).as("slice %s", slices).isEqualTo(timeline);
         try (StoreSnapshot snapshot = store.snapshot()) {
           String when = "taken after slice " + slices;
           assertThat(timeline(snapshot.past(), ENTRIES)).as(when).isEqualTo(timeline);
@@ -105,6 +107,24 @@ abstract class TimelineContract extends StoreContract {
       }
       closeAll();
     }
+  }
+
+  /** The horizon is derived from it, so it must not depend on how far a node's checkpoint is. */
+  @Test
+  void theRevisionThatKeepsSomeBytesIsTheSameAfterEachSlice() {
+    VersionedStore store = store();
+    writeOldEntries(store);
+    writeNewEntries(store);
+    List<Long> expected = revisionsKeeping(store.past());
+
+    while (store.maybeCheckpoint()) {
+      store.refresh();
+      assertThat(revisionsKeeping(store.past())).isEqualTo(expected);
+    }
+  }
+
+  private static List<Long> revisionsKeeping(Past past) {
+    return LongStream.range(0, 100).mapToObj(i -> past.revisionKeeping(200 * i)).toList();
   }
 
   /** Entries without writes, as in a cluster that only serves reads. They leave only stamps. */
