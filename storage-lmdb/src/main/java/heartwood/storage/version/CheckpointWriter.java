@@ -86,6 +86,7 @@ final class CheckpointWriter implements AutoCloseable {
 
   private final OverlayCursor rows;
   private final Prefetch prefetch = new Prefetch();
+  private final NewRows newRows;
   private boolean isOnRow;
   private int rowsWritten;
 
@@ -97,6 +98,9 @@ final class CheckpointWriter implements AutoCloseable {
 
   private int versionsLeft;
   private boolean isRowBegun;
+
+  /** Whether the tables are known not to have the present row. */
+  private boolean isRowNew;
 
   /** Progress: bytes in this slice, bytes since the last rest, and versions in total. */
   private long sliceBytes;
@@ -149,6 +153,7 @@ final class CheckpointWriter implements AutoCloseable {
             || log.changeCount() > sliceSize.listed()
             || log.stampCount() > sliceSize.listed();
     this.rows = overlay.cursor(Long.MAX_VALUE);
+    this.newRows = new NewRows(target.current);
     this.floors = FloorRows.all(rows, target.kinds);
     this.urgentFloors = FloorRows.urgentChanges(rows, target.kinds);
     this.isOnRow = rows.seek(FIRST);
@@ -205,6 +210,7 @@ final class CheckpointWriter implements AutoCloseable {
         prefetch.allVersions(overlay, rows);
       }
     }
+    newRows.endSlice(writer);
     return !isOnRow && goesOn();
   }
 
@@ -256,7 +262,11 @@ final class CheckpointWriter implements AutoCloseable {
     } else {
       ByteBuffer value = rows.bornAndValue();
       wrote(key.length + value.remaining());
-      writer.put(target.current, rows.key(), value);
+      if (isRowNew) {
+        newRows.insert(writer, key, value);
+      } else {
+        writer.put(target.current, rows.key(), value);
+      }
     }
     return true;
   }
@@ -268,11 +278,13 @@ final class CheckpointWriter implements AutoCloseable {
   private void beginRow(TablesWriter writer, byte[] key) {
     boolean hasPast = isRemembered && target.kinds.hasPast(key);
     versionsLeft = 0;
+    isRowNew = false;
     if (hasPast) {
       listVersions();
     }
     if (isSliced || hasPast) {
       ByteBuffer before = copyOfRow(writer, key);
+      isRowNew = before == null;
       boolean isKept =
           hasPast
               && before != null

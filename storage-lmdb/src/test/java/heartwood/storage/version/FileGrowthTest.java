@@ -8,13 +8,19 @@ import heartwood.storage.WriteTxn;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How many pages checkpoints use in the state's file. */
 class FileGrowthTest {
   private static final int ROWS = 1500;
+
+  /** LMDB's header, pointer and padding, the revision and the checksum. */
+  private static final int ROW_OVERHEAD_BYTES = 23;
 
   private final Path directory;
   private LmdbTables tables;
@@ -66,6 +72,38 @@ class FileGrowthTest {
 
     assertThat(store.applied().index()).isOne();
     assertThat(tables.usedBytes() - fileBytes).isLessThan(tableBytes / 4);
+  }
+
+  /** As the elements of new collections, which the row with the next object id follows. */
+  @ParameterizedTest
+  @CsvSource({"16, 16, 0.8", "100, 100, 0.85", "300, 300, 0.8", "700, 700, 0.75", "10, 100, 0.8"})
+  void ascendingRowsBeforeAStoredRowFillTheirPages(int minBytes, int maxBytes, double fill) {
+    store.close();
+    tables = LmdbTables.open(directory, LmdbOptions.forState());
+    store = VersionedStore.open(tables, KINDS, 64 << 20, () -> Long.MAX_VALUE); // Large slices.
+    RowText.put(store, 1, "last", "1");
+    applied(store, 1);
+    store.checkpoint();
+    int count = 10_000;
+    SplittableRandom random = new SplittableRandom(1);
+    long bytes = 0;
+
+    try (WriteTxn txn = store.write(2)) {
+      for (int i = 0; i < count; i++) {
+        byte[] key = NumberedRows.key(i);
+        byte[] value = new byte[random.nextInt(minBytes, maxBytes + 1)];
+        txn.put(key, value);
+        bytes += key.length + value.length + ROW_OVERHEAD_BYTES;
+      }
+      txn.commit();
+    }
+    applied(store, 2);
+    store.checkpoint();
+
+    assertThat((double) bytes / tables.bytesOf(VersionedStore.CURRENT_TABLE)).isGreaterThan(fill);
+    close();
+    open();
+    assertThat(NumberedRows.scan(store.read(), 0, count, true, count + 1)).hasSize(count);
   }
 
   private void writeAllRows(long revision) {
