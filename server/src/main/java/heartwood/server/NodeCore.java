@@ -13,6 +13,7 @@ import heartwood.server.backup.BackupService;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.node.BackupCommands;
+import heartwood.server.command.node.DefragCommand;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.command.tracking.TrackingCommands;
 import heartwood.server.config.ClusterVersion;
@@ -24,6 +25,7 @@ import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.StateDefrag;
 import heartwood.server.directory.StateScrub;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.EngineThreads;
@@ -81,6 +83,7 @@ final class NodeCore {
   final DiskSpace diskSpace;
   final DataQuota quota;
   final StateScrub scrub;
+  final StateDefrag defrag;
   final CheckpointSchedule checkpoints;
   final CommandEngine engine;
   final NodeNetwork network;
@@ -143,6 +146,7 @@ final class NodeCore {
     node = newRaftNode(nodeClock, seed, gossip);
     engine.attachTo(node);
     checkpoints = newCheckpointSchedule();
+    defrag = new StateDefrag(name, data.files(), engine.state()::store, this::onStateFailure);
     backups =
         new BackupService(data, node, raftLoop, threads.apply(), engine, diskSpace, config, clock);
     node.setLogHold(backups);
@@ -272,6 +276,7 @@ final class NodeCore {
             engine::clusterVersion));
     PubSubCommands.register(table, engine.exchange().hub());
     BackupCommands.register(table, backups);
+    DefragCommand.register(table, defrag::tryBegin);
     TrackingCommands.register(table, engine.copies(), network.clients());
   }
 
@@ -291,6 +296,7 @@ final class NodeCore {
     diskSpace.start();
     diskSpace.repeat(quota::look);
     diskSpace.repeat(checkpoints::look);
+    diskSpace.repeat(defrag::look);
     scrub.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());
@@ -425,6 +431,7 @@ final class NodeCore {
   /** Stops the sockets and threads. Only the data stays open. */
   void stop() {
     exports.close();
+    defrag.close();
     diskSpace.close();
     scrub.close();
     network.close();

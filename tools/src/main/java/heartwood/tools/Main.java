@@ -10,6 +10,7 @@ import heartwood.tools.bench.BenchCommand;
 import heartwood.tools.certs.CertsCommand;
 import heartwood.tools.cli.CliCommand;
 import heartwood.tools.cluster.ClusterCommand;
+import heartwood.tools.cluster.DefragCommand;
 import heartwood.tools.cluster.RecoverCommand;
 import heartwood.tools.cluster.StatusCommand;
 import heartwood.tools.console.ExitCode;
@@ -62,6 +63,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       CertsCommand.class,
       RewindCommand.class,
       ChangesCommand.class,
+      DefragCommand.class,
       RecoverCommand.class
     },
     footer = {

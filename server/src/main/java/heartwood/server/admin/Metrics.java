@@ -227,6 +227,12 @@ final class Metrics {
     NodeStatistics.Storage storage = statistics.storage();
     NodeStatistics.History history = statistics.history();
     text.gauge("state_bytes", "The size of the state on disk", storage.stateBytes());
+    NodeStatistics.Defrag defrag = statistics.defrag();
+    text.gauge(
+        "state_free_bytes",
+        "The free pages in it, which heartwood defrag gives back",
+        defrag.freeBytes());
+    text.gauge("defrag_in_progress", "1 during a defragmentation", defrag.isRunning() ? 1 : 0);
     text.gauge(
         "data_bytes", "The size that max-data-bytes limits", statistics.limitCounts().dataBytes());
     text.gauge(

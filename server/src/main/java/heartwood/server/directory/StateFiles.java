@@ -10,7 +10,9 @@ import heartwood.storage.StorageException;
 import heartwood.storage.checked.RowWalk;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.DefragProgress;
 import heartwood.storage.snapshot.IncomingSnapshot;
+import heartwood.storage.snapshot.MovableTables;
 import heartwood.storage.snapshot.StagedSnapshot;
 import heartwood.storage.snapshot.StateCopy;
 import heartwood.storage.snapshot.StateDirectory;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a node on disk: the directory, its LMDB tables and the versioned store on top of
- * them. A snapshot replaces all of it. Thread-safe. Staging and replacing exclude each other. Each
- * may take as long as copying and reading the whole state.
+ * them. A snapshot replaces all of it. Thread-safe. Staging, defragmenting and replacing exclude
+ * each other. Each may take as long as copying and reading the whole state.
  */
 public final class StateFiles implements AutoCloseable {
   private final StateDirectory directory;
@@ -31,7 +33,7 @@ public final class StateFiles implements AutoCloseable {
   private final LongSupplier durableLogIndex;
 
   /** Volatile, so any thread can read the size without waiting for a copy to end. */
-  private volatile LmdbTables tables;
+  private volatile MovableTables tables;
 
   private VersionedStore store;
 
@@ -53,9 +55,9 @@ public final class StateFiles implements AutoCloseable {
     this.store = openStore();
   }
 
-  private LmdbTables openTables() {
+  private MovableTables openTables() {
     try {
-      return directory.openTables();
+      return new MovableTables(directory.openTables());
     } catch (StorageException.Corrupt damage) {
       directory.markDamaged(String.valueOf(damage.getMessage()));
       throw damage;
@@ -149,28 +151,49 @@ public final class StateFiles implements AutoCloseable {
 
   /** The used bytes in the state's file, or 0 while a snapshot replaces it. Never blocks. */
   long usedBytes() {
-    return tables.usedBytes();
+    return tables.file().usedBytes();
   }
 
   /** The size of overlay that suits the data and the disk. */
   public long overlayBytes() {
     return overlaySize.bytesFor(
-        tables.bytesOf(VersionedStore.CURRENT_TABLE), DiskFault.freeBytes(directory.current()));
+        tables.file().bytesOf(VersionedStore.CURRENT_TABLE),
+        DiskFault.freeBytes(directory.current()));
   }
 
   /** The remaining room in the state's file. Never blocks. */
   public FileRoom room() {
-    return tables.room();
+    return tables.file().room();
   }
 
   /** Copies the last checkpoint, to offer it to peers. */
   synchronized StagedSnapshot stage(NodeId node) {
-    return directory.stage(tables, node);
+    return directory.stage(tables.file(), node);
   }
 
   /** Copies the last checkpoint for a backup. */
   public synchronized StateCopy copy() {
-    return directory.copy(tables);
+    return directory.copy(tables.file());
+  }
+
+  /**
+   * Moves the state to a file without free pages. Checkpoints wait meanwhile.
+   *
+   * @return by how many bytes the new file is smaller
+   */
+  synchronized long defragment(DefragProgress progress) {
+    if (!isStoreOpen) {
+      throw new StorageException("the state is closed");
+    }
+    long before = usedBytes();
+    directory.defragment(tables, progress);
+    store.requestRenewal();
+    return Math.max(0, before - usedBytes());
+  }
+
+  /** See {@link MovableTables#closeFormerFiles}. */
+  synchronized boolean closeFormerFiles() {
+    return tables.closeFormerFiles();
   }
 
   /** Marks the state as wrong. No process will open it again. */

@@ -34,6 +34,8 @@ public interface NodeStatistics {
 
   Scrub scrub();
 
+  Defrag defrag();
+
   BackupStatus backups();
 
   Cpu cpu();
@@ -147,6 +149,15 @@ public interface NodeStatistics {
       long overlayLimitBytes,
       long logLimitBytes,
       long replayMillis) {}
+
+  /**
+   * The free pages of the state's file, and the work that gives them back to the disk.
+   *
+   * @param lastFreedBytes by how much the last defragmentation made the file smaller
+   * @param lastError why it failed; empty if it did not
+   */
+  record Defrag(
+      long freeBytes, boolean isRunning, int percent, long lastFreedBytes, String lastError) {}
 
   /**
    * The space for the node's data, as of the last check.

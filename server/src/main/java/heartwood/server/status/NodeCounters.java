@@ -49,6 +49,7 @@ public final class NodeCounters implements NodeStatistics {
   private final LongSupplier logLimitBytes;
   private final Supplier<Disk> disk;
   private final Supplier<Scrub> scrub;
+  private final Supplier<Defrag> defrag;
   private final Supplier<BackupStatus> backups;
   private final boolean startedWithoutState;
   private final AtomicLong peakBytes = new AtomicLong();
@@ -70,6 +71,7 @@ public final class NodeCounters implements NodeStatistics {
       LongSupplier logLimitBytes,
       Supplier<Disk> disk,
       Supplier<Scrub> scrub,
+      Supplier<Defrag> defrag,
       Supplier<BackupStatus> backups) {
     this.network = network;
     this.commands = commands;
@@ -78,6 +80,7 @@ public final class NodeCounters implements NodeStatistics {
     this.logLimitBytes = logLimitBytes;
     this.disk = disk;
     this.scrub = scrub;
+    this.defrag = defrag;
     this.backups = backups;
     engine = parts.engine();
     node = parts.node();
@@ -244,6 +247,11 @@ public final class NodeCounters implements NodeStatistics {
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos()),
         state.sweeper().historySettings(),
         keyspace.busiestKeys().top());
+  }
+
+  @Override
+  public Defrag defrag() {
+    return defrag.get();
   }
 
   @Override

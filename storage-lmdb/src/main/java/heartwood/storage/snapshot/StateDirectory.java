@@ -43,6 +43,8 @@ public final class StateDirectory implements AutoCloseable {
   /** A copy leaves this much of the disk free, because the log must be able to grow. */
   private static final long SPARE_BYTES = 64L << 20;
 
+  private static final long CHECK_STEP_BYTES = 8 << 20;
+
   private final Path directory;
   private final LmdbOptions options;
   private final DirectoryLock lock;
@@ -285,6 +287,57 @@ public final class StateDirectory implements AutoCloseable {
       Directories.delete(copy);
       throw new UncheckedIOException(e);
     } catch (RuntimeException e) {
+      Directories.delete(copy);
+      throw e;
+    }
+  }
+
+  /**
+   * Replaces the current state by a copy without free pages, while its tables are in use. Their
+   * writers wait until the copy is synced and checked. The disk gets the space back with {@link
+   * MovableTables#closeFormerFiles}.
+   *
+   * @throws StorageException.Full when the disk has too little free space; nothing was changed
+   * @throws StorageException.Corrupt when a row is damaged; nothing was changed
+   */
+  public void defragment(MovableTables tables, DefragProgress progress) {
+    Path old = current;
+    Path copy = unusedName("state-" + VersionedStore.appliedOf(tables).index());
+    tables.move(
+        file -> checkedCopy(file, copy, progress),
+        () -> {
+          writePointer(directory, String.valueOf(copy.getFileName()));
+          current = copy;
+        });
+    Directories.delete(old);
+  }
+
+  private LmdbTables checkedCopy(LmdbTables file, Path copy, DefragProgress progress) {
+    long bytes = file.usedBytes() - file.room().reusableBytes();
+    requireRoom(bytes);
+    LmdbTables opened = null;
+    try {
+      Directories.create(copy);
+      progress.onCopyBegun(copy.resolve(DATA_FILE), bytes);
+      file.copyTo(copy);
+      Directories.sync(copy.resolve(DATA_FILE));
+      Directories.sync(copy);
+      opened = LmdbTables.open(copy, options);
+      RowWalk walk =
+          new RowWalk(
+              opened,
+              damage -> {
+                throw damage;
+              });
+      do {
+        progress.requireNotCancelled();
+        progress.onChecked(walk.bytes());
+      } while (walk.step(CHECK_STEP_BYTES, Long.MAX_VALUE));
+      return opened;
+    } catch (RuntimeException e) {
+      if (opened != null) {
+        opened.close();
+      }
       Directories.delete(copy);
       throw e;
     }

@@ -13,6 +13,9 @@
  *   LmdbTables ──stage──► StagedSnapshot ··· chunks ···► IncomingSnapshot ──install──► CURRENT
  * </pre>
  *
+ * <p>A defragmentation changes the same pointer, to a compacting copy of the node's own state.
+ * {@link heartwood.storage.snapshot.MovableTables} lets the store go on meanwhile.
+ *
  * <p>A state that CURRENT does not name is a leftover, and the next start deletes it. Knows files
  * and tables, not peers. Threads: the checkpoint thread stages and installs; any thread reads
  * chunks. Begin with {@link heartwood.storage.snapshot.StateDirectory}.

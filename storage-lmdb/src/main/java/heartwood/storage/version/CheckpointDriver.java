@@ -222,6 +222,10 @@ final class CheckpointDriver {
     return tablesVersion.get();
   }
 
+  void onTablesChanged() {
+    tablesVersion.incrementAndGet();
+  }
+
   /** How many checkpoints were written since the state was opened. */
   long checkpointCount() {
     return checkpointCount.get();

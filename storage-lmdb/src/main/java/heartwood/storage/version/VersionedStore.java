@@ -562,6 +562,11 @@ public final class VersionedStore implements Store {
     }
   }
 
+  /** Makes the next {@link #refresh} renew the apply thread's read transaction. Any thread. */
+  public void requestRenewal() {
+    driver.onTablesChanged();
+  }
+
   private void seal(Applied at) {
     layers.requireNoCursor();
     isCheckpointWanted = false;

@@ -49,7 +49,7 @@ record MemberStatus(
         String locked = options.password().isEmpty() ? WANTS_PASSWORD : REFUSES_PASSWORD;
         return unreachable(options, isLocked ? locked : error.message());
       }
-      return of(options.host(), options.port(), fields(text(reply)));
+      return of(options.host(), options.port(), fields(reply));
     } catch (IOException e) {
       return unreachable(options, FileFault.told(e));
     }
@@ -135,18 +135,19 @@ record MemberStatus(
         members.stream().sorted().toList());
   }
 
-  private static boolean isTrue(String text) {
+  static boolean isTrue(String text) {
     return text.equals("1") || text.equals("yes") || text.equals("true");
   }
 
-  private static long number(Map<String, String> fields, String name) {
+  static long number(Map<String, String> fields, String name) {
     String text = fields.getOrDefault(name, "");
     return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
   }
 
-  private static Map<String, String> fields(String info) {
+  /** The fields of a reply to INFO. */
+  static Map<String, String> fields(Reply info) {
     Map<String, String> fields = new HashMap<>();
-    for (String line : info.lines().toList()) {
+    for (String line : text(info).lines().toList()) {
       int colon = line.indexOf(':');
       if (colon > 0) {
         fields.put(line.substring(0, colon), line.substring(colon + 1));

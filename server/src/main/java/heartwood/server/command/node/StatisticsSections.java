@@ -11,6 +11,7 @@ import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import heartwood.server.report.NodeStatistics.Cpu;
 import heartwood.server.report.NodeStatistics.DatabaseStatistics;
+import heartwood.server.report.NodeStatistics.Defrag;
 import heartwood.server.report.NodeStatistics.History;
 import heartwood.server.report.NodeStatistics.Listeners;
 import heartwood.server.report.NodeStatistics.LongReadCounts;
@@ -128,6 +129,7 @@ final class StatisticsSections {
     lines.put("aof_current_size", logBytes.getAsLong());
     NO_FORKS.forEach(name -> lines.put(name, 0));
     scrub(lines, storage.stateBytes());
+    defrag(lines);
     BackupStatus backups = statistics.backups();
     lines.put("backup_last_time", backups.backupMillis() / 1000);
     lines.put("archive_last_time", backups.archiveMillis() / 1000);
@@ -148,6 +150,15 @@ final class StatisticsSections {
     lines.put("scrub_last_end_time", scrub.lastEndMillis() / 1000);
     lines.put("scrub_last_time_ms", scrub.lastMillis());
     lines.put("scrub_damaged_rows", scrub.damagedRows());
+  }
+
+  private void defrag(InfoLines lines) {
+    Defrag defrag = statistics.defrag();
+    lines.put("defrag_in_progress", defrag.isRunning());
+    lines.put("defrag_current_perc", defrag.percent());
+    lines.put("defrag_last_status", defrag.lastError().isEmpty() ? "ok" : "err");
+    lines.put("defrag_last_error", defrag.lastError().replaceAll("\\s+", " "));
+    lines.put("defrag_last_freed_bytes", defrag.lastFreedBytes());
   }
 
   void stats(Connection connection, InfoLines lines) {
@@ -262,6 +273,7 @@ final class StatisticsSections {
     lines.put("history_merged_bytes", history.mergedBytes());
     lines.put("history_written_bytes", history.writtenBytes());
     lines.put("state_bytes", storage.stateBytes());
+    lines.put("state_free_bytes", statistics.defrag().freeBytes());
     lines.put("data_bytes", statistics.limitCounts().dataBytes());
     lines.put("max_data_bytes", statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
     lines.put("checkpoint_waits", history.checkpointWaits());

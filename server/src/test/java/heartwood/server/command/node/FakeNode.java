@@ -122,6 +122,7 @@ public final class FakeNode
     PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
     TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
     BackupCommands.register(table, new FakeBackups());
+    DefragCommand.register(table, () -> true);
     NodeCommands.register(table, ports);
     PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());
     NodeCommands.registerAtSentinel(sentinelTable, ports, this);
@@ -308,6 +309,11 @@ public final class FakeNode
   public Storage storage() {
     return new Storage(
         false, false, NOW_MILLIS - 3000, 17, true, 9, 65_536, 321, 1 << 27, 1 << 28, 40);
+  }
+
+  @Override
+  public Defrag defrag() {
+    return new Defrag(4096, false, 0, 0, "");
   }
 
   @Override

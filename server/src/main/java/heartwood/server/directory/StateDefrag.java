@@ -1,0 +1,157 @@
+package heartwood.server.directory;
+
+import heartwood.server.report.NodeStatistics.Defrag;
+import heartwood.storage.FileFault;
+import heartwood.storage.StorageException;
+import heartwood.storage.snapshot.DefragProgress;
+import heartwood.storage.version.VersionedStore;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives the free pages of the state's file back to the disk, on request and on a thread of its own.
+ * Thread-safe; its monitor is never held while the disk is used.
+ */
+public final class StateDefrag implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(StateDefrag.class);
+
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final String node;
+  private final StateFiles files;
+  private final Supplier<VersionedStore> store;
+  private final Consumer<Throwable> onDamage;
+
+  // Guarded by the monitor.
+  private @Nullable DefragProgress running;
+  private CompletableFuture<?> ended = CompletableFuture.completedFuture(null);
+  private boolean isClosed;
+  private int percent;
+  private long freeBytes;
+  private long lastFreedBytes;
+  private String lastError = "";
+
+  /**
+   * @param onDamage called if a row turns out to be damaged
+   */
+  public StateDefrag(
+      String node, StateFiles files, Supplier<VersionedStore> store, Consumer<Throwable> onDamage) {
+    this.node = node;
+    this.files = files;
+    this.store = store;
+    this.onDamage = onDamage;
+  }
+
+  /** Begins a defragmentation. False if one is running, or if the node is stopping. */
+  public synchronized boolean tryBegin() {
+    if (running != null || isClosed) {
+      return false;
+    }
+    DefragProgress progress = new DefragProgress();
+    ended = CompletableFuture.runAsync(() -> run(progress), this::startThread);
+    running = progress;
+    return true;
+  }
+
+  private void startThread(Runnable task) {
+    Thread thread = new Thread(task, node + "-defrag");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void run(DefragProgress progress) {
+    long began = System.nanoTime();
+    long freedBytes = 0;
+    String error = "";
+    try {
+      logger.info("defragmentation started node={} stateBytes={}", node, files.usedBytes());
+      checkpoint(progress);
+      freedBytes = files.defragment(progress);
+      await(files::closeFormerFiles, progress);
+      look();
+      logger.info(
+          "defragmentation finished node={} freedBytes={} durationMs={}",
+          node,
+          freedBytes,
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+    } catch (CancellationException stopping) {
+      error = "the node is stopping";
+    } catch (RuntimeException | Error failure) {
+      error = FileFault.told(failure);
+      logger.warn("defragmentation failed node={} reason=\"{}\"", node, error);
+      if (failure instanceof StorageException.Corrupt) {
+        onDamage.accept(failure);
+      }
+    }
+    end(freedBytes, error);
+  }
+
+  /** Frees the pages of recent deletes, and empties the overlay for the writes during the copy. */
+  private void checkpoint(DefragProgress progress) {
+    long index = store.get().applied().index();
+    await(
+        () -> {
+          VersionedStore present = store.get();
+          boolean isDurable = present.durable().index() >= index;
+          if (!isDurable && !present.isCheckpointPending()) {
+            present.requestCheckpoint();
+          }
+          return isDurable;
+        },
+        progress);
+  }
+
+  private static void await(BooleanSupplier condition, DefragProgress progress) {
+    while (!condition.getAsBoolean()) {
+      progress.requireNotCancelled();
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  private synchronized void end(long freedBytes, String error) {
+    running = null;
+    percent = 0;
+    lastFreedBytes = freedBytes;
+    lastError = error;
+  }
+
+  /** Measures the free pages and the progress. Called regularly. */
+  public void look() {
+    DefragProgress progress;
+    synchronized (this) {
+      progress = running;
+    }
+    long bytes = files.room().reusableBytes();
+    double done = progress == null ? 0 : progress.done();
+    synchronized (this) {
+      freeBytes = bytes;
+      percent = progress == running ? (int) (100 * done) : 0;
+    }
+  }
+
+  public synchronized Defrag present() {
+    return new Defrag(freeBytes, running != null, percent, lastFreedBytes, lastError);
+  }
+
+  /** Cancels a defragmentation, and blocks until its thread has stopped using the files. */
+  @Override
+  public void close() {
+    CompletableFuture<?> last;
+    synchronized (this) {
+      isClosed = true;
+      last = ended;
+      if (running != null) {
+        running.cancel();
+      }
+    }
+    last.join();
+  }
+}

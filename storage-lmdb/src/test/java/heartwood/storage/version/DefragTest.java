@@ -1,0 +1,153 @@
+package heartwood.storage.version;
+
+import static heartwood.storage.TestKinds.KINDS;
+import static heartwood.storage.version.SampleRows.asOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.storage.Directories;
+import heartwood.storage.StorageException;
+import heartwood.storage.Table;
+import heartwood.storage.TablesWriter;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.snapshot.DefragProgress;
+import heartwood.storage.snapshot.MovableTables;
+import heartwood.storage.snapshot.StateDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store moves to a compacted copy of its file, in the middle of a checkpoint. */
+class DefragTest {
+  private final Path path;
+  private final List<String> oldHistory;
+  private final List<String> history;
+  private StateDirectory directory;
+  private MovableTables tables;
+  private VersionedStore store;
+
+  DefragTest(@TempDir Path temp) {
+    path = temp.resolve("state");
+    StateDirectory.create(path, LmdbOptions.forState()).close();
+    open();
+    SampleRows.writeOldRows(store);
+    oldHistory = asOf(store, 1, 2);
+    SampleRows.writeNewRows(store);
+    history = asOf(store, 1, 5);
+    for (int slice = 0; slice < 5; slice++) {
+      store.maybeCheckpoint();
+    }
+  }
+
+  private void open() {
+    directory = StateDirectory.open(path, LmdbOptions.forState());
+    tables = new MovableTables(directory.openTables());
+    store = VersionedStore.openStepped(tables, KINDS, 1 << 20, () -> Long.MAX_VALUE);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+    directory.close();
+  }
+
+  @Test
+  void theCheckpointAndOpenSnapshotsGoOn() {
+    assertThat(tables.file().room().reusableBytes()).isPositive();
+    DefragProgress progress = new DefragProgress();
+
+    try (StoreSnapshot snapshot = store.snapshot()) {
+      directory.defragment(tables, progress);
+      assertThat(tables.file().room().reusableBytes()).isZero();
+      assertThat(progress.done()).isGreaterThan(0.5);
+      store.checkpoint();
+      assertThat(asOf(snapshot, 1, 5)).isEqualTo(history);
+      assertThat(tables.closeFormerFiles()).isFalse();
+    }
+
+    assertThat(tables.closeFormerFiles()).isTrue();
+    assertThat(states()).containsExactly(directory.current());
+    assertThat(asOf(store, 1, 5)).isEqualTo(history);
+    close();
+    open();
+    assertThat(asOf(store, 1, 5)).isEqualTo(history);
+  }
+
+  @Test
+  void anIdleStoreLeavesTheFormerFileOnRequest() {
+    store.checkpoint();
+    directory.defragment(tables, new DefragProgress());
+
+    store.requestRenewal();
+    store.refresh();
+
+    assertThat(tables.closeFormerFiles()).isTrue();
+  }
+
+  @Test
+  void aCrashAfterTheMoveFindsTheLastCheckpoint() {
+    directory.defragment(tables, new DefragProgress());
+
+    close();
+    open();
+
+    assertThat(asOf(store, 1, 2)).isEqualTo(oldHistory);
+  }
+
+  @Test
+  void aFailureAtThePointerStopsCheckpointsAndTheNextStartDeletesTheCopy() throws IOException {
+    Path old = directory.current();
+    Files.createDirectories(path.resolve("CURRENT.new/obstacle"));
+
+    assertThatThrownBy(() -> directory.defragment(tables, new DefragProgress()))
+        .isInstanceOf(UncheckedIOException.class);
+    assertThatThrownBy(store::maybeCheckpoint).isInstanceOf(StorageException.class);
+    assertThat(states()).hasSize(2);
+
+    close();
+    open();
+    assertThat(states()).containsExactly(old);
+    assertThat(asOf(store, 1, 2)).isEqualTo(oldHistory);
+  }
+
+  @Test
+  void aCancelledCopyIsDeleted() {
+    Path old = directory.current();
+    DefragProgress progress = new DefragProgress();
+    progress.cancel();
+
+    assertThatThrownBy(() -> directory.defragment(tables, progress))
+        .isInstanceOf(CancellationException.class);
+
+    assertThat(states()).containsExactly(old);
+    store.checkpoint();
+    assertThat(asOf(store, 1, 5)).isEqualTo(history);
+  }
+
+  @Test
+  void aCopyWithADamagedRowDoesNotReplaceTheState() {
+    Path old = directory.current();
+    Table current = tables.open(VersionedStore.CURRENT_TABLE);
+    try (TablesWriter writer = tables.write()) {
+      writer.put(current, RowText.key("damaged"), new byte[20]);
+      writer.commit();
+    }
+
+    assertThatThrownBy(() -> directory.defragment(tables, new DefragProgress()))
+        .isInstanceOf(StorageException.Corrupt.class);
+
+    assertThat(states()).containsExactly(old);
+  }
+
+  private List<Path> states() {
+    return Directories.list(path).stream()
+        .filter(child -> String.valueOf(child.getFileName()).startsWith("state-"))
+        .toList();
+  }
+}

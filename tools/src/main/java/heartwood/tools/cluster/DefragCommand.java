@@ -1,0 +1,147 @@
+package heartwood.tools.cluster;
+
+import static heartwood.tools.console.Progress.bytesText;
+
+import heartwood.resp.Reply;
+import heartwood.storage.FileFault;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Progress;
+import heartwood.tools.status.ClusterReports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code heartwood defrag}: runs RAFT DEFRAG on one member after another. */
+@Command(
+    name = "defrag",
+    description =
+        "Gives the free space in a node's state file back to the disk. The node serves meanwhile.",
+    mixinStandardHelpOptions = true)
+public final class DefragCommand implements Callable<Integer> {
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @Option(
+      names = {"-p", "--port"},
+      paramLabel = "[HOST:]PORT",
+      description = "The address of the node. Default: 6379.")
+  private String address = "6379";
+
+  @Option(
+      names = "--cluster",
+      description = "All members, one at a time, the leader last. The cluster must be healthy.")
+  private boolean isWholeCluster;
+
+  @Option(names = "--dir", paramLabel = "DIR", description = "All nodes of this local cluster.")
+  private @Nullable Path directory;
+
+  @Mixin private ConnectOptions connect = new ConnectOptions();
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Override
+  public Integer call() {
+    List<ClientOptions> targets =
+        directory == null
+            ? List.of(connect.to(address))
+            : ClusterFiles.open(directory).with(connect).clients();
+    if (directory == null && !isWholeCluster) {
+      defragment(targets.get(0));
+      return ExitCode.OK;
+    }
+    List<MemberStatus> members =
+        awaitHealth(targets).members().stream()
+            .sorted(Comparator.comparing(MemberStatus::isLeader))
+            .toList();
+    for (MemberStatus member : members) {
+      awaitHealth(targets);
+      defragment(targets.get(0).at(member.host(), member.port()));
+    }
+    return ExitCode.OK;
+  }
+
+  /** Waits until all members reply and know a leader. One of them may only be slow. */
+  private static ClusterStatus awaitHealth(List<ClientOptions> targets) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (true) {
+      ClusterStatus status =
+          ClusterStatus.ask(targets, Map.of(), ClusterReports.NOTHING).requireLogin();
+      if (status.isHealthy()) {
+        return status;
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw Failure.unhealthy(status.sentence());
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  private void defragment(ClientOptions node) {
+    try (RedisClient client = new RedisClient(node.withTimeout(PATIENCE))) {
+      call(client, "RAFT", "DEFRAG");
+      Map<String, String> info = awaitEnd(client);
+      if (!"ok".equals(info.get("defrag_last_status"))) {
+        throw Failure.failed(node.address() + ": " + info.get("defrag_last_error"));
+      }
+      Objects.requireNonNull(spec)
+          .commandLine()
+          .getOut()
+          .printf(
+              "%s: freed %s, the state takes %s%n",
+              node.address(),
+              bytesText(MemberStatus.number(info, "defrag_last_freed_bytes")),
+              bytesText(MemberStatus.number(info, "state_bytes")))
+          .flush();
+    } catch (IOException e) {
+      throw Failure.failed(node.address() + ": " + FileFault.told(e));
+    }
+  }
+
+  /** Shows the progress, and returns the fields of INFO at the end. */
+  private static Map<String, String> awaitEnd(RedisClient client) throws IOException {
+    Map<String, String> info = info(client);
+    String process = info.get("run_id");
+    long totalBytes = MemberStatus.number(info, "data_bytes");
+    try (Progress progress = Progress.begin(client.options().address(), totalBytes)) {
+      for (long shown = 0; MemberStatus.isTrue(info.getOrDefault("defrag_in_progress", "")); ) {
+        long doneBytes = totalBytes * MemberStatus.number(info, "defrag_current_perc") / 100;
+        progress.add(doneBytes - shown);
+        shown = doneBytes;
+        LockSupport.parkNanos(POLL.toNanos());
+        info = info(client);
+      }
+    }
+    if (!Objects.equals(process, info.get("run_id"))) {
+      throw new IOException("the node has restarted");
+    }
+    return info;
+  }
+
+  private static Map<String, String> info(RedisClient client) throws IOException {
+    return MemberStatus.fields(call(client, "INFO", "server", "persistence", "history"));
+  }
+
+  private static Reply call(RedisClient client, String... words) throws IOException {
+    Reply reply = client.call(words);
+    if (reply instanceof Reply.SimpleError error) {
+      throw new IOException(error.message());
+    }
+    return reply;
+  }
+}

@@ -1,0 +1,37 @@
+package heartwood.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class DefragCommandTest {
+  private static final int VALUE_BYTES = 1 << 20;
+
+  @Test
+  void theFileOfARunningNodeShrinks(@TempDir Path directory) throws Exception {
+    try (TestNode node = new TestNode(directory, "--checkpoint-idle-seconds", "1")) {
+      node.run("CONFIG SET history-retention 0", "SET kept 1");
+      for (int i = 0; i < 8; i++) {
+        node.run("SET large" + i + " " + "x".repeat(VALUE_BYTES));
+      }
+      TestNode.await("a checkpoint", () -> node.info("data_bytes") > 8 * VALUE_BYTES);
+      node.run("DEL large0 large1 large2 large3 large4 large5 large6 large7");
+      TestNode.await("free pages", () -> node.info("data_bytes") < VALUE_BYTES);
+      TestNode.await("their report", () -> node.info("state_free_bytes") > 7 * VALUE_BYTES);
+
+      assertThat(ToolRun.succeeding("defrag", "-p", node.port())).contains(": freed ");
+
+      assertThat(node.info("state_bytes")).isLessThan(2 * VALUE_BYTES);
+      assertThat(node.info("defrag_last_freed_bytes")).isGreaterThan(6 * VALUE_BYTES);
+      node.run("SET later 2");
+    }
+
+    try (TestNode node = new TestNode(directory)) {
+      assertThat(node.call("MGET", "kept", "later")).isEqualTo("1 2");
+    }
+  }
+}
