@@ -42,7 +42,8 @@ final class IdleFeedBenchmark {
           block(rig, blocked);
           micros[kind] = cpuMicros(rig, writes, arguments[3]) / writes;
           awaitBlocked(rig, blocked.size());
-          admin.call("SWAPDB", "0", "0"); // Every reader gets this.
+          admin.call("SWAPDB", "0", "1"); // Every reader gets this.
+          admin.call("SWAPDB", "0", "1");
           for (RawConnection reader : blocked) {
             reader.receive();
           }
