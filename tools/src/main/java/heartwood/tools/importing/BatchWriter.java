@@ -33,6 +33,7 @@ final class BatchWriter {
 
   private static final int MAX_BATCHES_IN_FLIGHT = 3;
   private static final int MAX_TAKEOVER_ATTEMPTS = 100;
+  private static final byte[] MSET = Words.word("MSET");
 
   private record Batch(Position next, String text, ByteBuf request) {}
 
@@ -41,7 +42,15 @@ final class BatchWriter {
   private final ArrayDeque<Batch> inFlight = new ArrayDeque<>();
   private final List<Mark> marks;
   private final ByteBuf commands = Unpooled.buffer();
+
+  /** The keys and values of the MSET that follows {@link #commands}. */
+  private final ByteBuf strings = Unpooled.buffer();
+
+  private int stringCount;
+
+  /** Of the commands and the strings. */
   private int wordCount;
+
   private int database;
 
   /** The position after the last batch that was sent. */
@@ -155,10 +164,8 @@ final class BatchWriter {
   }
 
   void add(int commandDatabase, List<byte[]> command) {
-    if (commandDatabase != database) {
-      database = commandDatabase;
-      add(database, Words.of("SELECT", database));
-    }
+    select(commandDatabase);
+    endStrings();
     RequestEncoder.argument(commands, Words.word(command.size()));
     for (byte[] word : command) {
       RequestEncoder.argument(commands, word);
@@ -166,9 +173,37 @@ final class BatchWriter {
     wordCount += 1 + command.size();
   }
 
+  /** Adds a string without an expiry. Neighbours share one MSET, which costs less than SETs. */
+  void addString(int keyDatabase, byte[] key, byte[] value) {
+    select(keyDatabase);
+    RequestEncoder.argument(strings, key);
+    RequestEncoder.argument(strings, value);
+    stringCount++;
+    wordCount += 2;
+  }
+
+  private void select(int commandDatabase) {
+    if (commandDatabase != database) {
+      database = commandDatabase;
+      add(database, Words.of("SELECT", database));
+    }
+  }
+
+  private void endStrings() {
+    if (stringCount > 0) {
+      RequestEncoder.argument(commands, Words.word(1 + 2 * stringCount));
+      RequestEncoder.argument(commands, MSET);
+      commands.writeBytes(strings);
+      strings.clear();
+      stringCount = 0;
+      wordCount += 2;
+    }
+  }
+
   /** The batch may end here. */
   void boundary() {
-    if (commands.readableBytes() + (long) wordCount * WORD_BYTES >= settings.batchBytes()) {
+    long bytes = (long) wordCount * WORD_BYTES + commands.readableBytes() + strings.readableBytes();
+    if (bytes >= settings.batchBytes()) {
       send();
     }
   }
@@ -217,6 +252,7 @@ final class BatchWriter {
   }
 
   private void send() {
+    endStrings();
     Position next = sent.next(marks);
     String text = next.text();
     ByteBuf request = Unpooled.buffer(commands.readableBytes() + 3 * text.length());

@@ -157,7 +157,10 @@ final class ValueCommands implements ValueVisitor {
   @Override
   public void end() {
     pending.close();
-    if (expiry != NO_EXPIRY && type == ValueType.STRING && !isLarge && commands.size() == 1) {
+    boolean isSmallString = type == ValueType.STRING && !isLarge && commands.size() == 1;
+    if (isSmallString && expiry == NO_EXPIRY) {
+      writer.addString(database, key, commands.remove(0).get(2));
+    } else if (isSmallString) {
       commands.get(0).addAll(Words.of("PXAT", expiry));
     } else if (expiry != NO_EXPIRY) {
       command("PEXPIREAT", key, expiry);
