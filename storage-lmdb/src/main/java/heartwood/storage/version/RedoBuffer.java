@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the writes of the present revision. Most commands write one to three rows, so a short
- * list is searched row by row. Only a long list, or one that is scanned, gets an index.
+ * list is searched row by row. A long list gets a hash index, and one that is scanned an ordered
+ * index.
  *
  * <p>Confined to the apply thread.
  */
@@ -40,6 +41,11 @@ final class RedoBuffer {
   private int operation;
   private int rowCount;
   private long bytes;
+
+  /** Each place plus one. Has every row of a long list, and none of a short one. */
+  private HashIndex hashIndex = new HashIndex(0);
+
+  private final HashIndex.KeyCheck hasKey = (row, key) -> Arrays.equals(keys[row - 1], key);
 
   /** The places in key order. Invariant: has every row if {@link #isIndexed}, otherwise none. */
   private OrderedIndex index = newIndex();
@@ -96,9 +102,8 @@ final class RedoBuffer {
 
   /** The place of a key, or -1 if the revision has not written it. */
   int find(byte[] key) {
-    if (isIndexed) {
-      long found = index.placeOf(key);
-      return found == OrderedIndex.NOWHERE ? -1 : index.row(found);
+    if (rowCount > INDEX_ABOVE_ROWS) {
+      return hashIndex.find(key, Layers.hashOf(key), hasKey) - 1;
     }
     for (int i = 0; i < rowCount; i++) {
       if (Arrays.equals(keys[i], key)) {
@@ -146,9 +151,6 @@ final class RedoBuffer {
     operations[at] = operation;
     isVoid[at] = false;
     isForgotten[at] = false;
-    if (!isIndexed && rowCount > INDEX_ABOVE_ROWS) {
-      indexAll();
-    }
     return at;
   }
 
@@ -168,6 +170,11 @@ final class RedoBuffer {
       operations = Arrays.copyOf(operations, at * 2);
     }
     keys[at] = key;
+    if (rowCount > INDEX_ABOVE_ROWS) {
+      for (int i = at == INDEX_ABOVE_ROWS ? 0 : at; i <= at; i++) {
+        hashIndex.add(Layers.hashOf(keys[i]), i + 1);
+      }
+    }
     return at;
   }
 
@@ -180,7 +187,11 @@ final class RedoBuffer {
       isFormerKept = new boolean[16];
       operations = new int[16];
       index = newIndex();
+      hashIndex = new HashIndex(0);
     } else {
+      if (rowCount > INDEX_ABOVE_ROWS) {
+        hashIndex.clear();
+      }
       Arrays.fill(keys, 0, rowCount, null);
       Arrays.fill(values, 0, rowCount, null);
     }
