@@ -85,7 +85,24 @@ public final class Main implements Runnable {
     System.exit(
         isServer
             ? serve(List.of(arguments).subList(1, arguments.length))
-            : commandLine().execute(arguments));
+            : commandLineFor(arguments).execute(arguments));
+  }
+
+  /**
+   * Describing all subcommands takes picocli about half a second of CPU time. Those that move data
+   * do without the others, because they often share the processors with a busy node.
+   */
+  private static CommandLine commandLineFor(String[] arguments) {
+    return switch (arguments.length == 0 ? "" : arguments[0]) {
+      case "backup" -> alone(new BackupCommand());
+      case "import" -> alone(new ImportCommand());
+      default -> commandLine();
+    };
+  }
+
+  private static CommandLine alone(Object subcommand) {
+    CommandSpec main = CommandSpec.create().name("heartwood");
+    return withHandlers(new CommandLine(main).addSubcommand(subcommand));
   }
 
   /**
@@ -112,6 +129,10 @@ public final class Main implements Runnable {
     main.addSubcommand("cli", cli());
     others.forEach(main::addSubcommand);
     main.addSubcommand("completion", new CompletionCommand());
+    return withHandlers(main);
+  }
+
+  private static CommandLine withHandlers(CommandLine main) {
     main.setExpandAtFiles(false);
     main.setParameterExceptionHandler(Main::onUsage);
     main.setExecutionExceptionHandler((e, command, parsed) -> onFailure(e, command.getErr()));
