@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /**
  * A copy of a checkpoint for a backup, which is read once from start to end. Each read also checks
@@ -19,6 +20,9 @@ import java.nio.file.Path;
  * time.
  */
 public final class StateCopy implements AutoCloseable {
+  private static final long MIN_SHRINK_BYTES = 8 << 20;
+  private static final long MAX_SHRINK_STEPS = 1024;
+
   private final Path directory;
   private final LmdbTables tables;
   private final RowWalk walk;
@@ -86,12 +90,28 @@ public final class StateCopy implements AutoCloseable {
   @Override
   public void close() {
     try {
-      channel.close();
+      try (tables) {
+        channel.close();
+      }
+      shrink();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      tables.close();
       Directories.delete(directory);
+    }
+  }
+
+  /**
+   * Frees the file's blocks in steps. A file system that discards freed blocks does so in its next
+   * commit, and the log's fsync may have to wait for that.
+   */
+  private void shrink() throws IOException {
+    long stepBytes = Math.max(MIN_SHRINK_BYTES, byteCount / MAX_SHRINK_STEPS);
+    try (FileChannel file =
+        FileChannel.open(directory.resolve(StateDirectory.DATA_FILE), StandardOpenOption.WRITE)) {
+      for (long left = byteCount - stepBytes; left > 0; left -= stepBytes) {
+        file.truncate(left).force(true);
+      }
     }
   }
 }
