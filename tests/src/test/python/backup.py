@@ -94,7 +94,7 @@ def content_hash(port, revision=None):
 
 
 class Rig:
-    """Three nodes in a temporary directory. The stack ends every process."""
+    """A cluster in a temporary directory. The stack ends every process."""
 
     def __init__(self, stack, options):
         self.stack = stack
@@ -104,10 +104,10 @@ class Rig:
         self.cluster = self.directory / "cluster"
         self.base = free_base_port()
         stack.callback(self.run, "cluster", "stop", "--dir", self.cluster, check=False)
-        self.run("cluster", "start", "--nodes", 3, "--dir", self.cluster, "--base-port", self.base)
-        roles = {node: self.client(node).info("replication")["role"] for node in (1, 2, 3)}
+        self.run("cluster", "start", "--nodes", options.nodes, "--dir", self.cluster, "--base-port", self.base)
+        roles = {node: self.client(node).info("replication")["role"] for node in range(1, options.nodes + 1)}
         self.leader = next(node for node in roles if roles[node] == "master")
-        self.follower = self.leader % 3 + 1
+        self.follower = self.leader % options.nodes + 1
         until("cluster version 3", lambda: self.client(self.leader).info("raft")["raft_cluster_version"] >= 3)
         for first in range(0, options.keys, 2000):
             self.client(self.leader).eval(FILL, 0, first, min(first + 2000, options.keys) - 1)
@@ -152,18 +152,28 @@ def p99_millis(bench):
     return float(cells["p99 ms"])
 
 
+def cpu_ticks():
+    """The idle and the total time of all processors, on Linux."""
+    ticks = [int(word) for word in pathlib.Path("/proc/stat").read_text().split()[1:9]]
+    return ticks[3] + ticks[4], sum(ticks)
+
+
 def latency(rig):
-    seconds, file = rig.options.seconds, rig.directory / "saved"
+    seconds = rig.options.seconds
     print("warm-up")
     p99_millis(rig.bench(seconds))
     ratios = []
-    for _ in range(rig.options.rounds):
+    for number in range(rig.options.rounds):
+        file = rig.directory / f"saved-{number}"
         print("without a backup")
+        before = cpu_ticks()
         alone = p99_millis(rig.bench(seconds))
+        idle, total = (now - then for now, then in zip(cpu_ticks(), before))
+        print(f"  {idle / total:.0%} of the CPU time was idle")
         bench = rig.bench(seconds)
         time.sleep(3)  # The start of the load, and its warm-up.
         began = time.monotonic()
-        saved = rig.run("backup", "--to", file, "--force", "-p", f"{HOST}:{rig.base + rig.follower}")
+        saved = rig.run("backup", "--to", file, "-p", f"{HOST}:{rig.base + rig.follower}")
         print(f"{saved.strip()}, in {time.monotonic() - began:.1f} s")
         ratios.append(p99_millis(bench) / alone)
     print("p99 with a backup, relative to without:", " ".join(f"{ratio:.2f}" for ratio in ratios))
@@ -231,6 +241,7 @@ def disaster(rig):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("check", choices=("latency", "disaster"))
+    parser.add_argument("--nodes", type=int, choices=(1, 3), default=3, help="1 if three would use up the CPU; only for latency")
     parser.add_argument("--keys", type=int, default=100_000, help="of about 1 KB each")
     parser.add_argument("--rate", type=int, default=10_000, help="writes per second")
     parser.add_argument("--seconds", type=int, default=8, help="of each load; about as long as the backup")
@@ -238,6 +249,8 @@ def main():
     parser.add_argument("--dir", help="where to keep the files")
     parser.add_argument("--heartwood", default=str(ROOT / "heartwood"), help="the command")
     options = parser.parse_args()
+    if options.check == "disaster" and options.nodes != 3:
+        parser.error("disaster needs three nodes")
     with contextlib.ExitStack() as stack:
         {"latency": latency, "disaster": disaster}[options.check](Rig(stack, options))
     print("ok")

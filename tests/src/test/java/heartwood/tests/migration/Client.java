@@ -65,7 +65,7 @@ final class Client implements AutoCloseable {
    * All keys with their expiries and values, read with ordinary commands. Hashes and sets of up to
    * ten elements keep their order, except sets of words, which have none in Redis 7.0.
    */
-  Map<String, String> contents() {
+  Map<String, String> keys() {
     Map<String, String> contents = new TreeMap<>();
     for (int database = 15; database >= 0; database--) {
       call("SELECT", "" + database);
@@ -73,6 +73,12 @@ final class Client implements AutoCloseable {
         contents.put(database + "/" + key, call("PEXPIRETIME", key) + " " + value(key));
       }
     }
+    return contents;
+  }
+
+  /** The {@link #keys} and the function libraries. */
+  Map<String, String> contents() {
+    Map<String, String> contents = keys();
     for (Reply library : Replied.elements(call("FUNCTION", "LIST", "WITHCODE"))) {
       List<Reply> parts = Replied.elements(library);
       contents.put("library " + Replied.text(parts.get(1)), parts.get(parts.size() - 1).toString());

@@ -56,6 +56,32 @@ class ExportTest extends MigrationRig {
     }
   }
 
+  /** It has a cluster of its own, because it moves the clock. */
+  @Test
+  @Tag("long")
+  void anExportOfTenMinutesAgoPassesTheCheckOfRedisAndEqualsAt() throws Exception {
+    Installed.require("redis-check-rdb");
+    try (LocalCluster own = LocalCluster.of(1)) {
+      own.awaitVersion();
+      try (Client node = new Client(own.address(1).proxyPort())) {
+        node.writeEveryType();
+        node.writeLargeKeys();
+        own.clock(1).advance(Duration.ofMinutes(10));
+        node.run("HDEL user name", "XACK events workers 2-1", "FLUSHALL", "SET later 1");
+
+        new ToolRun("export", "--to", file(), "-p", node.port, "--at", "-10m").expect(0);
+
+        Process check = new ProcessBuilder("redis-check-rdb", "" + file()).start();
+        assertThat(new String(check.getInputStream().readAllBytes(), UTF_8))
+            .contains("RDB looks OK", "18 keys read");
+        node.run("CLIENT ASOF -10m");
+        try (Redis redis = new Redis(directory)) {
+          assertThat(redis.client.keys()).hasSize(18).isEqualTo(node.keys());
+        }
+      }
+    }
+  }
+
   @Test
   void keysWithoutHistoryAreLeftOutOnlyOnRequest() throws IOException {
     heartwood.run("CONFIG SET history-exclude-pattern cache:*", "SET cache:1 v", "SET k v");

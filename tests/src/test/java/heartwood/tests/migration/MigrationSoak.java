@@ -222,12 +222,9 @@ class MigrationSoak {
           flushFull(leader);
           double imported = run("import", "" + rdb, "-p", port, "--no-compare");
           flushFull(leader);
-          double compared = run("import", "" + rdb, "-p", port);
-          flushFull(leader);
-          System.out.printf(
-              "%d keys: pipe %.1f s, import %.1f s, with the comparison %.1f s%n",
-              KEYS, piped, imported, compared);
+          System.out.printf("%d keys: pipe %.1f s, import %.1f s%n", KEYS, piped, imported);
         }
+        System.out.printf("with the comparison %.1f s%n", run("import", "" + rdb, "-p", port));
       }
     }
   }
