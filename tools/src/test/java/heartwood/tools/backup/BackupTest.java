@@ -96,6 +96,10 @@ class BackupTest {
       assertThat(node.call("AT", lost, "GET", "a")).startsWith("(error) ASOF " + lost);
       assertThat(node.call("AT", saved, "HGETALL", "h")).isEqualTo("f saved");
       assertThat(node.call("HISTORY", "a")).contains("new", "saved").doesNotContain("lost");
+      String endOfSaved = (Long.parseLong(saved.substring(1)) + 1) + "-0";
+      assertThat(node.call("XREAD", "STREAMS", "__changes__:a", endOfSaved)).contains("new");
+      assertThat(node.call("XREAD", "STREAMS", "__changes__:a", lost.substring(1) + "-1"))
+          .startsWith("(error) ASOF");
       String cursor = "0";
       do {
         String[] page =

@@ -9,6 +9,7 @@ import heartwood.server.keyspace.ChangeId;
 import heartwood.server.keyspace.ChangeScan;
 import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionGaps;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -78,6 +79,14 @@ public final class FeedRead {
     if (position.isAfter(end) && !request.isRange()) {
       throw new CommandException(
           "FUTURE " + position + " does not exist yet: the change feed ends at " + end);
+    }
+    RevisionGaps.Gap gap = present.gaps().around(position.revision());
+    if (gap != null && position.isAfter(ChangeId.endOf(gap.before())) && !request.isRange()) {
+      throw new CommandException(
+          "ASOF "
+              + position
+              + " is an id of another cluster: this one was restored or recovered at @"
+              + gap.before());
     }
     firstRevision = position.revision();
     lastRevision =
