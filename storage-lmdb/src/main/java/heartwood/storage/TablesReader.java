@@ -1,5 +1,7 @@
 package heartwood.storage;
 
+import java.util.List;
+
 /**
  * A read transaction: it sees the commit that was the last one when the reader was opened or
  * renewed.
@@ -7,4 +9,15 @@ package heartwood.storage;
 public interface TablesReader extends TablesView {
   /** Moves to the last commit. No cursor may be open. Buffers that it returned become invalid. */
   void renew();
+
+  /** Hints that the rows under these keys will be read soon. Waits for none of them. */
+  default void readAhead(Table table, List<byte[]> keys) {}
+
+  /**
+   * About how many pages the calling thread has read from a disk so far, including those that it
+   * requested ahead. Always 0 where the system does not tell.
+   */
+  default long diskReads() {
+    return 0;
+  }
 }

@@ -218,6 +218,16 @@ public final class MovableTables implements Tables {
     }
 
     @Override
+    public void readAhead(Table table, List<byte[]> keys) {
+      reader.readAhead(file.of(table), keys);
+    }
+
+    @Override
+    public long diskReads() {
+      return reader.diskReads();
+    }
+
+    @Override
     public void renew() {
       if (file == present) {
         reader.renew();
