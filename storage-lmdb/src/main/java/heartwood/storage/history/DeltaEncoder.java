@@ -57,18 +57,21 @@ final class DeltaEncoder {
     if (value.length < MIN_VALUE_BYTES) {
       return NO_GAIN;
     }
+    int prefix = commonPrefix(base, value);
+    int suffix = commonSuffix(base, value, prefix);
+    boolean isSearched = value.length - prefix - suffix >= MIN_SEARCHED_BYTES && isSearchDue();
+    if (!isSearched && prefix + suffix <= value.length / MIN_SAVING_DIVISOR) {
+      return NO_GAIN;
+    }
     int end = base.length + value.length;
     System.arraycopy(base, 0, window, 0, base.length);
     System.arraycopy(value, 0, window, base.length, value.length);
     length = Varint.put(delta, 0, value.length);
     pending = base.length;
 
-    int prefix = commonPrefix(base, value);
-    int suffix = commonSuffix(base, value, prefix);
     if (prefix > 0) {
       putMatch(pending, base.length, prefix);
     }
-    boolean isSearched = value.length - prefix - suffix >= MIN_SEARCHED_BYTES && isSearchDue();
     if (isSearched) {
       index(prefix, base.length - suffix);
       search(end - suffix);
