@@ -361,6 +361,11 @@ public final class Keyspace {
     return find(databases.counts(database), key);
   }
 
+  /** The key of the row that {@link #find(int, byte[])} would read first. */
+  public byte[] rowKey(int database, byte[] key) {
+    return state().layout().directoryKey(databases.counts(database).namespace, key);
+  }
+
   private KeyEntry find(NamespaceCounts counts, byte[] key) {
     rights().requireAccess(key);
     writer.flush();

@@ -63,6 +63,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final CurrentState state;
   private final BatchReads reads;
   private final WaitingReads waitingReads;
+  private final ColdPages coldPages;
   private final Sweeper sweeper;
   private final KeyspaceStatistics statistics;
   private final BlockedExecution blocking;
@@ -112,6 +113,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.reads = new BatchReads(state, this.replies, counters, longReads, clockMillis);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
+    this.coldPages = new ColdPages(state);
     this.sweeper = new Sweeper(state, clockMillis);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
     this.blocking = new BlockedExecution(state, reads, this.replies);
@@ -502,13 +504,13 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Runs a batch of reads at a moment that is known to be linearizable. */
   public void executeReads(CommandBatch batch) {
-    waitingReads.execute(batch, false);
+    coldPages.run(batch, () -> waitingReads.execute(batch, false));
     replies.flush();
   }
 
   /** Like {@link #executeReads}, but on a follower. */
   public void executeReadsAtFollower(CommandBatch batch) {
-    waitingReads.execute(batch, true);
+    coldPages.run(batch, () -> waitingReads.execute(batch, true));
     replies.flush();
   }
 
@@ -519,6 +521,11 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Runs a batch of reads on this node's state, even if that is out of date. */
   public void executeStale(CommandBatch batch) {
+    coldPages.run(batch, () -> readStale(batch));
+    replies.flush();
+  }
+
+  private void readStale(CommandBatch batch) {
     for (int i = 0; i < batch.count(); i++) {
       if (batch.isRead(i)) {
         reads.read(batch, i, true);
@@ -526,7 +533,6 @@ public final class ReplicatedKeyspace implements StateMachine {
         replies.ready(batch, i);
       }
     }
-    replies.flush();
   }
 
   /** See {@link ScriptFlags#find}. */

@@ -14,6 +14,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
+import heartwood.storage.Tables;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import java.nio.charset.StandardCharsets;
@@ -52,11 +53,18 @@ final class Replica {
   }
 
   Replica(MemoryTables tables, CommandTable table) {
+    this(tables, tables, table);
+  }
+
+  /**
+   * @param decorated what the store uses in place of the tables
+   */
+  Replica(MemoryTables tables, Tables decorated, CommandTable table) {
     this.tables = tables;
     this.table = table;
     store =
         VersionedStore.openStepped(
-            tables, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+            decorated, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
 
     CommandObserver observer =
         new CommandObserver(

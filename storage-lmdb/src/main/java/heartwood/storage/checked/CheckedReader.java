@@ -4,6 +4,7 @@ import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A read transaction that checks what it reads. Confined to one thread at a time. */
@@ -28,6 +29,16 @@ final class CheckedReader implements TablesReader {
   @Override
   public TableCursor cursor(Table table) {
     return new CheckedCursor(table, reader.cursor(table), checksum);
+  }
+
+  @Override
+  public void readAhead(Table table, List<byte[]> keys) {
+    reader.readAhead(table, keys);
+  }
+
+  @Override
+  public long diskReads() {
+    return reader.diskReads();
   }
 
   @Override

@@ -43,13 +43,13 @@ final class DataFileCheck {
   static final String FILE_NAME = "data.mdb";
 
   private static final int MAGIC = 0xBEEFC0DE;
-  private static final int HEADER_BYTES = 16;
-  private static final int TABLE_BYTES = 48;
+  static final int HEADER_BYTES = 16;
+  static final int TABLE_BYTES = 48;
   private static final int META_TABLES = HEADER_BYTES + 24;
   private static final int META_END = META_TABLES + 2 * TABLE_BYTES + 16;
   private static final long NO_PAGE = -1;
 
-  private static final int BRANCH = 0x01;
+  static final int BRANCH = 0x01;
   private static final int LEAF = 0x02;
   private static final int NODE_IS_OVERFLOW = 0x01;
   private static final int NODE_IS_TABLE = 0x02;
@@ -175,11 +175,11 @@ final class DataFileCheck {
     return page.slice(value, length).order(ByteOrder.nativeOrder()).asLongBuffer();
   }
 
-  private static int nodeCount(ByteBuffer page) {
+  static int nodeCount(ByteBuffer page) {
     return ((page.getShort(12) & 0xFFFF) - HEADER_BYTES) / 2;
   }
 
-  private static long childOf(ByteBuffer page, int node) {
+  static long childOf(ByteBuffer page, int node) {
     return ((page.getShort(node + 4) & 0xFFFFL) << 32) | (page.getInt(node) & 0xFFFFFFFFL);
   }
 

@@ -4,16 +4,22 @@ import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
+import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
 /** A read transaction. Confined to one thread at a time. */
 final class LmdbReader implements TablesReader {
+  private final Env<ByteBuffer> env;
   private final Txn<ByteBuffer> txn;
   private final Runnable onClose;
   private final KeyBuffer keyBuffer = new KeyBuffer();
+
+  /** Created with the reader, so that the first hint does not have to load the C library. */
+  private final ReadAhead pages = new ReadAhead();
 
   /**
    * The most recently closed cursor, kept for reuse. Most scans are short and cost less than
@@ -24,7 +30,8 @@ final class LmdbReader implements TablesReader {
   private @Nullable Table idleCursorTable;
   private boolean isClosed;
 
-  LmdbReader(Txn<ByteBuffer> txn, Runnable onClose) {
+  LmdbReader(Env<ByteBuffer> env, Txn<ByteBuffer> txn, Runnable onClose) {
+    this.env = env;
     this.txn = txn;
     this.onClose = onClose;
   }
@@ -69,6 +76,33 @@ final class LmdbReader implements TablesReader {
       idleCursor.close();
       idleCursor = null;
     }
+  }
+
+  @Override
+  public void readAhead(Table table, List<byte[]> keys) {
+    readAhead(table, keys, pages);
+  }
+
+  void readAhead(Table table, List<byte[]> keys, ReadAhead requests) {
+    LeafFinder leaves;
+    try {
+      leaves = LeafFinder.of(env, txn, (LmdbTables.LmdbTable) table, requests.pageBytes());
+    } catch (LmdbException e) {
+      throw LmdbEnvironment.translated(e, "read ahead in " + table.name());
+    }
+    if (leaves != null) {
+      keys.stream()
+          .mapToLong(leaves::leafOf)
+          .filter(leaf -> leaf != LeafFinder.UNKNOWN)
+          .sorted()
+          .forEach(leaf -> requests.add(leaf, 1));
+      requests.flush();
+    }
+  }
+
+  @Override
+  public long diskReads() {
+    return pages.diskReads();
   }
 
   @Override

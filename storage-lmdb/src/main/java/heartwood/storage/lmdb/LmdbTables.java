@@ -76,7 +76,8 @@ public final class LmdbTables implements Tables {
   public TablesReader read() {
     environment.enter();
     try {
-      LmdbReader reader = new LmdbReader(environment.readTxn(), openTxns::decrementAndGet);
+      LmdbReader reader =
+          new LmdbReader(environment.env(), environment.readTxn(), openTxns::decrementAndGet);
       openTxns.incrementAndGet();
       return reader;
     } catch (LmdbException e) {

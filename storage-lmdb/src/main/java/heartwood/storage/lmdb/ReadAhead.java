@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Platform;
 import jnr.ffi.Pointer;
+import jnr.ffi.annotations.Out;
 import jnr.ffi.types.size_t;
 import jnr.ffi.types.uintptr_t;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,18 @@ final class ReadAhead {
   /** Linux shortens a request that exceeds the disk's own limits, so requests are kept small. */
   private static final int MAX_REQUEST_BYTES = 128 << 10;
 
+  private static final int RUSAGE_THREAD = 1;
+
+  // The struct rusage of 64-bit Linux, as an array.
+  private static final int USAGE_FIELDS = 18;
+  private static final int MAJOR_FAULTS = 9;
+  private static final int BLOCKS_READ = 11;
+  private static final int BLOCK_BYTES = 512;
+
+  private static final boolean HAS_THREAD_USAGE =
+      Platform.getNativePlatform().getOS() == Platform.OS.LINUX
+          && Platform.getNativePlatform().is64Bit();
+
   /**
    * The functions of the C library. Public, because the binding implements them in another class
    * loader.
@@ -27,6 +40,8 @@ final class ReadAhead {
     int getpagesize();
 
     int posix_madvise(@uintptr_t long address, @size_t long bytes, int advice);
+
+    int getrusage(int who, @Out long[] usage);
   }
 
   /** Null on systems without these functions. */
@@ -56,15 +71,40 @@ final class ReadAhead {
       // The binding reports a missing function at its first call.
       loaded.getpagesize();
       loaded.posix_madvise(0, 0, POSIX_MADV_WILLNEED);
+      if (HAS_THREAD_USAGE) {
+        loaded.getrusage(RUSAGE_THREAD, new long[USAGE_FIELDS]);
+      }
       return loaded;
     } catch (UnsatisfiedLinkError e) {
       return null;
     }
   }
 
+  /**
+   * About how many pages the calling thread has read from a disk so far; always 0 on systems other
+   * than 64-bit Linux. A page that was requested ahead causes no major fault, and some file systems
+   * count no blocks. So the higher count is used.
+   */
+  long diskReads() {
+    long[] usage = new long[USAGE_FIELDS];
+    if (posix == null || !HAS_THREAD_USAGE || posix.getrusage(RUSAGE_THREAD, usage) != 0) {
+      return 0;
+    }
+    return Math.max(usage[MAJOR_FAULTS], usage[BLOCKS_READ] * BLOCK_BYTES / pageBytes);
+  }
+
   /** Adds the pages with the first bytes of a direct buffer. */
   void add(ByteBuffer value, int bytes) {
-    add(Pointer.wrap(jnr.ffi.Runtime.getSystemRuntime(), value).address(), bytes);
+    add(addressOf(value), bytes);
+  }
+
+  static long addressOf(ByteBuffer direct) {
+    return Pointer.wrap(jnr.ffi.Runtime.getSystemRuntime(), direct).address();
+  }
+
+  /** The system's page size; 1 if it has no read-ahead. */
+  int pageBytes() {
+    return pageBytes;
   }
 
   void add(long address, int bytes) {

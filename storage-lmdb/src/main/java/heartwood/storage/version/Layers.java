@@ -113,6 +113,18 @@ final class Layers {
     return row == null ? null : new Row(CurrentRow.born(row), CurrentRow.value(row));
   }
 
+  /** Hints that these rows will be read soon. Only those that no overlay has need the tables. */
+  void readAhead(List<byte[]> keys) {
+    reader.readAhead(current, keys.stream().filter(key -> !isInOverlay(key)).toList());
+  }
+
+  private boolean isInOverlay(byte[] key) {
+    long hash = hashOf(key);
+    Overlay below = sealed != null ? sealed : written;
+    return active.find(key, hash, revision) != Overlay.NONE
+        || (below != null && below.find(key, hash, revision) != Overlay.NONE);
+  }
+
   /** The version of a row at a revision, which must not be higher than that of these layers. */
   @Nullable Row get(byte[] key, long at) {
     visit();

@@ -21,6 +21,7 @@ import heartwood.storage.history.Run;
 import heartwood.storage.history.RunTables;
 import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -337,6 +338,16 @@ public final class VersionedStore implements Store {
   @Override
   public ReadTxn read() {
     return live;
+  }
+
+  /** Hints that {@link #read} will soon be asked for these rows. Apply thread. */
+  public void readAhead(List<byte[]> keys) {
+    layers.readAhead(keys);
+  }
+
+  /** See {@link TablesReader#diskReads}. Apply thread. */
+  public long diskReads() {
+    return layers.reader().diskReads();
   }
 
   @Override

@@ -12,6 +12,8 @@ class ReadAheadTest implements ReadAhead.Posix {
   private static final int PAGE = 4096;
 
   private final List<String> requests = new ArrayList<>();
+  private long majorFaults;
+  private long blocksRead;
 
   @Override
   public int getpagesize() {
@@ -23,6 +25,25 @@ class ReadAheadTest implements ReadAhead.Posix {
     assertThat(address % PAGE).isZero();
     requests.add(bytes / PAGE + " from " + address / PAGE);
     return 0;
+  }
+
+  @Override
+  public int getrusage(int who, long[] usage) {
+    usage[9] = majorFaults;
+    usage[11] = blocksRead;
+    return 0;
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void diskReadsAreFaultsOrBlocksWhicheverAreMorePages() {
+    ReadAhead pages = new ReadAhead(this);
+
+    majorFaults = 3;
+    assertThat(pages.diskReads()).isEqualTo(3);
+    blocksRead = 80;
+    assertThat(pages.diskReads()).isEqualTo(10);
+    assertThat(new ReadAhead(null).diskReads()).isZero();
   }
 
   @Test
