@@ -56,7 +56,10 @@ const sum = lines => lines.reduce((total, line) => total + line.keyCount, 0);
  * @param {Tally} tally
  */
 export async function* pages(plan, isDryRun, tally) {
-  const run = (database, words) => call([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS });
+  const run = (database, words) => call([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS })
+    .catch(cause => {
+      throw cause.message === 'ERR syntax error' ? new Error('This needs cluster version 3: finish the upgrade of all nodes first.', { cause }) : cause;
+    });
   if (plan.key !== undefined) {
     const [[key, outcome]] = await run(plan.database, keyCommand(plan));
     tally.add(plan.database, key, outcome);
