@@ -108,7 +108,7 @@ public final class Restore implements AutoCloseable {
    */
   public Result check(long nowMillis) {
     RestoredState restored = Objects.requireNonNull(state);
-    Result result = result(restored, restored.settle(false), nowMillis, false);
+    Result result = result(restored, restored.settle(false, () -> {}), nowMillis, false);
     restored.store().checkpoint();
     closeStore();
     try (LmdbTables tables = directory.openTablesAsTheyAre()) {
@@ -125,12 +125,7 @@ public final class Restore implements AutoCloseable {
    */
   public Result found(long nowMillis, boolean mayMissKeys) {
     RestoredState restored = Objects.requireNonNull(state);
-    Timeline.Point moment = restored.settle(mayMissKeys);
-    long term = restored.applied().term() + 1;
-    restored.append(
-        term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(cluster.configuration()));
-    restored.append(
-        term, EntryKind.COMMANDS, EntryFormat.newIncarnation(new SecureRandom().nextLong()));
+    Timeline.Point moment = restored.settle(mayMissKeys, () -> beginCluster(restored));
     boolean isPinned = tryPin(restored.store(), moment, nowMillis);
     Result result = result(restored, moment, nowMillis, isPinned);
     restored.store().checkpoint();
@@ -149,6 +144,15 @@ public final class Restore implements AutoCloseable {
                 ClusterIds.text(cluster.identity().clusterId())));
     files.publish();
     return result;
+  }
+
+  /** Appends the first entries of the new cluster: its members and its incarnation. */
+  private void beginCluster(RestoredState restored) {
+    long term = restored.applied().term() + 1;
+    restored.append(
+        term, EntryKind.CONFIGURATION, ConfigurationCodec.encode(cluster.configuration()));
+    restored.append(
+        term, EntryKind.COMMANDS, EntryFormat.newIncarnation(new SecureRandom().nextLong()));
   }
 
   private static Result result(

@@ -116,12 +116,20 @@ public final class RestoredState {
   /**
    * Ends the replay, or rewinds the keys if the backup begins after the moment. Returns the moment
    * that is restored.
+   *
+   * @param beginCluster runs before a rewind, whose writes must not take the revisions of lost ones
    */
-  Timeline.Point settle(boolean mayMissKeys) {
+  Timeline.Point settle(boolean mayMissKeys, Runnable beginCluster) {
     if (!beginsTooLate) {
-      return new Timeline.Point(Math.min(applied().revision(), lastRevision), applied().stamp());
+      long revision = Math.min(applied().revision(), lastRevision);
+      Timeline.Point end = new Timeline.Point(revision, applied().stamp());
+      beginCluster.run();
+      return end;
     }
-    Timeline.Point point = new StateRewind(store, table).rewindTo(moment, mayMissKeys);
+    StateRewind rewind = new StateRewind(store, table);
+    Timeline.Point point = rewind.find(moment, mayMissKeys);
+    beginCluster.run();
+    rewind.rewindTo(point);
     replay.reload();
     return point;
   }

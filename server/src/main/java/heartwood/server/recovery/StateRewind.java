@@ -52,10 +52,12 @@ final class StateRewind {
   }
 
   /**
+   * Finds a moment in the state's history.
+   *
    * @param mayMissKeys whether to go on if the history may lack keys
    * @throws StartException if the history does not have the moment
    */
-  Timeline.Point rewindTo(Moment moment, boolean mayMissKeys) {
+  Timeline.Point find(Moment moment, boolean mayMissKeys) {
     Applied base = store.applied();
     keyspace.begin(store.read(), new CommandContext(base.stamp(), 0, base.revision()));
     String tooEarly =
@@ -79,13 +81,17 @@ final class StateRewind {
               + ". Its history has the moment, but may lack keys that were excluded, trimmed or purged."
               + " To restore all others, use --allow-missing.");
     }
+    return point;
+  }
+
+  void rewindTo(Timeline.Point point) {
+    keyspace.load(store); // Entries may have been applied since the moment was found.
     for (int database = 0; database < keyspace.databases().count(); database++) {
       String cursor = "0";
       do {
         cursor = rewindPage(database, point.revision(), cursor);
       } while (!cursor.equals("0"));
     }
-    return point;
   }
 
   private String rewindPage(int database, long revision, String cursor) {

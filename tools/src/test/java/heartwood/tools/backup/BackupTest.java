@@ -113,6 +113,27 @@ class BackupTest {
   }
 
   @Test
+  void rewindOfARestoreTakesNoRevisionOfALostWrite() throws Exception {
+    String early;
+    String lost;
+    try (TestNode node = new TestNode(source)) {
+      node.run("SET a early");
+      early = node.now();
+      node.run("SET a late");
+      backUp(node);
+      node.run("SET a lost");
+      lost = node.now();
+    }
+
+    succeeding("restore", file, "--dir", restored, "--at", early);
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("GET", "a")).isEqualTo("early");
+      assertThat(node.call("AT", lost, "GET", "a")).startsWith("(error) ASOF " + lost);
+    }
+  }
+
+  @Test
   void oldBackupReportsItsExpiredKeysAndKeepsThemReadable() throws Exception {
     try (TestNode node =
         new TestNode(source, Clock.offset(Clock.systemUTC(), Duration.ofDays(-30)))) {
