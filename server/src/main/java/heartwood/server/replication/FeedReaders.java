@@ -258,6 +258,8 @@ public final class FeedReaders {
     FeedRead read = reader.read;
     if (read == null) {
       if (present.find(reader.name).exists()) {
+        // A blocked read is checked only when it is served, which would reveal the write.
+        require(state.rightsOf(reader.batch, 0), reader);
         return Turn.REAL_KEY;
       }
       read = new FeedRead(reader.name, FeedArguments.parse(reader.args), present, table);
@@ -274,13 +276,17 @@ public final class FeedReaders {
     return Turn.ANSWERED;
   }
 
-  /** The rights are looked up at each turn, because they may change during a wait. */
-  private Predicate<byte[]> readableKeys(FeedReader reader, Effort effort) {
-    Rights rights = state.rightsOf(reader.batch, 0).inFeed();
+  private static void require(Rights rights, FeedReader reader) {
     String refusal = rights.refusal(reader.args, Rights.Place.TOPLEVEL);
     if (refusal != null) {
       throw new CommandException(refusal);
     }
+  }
+
+  /** The rights are looked up at each turn, because they may change during a wait. */
+  private Predicate<byte[]> readableKeys(FeedReader reader, Effort effort) {
+    Rights rights = state.rightsOf(reader.batch, 0).inFeed();
+    require(rights, reader);
     if (rights.mayReadAnyKey(reader.args)) {
       return key -> true;
     }

@@ -10,6 +10,8 @@ export class FlushOffer {
   #moments;
   /** The revision of the flush that is offered; 0 if there is none. */
   #revision = 0;
+  /** @type {number[]} the databases that it has emptied */
+  #databases = [];
 
   /**
    * @param {import('./moments.js').Moments} moments
@@ -28,14 +30,16 @@ export class FlushOffer {
     const oldest = Math.max(history.horizonRevision, Number(sessionStorage.getItem(SETTLED)));
     const flush = changes.findLast(({ kind, change }) => kind === 'flush' && change.revision > oldest);
     this.#revision = flush?.change.revision ?? 0;
+    this.#databases = flush?.change.databases ?? [];
     const rewind = changes.findLast(({ kind, change }) => kind === 'rewind' && change.revision > this.#revision);
     byId('flush').hidden = !flush;
     say(byId('flush-text'), flush ? [flush, rewind].filter(Boolean).map(({ text, atMillis }) => `${text} at ${timeOf(atMillis)}.`).join(' ') : '');
   }
 
   /** @param {import('./rewind.js').Plan} plan a rewind that has completed */
-  onUndone({ to, until, pattern, isOnlyRewound }) {
-    if (pattern === '*' && !isOnlyRewound && to < this.#revision && this.#revision <= until) {
+  onUndone({ to, until, database, pattern, isOnlyRewound }) {
+    const hasAllKeys = pattern === '*' && (database === null || this.#databases.every(each => each === database));
+    if (hasAllKeys && !isOnlyRewound && to < this.#revision && this.#revision <= until) {
       this.#settle();
     }
   }

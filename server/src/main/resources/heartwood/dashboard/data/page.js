@@ -7,14 +7,13 @@
 
 import { quoted } from '../bytes.js';
 import { CommandBar } from '../commandbar.js';
-import { DATABASE_COUNT, callAll, selectDatabase, selectedDatabase } from '../commands.js';
+import { DATABASE_COUNT, callAll, selectDatabase, selectedDatabase, send } from '../commands.js';
 import { TOKEN, TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
 import { byId, counted } from './elements.js';
 import { FlushOffer } from './flushes.js';
 import { Moments, at } from './moments.js';
 import { RestoreDialog } from './restore.js';
-import { lastRevision } from './rewind.js';
 import { ChangeScan, KeyScan, searchOf, searchedBytes } from './scan.js';
 import { Tree } from './tree.js';
 import { ValuePane } from './value.js';
@@ -70,10 +69,11 @@ async function drawDatabases() {
   byId('database').value = selectedDatabase();
   const options = [...byId('database').options];
   // The counts only decorate the list: the tree reports a database that cannot be read.
-  const results = await callAll(options.flatMap((_, database) => [['SELECT', database], at(moments.first, ['DBSIZE'])])).catch(() => []);
+  // They are sent once, because a retry could lose the SELECT before a count.
+  const results = await send(options.flatMap((_, database) => [['SELECT', database], at(moments.first, ['DBSIZE'])])).catch(() => []);
   if (load === countsLoad) {
     options.forEach((option, database) => {
-      const keyCount = results[2 * database]?.reply && results[2 * database + 1].reply;
+      const keyCount = results[2 * database + 1]?.reply;
       say(option, `db ${database}${keyCount ? ` · ${counted(keyCount, 'key')}` : ''}`);
     });
   }
@@ -132,11 +132,10 @@ function undoRevision(revision) {
   restore.open({ to: revision - 1, until: revision, database: null, pattern: '*' });
 }
 
-async function restoreChanges() {
+/** Undoes only what the list shows. Keys that were written since are kept. */
+function restoreChanges() {
   const { first, second } = moments;
-  const plan = { to: first.revision, database: selectedDatabase(), pattern: searchOf(byId('find').value).pattern };
-  const until = second.word === null ? await lastRevision().catch(() => second.revision) : second.revision;
-  restore.open({ ...plan, until });
+  restore.open({ to: first.revision, until: second.revision, database: selectedDatabase(), pattern: searchOf(byId('find').value).pattern });
 }
 
 /** Keeps the view in the address, for a reload and for links. */

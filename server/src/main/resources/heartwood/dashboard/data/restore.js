@@ -105,7 +105,7 @@ export class RestoreDialog {
       for (const run = pages(plan, false, job.tally); !job.isStopped && !(await run.next()).done;) {
         drawProgress();
       }
-      job.undo = undoOf(plan, before, await lastRevision());
+      job.undo = await undoOf(plan, before);
       const isComplete = !job.isStopped || plan.key !== undefined;
       if (isComplete) {
         this.#unfinished.delete(idOf(plan));

@@ -2,10 +2,13 @@
 // fixed, so every run finds the same keys, and a page may be sent twice.
 
 import { hexOf, quoted } from '../bytes.js';
-import { DATABASE_COUNT, PageSize, call } from '../commands.js';
+import { DATABASE_COUNT, PageSize, call, replyOf, send } from '../commands.js';
 
 const PAGE_KEYS = 10_000;
 const EXAMPLES = 3;
+
+/** How many of a key's newest versions are searched for the one that a restore has written. */
+const SEARCHED_VERSIONS = 1000;
 
 /** The reply to a page comes only when all its keys are copied, and one key may be very large. */
 const TIMEOUT_SECONDS = 600;
@@ -56,7 +59,8 @@ const sum = lines => lines.reduce((total, line) => total + line.keyCount, 0);
  * @param {Tally} tally
  */
 export async function* pages(plan, isDryRun, tally) {
-  const run = (database, words) => call([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS })
+  const mayRepeat = isDryRun || plan.until !== null; // Otherwise a repeat would overwrite later writes.
+  const run = (database, words) => (mayRepeat ? call : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS })
     .catch(cause => {
       throw cause.message === 'ERR syntax error' ? new Error('This needs cluster version 3: finish the upgrade of all nodes first.', { cause }) : cause;
     });
@@ -81,6 +85,8 @@ export async function* pages(plan, isDryRun, tally) {
     } while (cursor !== '0');
   }
 }
+
+const callOnce = async (words, options) => replyOf((await send([words], options))[0]);
 
 const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
 
@@ -115,11 +121,16 @@ export async function unpin(plan) {
  *
  * @param {Plan} plan
  * @param {number} before the last revision before the run
- * @param {number} after the last revision after it
- * @returns {Plan}
+ * @returns {Promise<Plan>}
  */
-export const undoOf = (plan, before, after) =>
-  (plan.key === undefined ? { ...plan, to: plan.until, until: after, isOnlyRewound: true } : { ...plan, to: before, until: after });
+export async function undoOf(plan, before) {
+  if (plan.key === undefined) {
+    return { ...plan, to: plan.until, until: await lastRevision(), isOnlyRewound: true };
+  }
+  const versions = await call(['HISTORY', plan.key, 'NOVALUES', 'COUNT', SEARCHED_VERSIONS], { database: plan.database });
+  const [written] = versions.findLast(([revision, , command]) => revision > before && /^rewind/i.test(command)) ?? [];
+  return written === undefined ? { ...plan, to: before, until: before } : { ...plan, to: written - 1, until: written };
+}
 
 /**
  * A plan as a command: for the command bar if it has one key, otherwise for a shell.

@@ -197,6 +197,8 @@ class FeedTest {
     assertThat(rig.call("XREAD STREAMS __changes__:x +")).endsWith(entry);
     assertThat(rig.call(user("~a:* %W~_* +@all"), "XRANGE __changes__:x - +"))
         .startsWith("-NOPERM");
+    assertThat(rig.call(user("~a:* +@all"), "XREAD BLOCK 0 STREAMS __changes__:x $"))
+        .startsWith("-NOPERM");
     ScriptedClient blocked = rig.blockedIn("XREAD BLOCK 0 STREAMS __changes__:x $");
     rig.call("XADD __changes__:x 2 f w");
     assertThat(blocked.heard).singleElement().asString().endsWith("2-0 *2 $1 f $1 w");

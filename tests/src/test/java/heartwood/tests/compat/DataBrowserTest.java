@@ -358,7 +358,7 @@ class DataBrowserTest {
     long halfwayBytes = writtenBytes() + (writtenBytes() - startBytes) / 2;
     String before = now();
     run("FLUSHALL");
-    long flush = (Long) ((List<?>) list("HISTORY large NOVALUES COUNT 1").get(0)).get(0);
+    long flush = lastRevisionOf("large");
     run("MSET key:0 later new later");
 
     load("undo=" + flush);
@@ -390,6 +390,22 @@ class DataBrowserTest {
     assertThat(pins()).isEmpty();
   }
 
+  @Test
+  void pageOffersToUndoTheNewestFlush() {
+    client.select(9);
+    run("SET key old", "FLUSHDB");
+    long flush = lastRevisionOf("key");
+    load("");
+
+    browser.awaitText("#flush-text", "flushed 1 key in database 9 (revision @" + flush + ")");
+    page.click("#flush-undo");
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    assertThat(client.get("key")).isEqualTo("old");
+    page.awaitCount("#flush[hidden]", 1);
+  }
+
   private void awaitRewind(String status) {
     Await.until(
         () -> status + ", but: " + browser.text("#restore-status"),
@@ -404,7 +420,7 @@ class DataBrowserTest {
       run("SET key old");
     }
     run("FLUSHALL");
-    load("undo=" + ((List<?>) list("HISTORY key NOVALUES COUNT 1").get(0)).get(0));
+    load("undo=" + lastRevisionOf("key"));
     browser.awaitText("#restore-status", "This would change 2 keys.");
     page.hold("word=REWIND");
     page.click("#restore-run");
@@ -469,6 +485,10 @@ class DataBrowserTest {
 
   private String now() {
     return "@" + list("TIMELINE NOW").get(0);
+  }
+
+  private long lastRevisionOf(String key) {
+    return (Long) ((List<?>) list("HISTORY " + key + " NOVALUES COUNT 1").get(0)).get(0);
   }
 
   private List<?> pins() {

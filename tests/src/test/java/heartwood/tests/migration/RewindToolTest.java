@@ -125,11 +125,13 @@ class RewindToolTest {
   private int writeUntil(Future<?> end, int node) throws IOException {
     int writes = 0;
     try (RawConnection client = cluster.connect(node)) {
+      boolean isWritten;
       do {
         // The write is idempotent, so it may be repeated after an error.
         Reply reply = client.call("SETRANGE", "live", Integer.toString(writes), "x");
-        writes += RawConnection.errorOf(reply) == null ? 1 : 0;
-      } while (!end.isDone() || writes == 0);
+        isWritten = RawConnection.errorOf(reply) == null;
+        writes += isWritten ? 1 : 0;
+      } while (!end.isDone() || !isWritten);
     }
     return writes;
   }
