@@ -216,7 +216,8 @@ public final class RetryingClient implements AutoCloseable {
 
   /** Whether a command may succeed if it is sent again. */
   public static boolean isPassing(String error) {
-    return PASSING_ERRORS.contains(error.split(" ", 2)[0]);
+    return PASSING_ERRORS.contains(error.split(" ", 2)[0])
+        || error.startsWith("ERR REWIND was interrupted");
   }
 
   /** Drops the connection and waits a little. Fails once the trouble has lasted too long. */
