@@ -1,5 +1,6 @@
 package heartwood.tools.client;
 
+import heartwood.server.dispatch.ErrorReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -12,6 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RetryingClientTest {
+  @Test
+  void rewindThatAChangeOfLeaderInterruptedIsSentAgain() {
+    assertThat(RetryingClient.isPassing(ErrorReplies.INTERRUPTED)).isTrue();
+    assertThat(RetryingClient.isPassing("ERR syntax error")).isFalse();
+  }
+
   @Test
   void commandMayTakeLongerThanTheTimeoutWhileItsServerIsAlive(@TempDir Path directory)
       throws Exception {
