@@ -1,11 +1,11 @@
 package heartwood.tools.client;
 
-import heartwood.server.dispatch.ErrorReplies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
+import heartwood.server.dispatch.ErrorReplies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
