@@ -179,7 +179,7 @@ final class NodeMutants {
         node(
             "keeps half a checkpoint",
             DRIVER,
-            "UnfinishedCheckpoint.rollBack(tables, target);",
+            "UnfinishedCheckpoint.rollBack(tables, target, sliceSize);",
             ""));
     all.add(
         node(
