@@ -110,13 +110,16 @@ class DialogueTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void subscriberThatPublishesToItselfGetsTheReplyFirst(int node) throws IOException {
+    // A follower may still be applying the last message of another case, so each has a channel.
+    String own = "own" + node;
+    String script = "return redis.call('PUBLISH', ARGV[1], 'm')";
     try (RawConnection client = resp3(node)) {
-      client.call("SUBSCRIBE", "own");
+      client.call("SUBSCRIBE", own);
       for (int i = 0; i < 50; i++) {
-        assertReplyComesFirst(client, "PUBLISH", "own", "m");
-        assertReplyComesFirst(client, "EVAL", "return redis.call('PUBLISH', 'own', 'm')", "0");
+        assertReplyComesFirst(client, "PUBLISH", own, "m");
+        assertReplyComesFirst(client, "EVAL", script, "0", own);
         client.call("MULTI");
-        client.call("PUBLISH", "own", "m");
+        client.call("PUBLISH", own, "m");
         assertReplyComesFirst(client, "EXEC");
       }
     }
