@@ -7,6 +7,8 @@
 {{- end }}
 {{- /* Another name than the nodes', so that their Services and policies do not select this pod. */}}
 {{- $selector := dict "app.kubernetes.io/name" "heartwood-archive" "app.kubernetes.io/instance" .Release.Name }}
+{{- $hasTls := and .Values.tls.existingSecret (ne .Values.tls.clients "off") }}
+{{- $hasKey := eq .Values.tls.authClients "yes" }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -50,6 +52,14 @@ spec:
           args:
             - {{ printf "--to=%s" .Values.archive.to | quote }}
             - {{ printf "--ports=%s" (join "," $nodes) | quote }}
+            {{- if $hasTls }}
+            - --tls
+            - --cacert=/etc/heartwood/tls/ca.crt
+            {{- if $hasKey }}
+            - --cert=/etc/heartwood/tls/tls.crt
+            - --key=/etc/heartwood/tls/tls.key
+            {{- end }}
+            {{- end }}
             {{- include "heartwood.s3Options" . | nindent 12 }}
             {{- with .Values.archive.args }}
             {{- toYaml . | nindent 12 }}
@@ -65,7 +75,23 @@ spec:
           volumeMounts:
             - name: tmp
               mountPath: /tmp
+            {{- if $hasTls }}
+            - name: tls
+              mountPath: /etc/heartwood/tls
+              readOnly: true
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- if $hasTls }}
+        - name: tls
+          secret:
+            secretName: {{ .Values.tls.existingSecret | quote }}
+            defaultMode: 288 # 0440
+            {{- if not $hasKey }}
+            # The key would also let this pod act as a peer.
+            items:
+              - {key: ca.crt, path: ca.crt}
+            {{- end }}
+        {{- end }}
 {{- end }}
