@@ -146,7 +146,13 @@ final class NodeCore {
     node = newRaftNode(nodeClock, seed, gossip);
     engine.attachTo(node);
     checkpoints = newCheckpointSchedule();
-    defrag = new StateDefrag(name, data.files(), engine.state()::store, this::onStateFailure);
+    defrag =
+        new StateDefrag(
+            name,
+            data.files(),
+            engine.state()::store,
+            () -> config.get(Directives.DISK_MIN_FREE),
+            this::onStateFailure);
     backups =
         new BackupService(data, node, raftLoop, threads.apply(), engine, diskSpace, config, clock);
     node.setLogHold(backups);

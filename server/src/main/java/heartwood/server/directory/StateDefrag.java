@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ public final class StateDefrag implements AutoCloseable {
   private final String node;
   private final StateFiles files;
   private final Supplier<VersionedStore> store;
+  private final LongSupplier minFreeBytes;
   private final Consumer<Throwable> onDamage;
 
   // Guarded by the monitor.
@@ -43,10 +45,15 @@ public final class StateDefrag implements AutoCloseable {
    * @param onDamage called if a row turns out to be damaged
    */
   public StateDefrag(
-      String node, StateFiles files, Supplier<VersionedStore> store, Consumer<Throwable> onDamage) {
+      String node,
+      StateFiles files,
+      Supplier<VersionedStore> store,
+      LongSupplier minFreeBytes,
+      Consumer<Throwable> onDamage) {
     this.node = node;
     this.files = files;
     this.store = store;
+    this.minFreeBytes = minFreeBytes;
     this.onDamage = onDamage;
   }
 
@@ -74,7 +81,9 @@ public final class StateDefrag implements AutoCloseable {
     try {
       logger.info("defragmentation started node={} stateBytes={}", node, files.usedBytes());
       checkpoint(progress);
-      freedBytes = files.defragment(progress);
+      // The log cannot be compacted during the copy, and a follower cannot refuse writes.
+      long reservedBytes = minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
+      freedBytes = files.defragment(reservedBytes, progress);
       await(files::closeFormerFiles, progress);
       look();
       logger.info(

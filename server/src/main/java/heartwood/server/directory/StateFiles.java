@@ -181,12 +181,12 @@ public final class StateFiles implements AutoCloseable {
    *
    * @return by how many bytes the new file is smaller
    */
-  synchronized long defragment(DefragProgress progress) {
+  synchronized long defragment(long reservedBytes, DefragProgress progress) {
     if (!isStoreOpen) {
       throw new StorageException("the state is closed");
     }
     long before = usedBytes();
-    directory.defragment(tables, progress);
+    directory.defragment(tables, reservedBytes, progress);
     store.requestRenewal();
     return Math.max(0, before - usedBytes());
   }

@@ -297,14 +297,15 @@ public final class StateDirectory implements AutoCloseable {
    * writers wait until the copy is synced and checked. The disk gets the space back with {@link
    * MovableTables#closeFormerFiles}.
    *
+   * @param reservedBytes what must stay free on the disk beside the copy
    * @throws StorageException.Full when the disk has too little free space; nothing was changed
    * @throws StorageException.Corrupt when a row is damaged; nothing was changed
    */
-  public void defragment(MovableTables tables, DefragProgress progress) {
+  public void defragment(MovableTables tables, long reservedBytes, DefragProgress progress) {
     Path old = current;
     Path copy = unusedName("state-" + VersionedStore.appliedOf(tables).index());
     tables.move(
-        file -> checkedCopy(file, copy, progress),
+        file -> checkedCopy(file, copy, reservedBytes, progress),
         () -> {
           writePointer(directory, String.valueOf(copy.getFileName()));
           current = copy;
@@ -312,9 +313,10 @@ public final class StateDirectory implements AutoCloseable {
     Directories.delete(old);
   }
 
-  private LmdbTables checkedCopy(LmdbTables file, Path copy, DefragProgress progress) {
+  private LmdbTables checkedCopy(
+      LmdbTables file, Path copy, long reservedBytes, DefragProgress progress) {
     long bytes = file.usedBytes() - file.room().reusableBytes();
-    requireRoom(bytes);
+    requireRoom(bytes + reservedBytes);
     LmdbTables opened = null;
     try {
       Directories.create(copy);

@@ -72,6 +72,7 @@ final class Slabs {
   int allocate(int length) {
     int rounded = (length + 7) & -8;
     if (rounded > SLAB_BYTES) {
+      dropFreeSlabs(rounded);
       int filling = current;
       int address = openSlab(rounded) << OFFSET_BITS;
       current = filling;
@@ -84,6 +85,14 @@ final class Slabs {
     int address = current << OFFSET_BITS | position >>> UNIT_BITS;
     position += rounded;
     return address;
+  }
+
+  /** No limit counts free slabs, so they must make room for a piece that cannot use them. */
+  private void dropFreeSlabs(int length) {
+    int kept = Math.max(slabCount, heldCount - (length - 1) / SLAB_BYTES - 1);
+    Arrays.fill(slabs, kept, heldCount, null);
+    Arrays.fill(views, kept, heldCount, null);
+    heldCount = kept;
   }
 
   private int openSlab(int length) {
@@ -124,5 +133,10 @@ final class Slabs {
   /** Bytes of memory in use. */
   long bytes() {
     return bytes;
+  }
+
+  /** Bytes of memory that are kept for reuse. */
+  long freeBytes() {
+    return (long) (heldCount - slabCount) * SLAB_BYTES;
   }
 }

@@ -63,7 +63,7 @@ class DefragTest {
     DefragProgress progress = new DefragProgress();
 
     try (StoreSnapshot snapshot = store.snapshot()) {
-      directory.defragment(tables, progress);
+      directory.defragment(tables, 0, progress);
       assertThat(tables.file().room().reusableBytes()).isZero();
       assertThat(progress.done()).isGreaterThan(0.5);
       store.checkpoint();
@@ -82,7 +82,7 @@ class DefragTest {
   @Test
   void anIdleStoreLeavesTheFormerFileOnRequest() {
     store.checkpoint();
-    directory.defragment(tables, new DefragProgress());
+    directory.defragment(tables, 0, new DefragProgress());
 
     store.requestRenewal();
     store.refresh();
@@ -92,7 +92,7 @@ class DefragTest {
 
   @Test
   void aCrashAfterTheMoveFindsTheLastCheckpoint() {
-    directory.defragment(tables, new DefragProgress());
+    directory.defragment(tables, 0, new DefragProgress());
 
     close();
     open();
@@ -105,7 +105,7 @@ class DefragTest {
     Path old = directory.current();
     Files.createDirectories(path.resolve("CURRENT.new/obstacle"));
 
-    assertThatThrownBy(() -> directory.defragment(tables, new DefragProgress()))
+    assertThatThrownBy(() -> directory.defragment(tables, 0, new DefragProgress()))
         .isInstanceOf(UncheckedIOException.class);
     assertThatThrownBy(store::maybeCheckpoint).isInstanceOf(StorageException.class);
     assertThat(states()).hasSize(2);
@@ -122,7 +122,7 @@ class DefragTest {
     DefragProgress progress = new DefragProgress();
     progress.cancel();
 
-    assertThatThrownBy(() -> directory.defragment(tables, progress))
+    assertThatThrownBy(() -> directory.defragment(tables, 0, progress))
         .isInstanceOf(CancellationException.class);
 
     assertThat(states()).containsExactly(old);
@@ -139,7 +139,7 @@ class DefragTest {
       writer.commit();
     }
 
-    assertThatThrownBy(() -> directory.defragment(tables, new DefragProgress()))
+    assertThatThrownBy(() -> directory.defragment(tables, 0, new DefragProgress()))
         .isInstanceOf(StorageException.Corrupt.class);
 
     assertThat(states()).containsExactly(old);

@@ -12,6 +12,15 @@ class DefragCommandTest {
   private static final int VALUE_BYTES = 1 << 20;
 
   @Test
+  void aCopyThatWouldLeaveLessThanDiskMinFreeIsRefused(@TempDir Path directory) throws Exception {
+    try (TestNode node = new TestNode(directory)) {
+      node.run("SET a 1", "CONFIG SET disk-min-free 1000000gb");
+
+      assertThat(ToolRun.failing("defrag", "-p", node.port())).contains("bytes free (expected: ");
+    }
+  }
+
+  @Test
   void theFileOfARunningNodeShrinks(@TempDir Path directory) throws Exception {
     try (TestNode node = new TestNode(directory, "--checkpoint-idle-seconds", "1")) {
       node.run("CONFIG SET history-retention 0", "SET kept 1");
