@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PurgeModelTest {
   private static final int COMMANDS = Integer.getInteger("commands", 20_000) / 40;
   private static final String LONG = "l".repeat(1500);
+  private static final String TOO_LONG_TO_PACK = "x".repeat(64);
   private static final List<String> PATTERNS = List.of("", "k1 k4", "k[0-2]", "k4", "*");
   private static final List<String> VERSIONS = List.of("0", "1", "16");
 
@@ -81,7 +82,8 @@ class PurgeModelTest {
       case 3 -> ask("SET " + key + " " + value + LONG);
       case 4 -> ask("APPEND " + key + " " + value);
       case 5 -> ask("SETRANGE " + key + " 1200 " + value);
-      case 6, 7, 8, 9 -> ask("HSET " + key + " f" + random.nextInt(4) + " " + value);
+      case 6, 7, 8 -> ask("HSET " + key + " f" + random.nextInt(4) + " " + value);
+      case 9 -> ask("HSET " + key + " f" + random.nextInt(4) + " " + value + TOO_LONG_TO_PACK);
       case 10 -> ask("HDEL " + key + " f" + random.nextInt(4));
       case 11, 12 -> ask("DEL " + key);
       case 13 -> ask("RENAME " + key + " " + key());
