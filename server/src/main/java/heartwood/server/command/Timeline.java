@@ -119,13 +119,7 @@ public final class Timeline {
     }
     RevisionGaps.Gap gap = present.gaps().around(asked.revision());
     if (gap != null) {
-      throw new CommandException(
-          "ASOF @"
-              + asked.revision()
-              + " is a revision of another cluster: this one was restored or recovered at @"
-              + gap.before()
-              + ", and continues at @"
-              + gap.after());
+      throw new CommandException("ASOF " + gap.explain(asked.revision()));
     }
   }
 

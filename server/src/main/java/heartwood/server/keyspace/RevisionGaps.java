@@ -29,6 +29,16 @@ public final class RevisionGaps {
     long length() {
       return after - before - 1;
     }
+
+    /** Says why a number in this gap names no revision. */
+    public String explain(long number) {
+      return "@"
+          + number
+          + " is a revision of another cluster: this one was restored or recovered at @"
+          + before
+          + ", and continues at @"
+          + after;
+    }
   }
 
   /** The oldest first. */

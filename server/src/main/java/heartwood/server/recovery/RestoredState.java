@@ -10,6 +10,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.Replay;
 import heartwood.server.report.CommandObserver;
@@ -121,6 +122,7 @@ public final class RestoredState {
    */
   Timeline.Point settle(boolean mayMissKeys, Runnable beginCluster) {
     if (!beginsTooLate) {
+      requireOutsideGaps();
       long revision = Math.min(applied().revision(), lastRevision);
       Timeline.Point end = new Timeline.Point(revision, applied().stamp());
       beginCluster.run();
@@ -132,6 +134,16 @@ public final class RestoredState {
     rewind.rewindTo(point);
     replay.reload();
     return point;
+  }
+
+  /** A replay towards a skipped revision ends after the gap, at a moment that nobody asked for. */
+  private void requireOutsideGaps() {
+    Keyspace keyspace = new Keyspace();
+    keyspace.load(store);
+    RevisionGaps.Gap gap = keyspace.gaps().around(lastRevision);
+    if (gap != null) {
+      throw new StartException(gap.explain(lastRevision));
+    }
   }
 
   /** Appends an entry of the new cluster. */
