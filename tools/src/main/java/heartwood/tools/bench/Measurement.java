@@ -22,6 +22,12 @@ record Measurement(
     Usage usage) {
   private static final double NANOS_IN_MILLI = 1e6;
 
+  /** Adds what the server has used between two later readings. */
+  Measurement withLaterUsage(Usage before, Usage after) {
+    Usage total = usage.plus(after.perRequest(before, executed));
+    return new Measurement(perSecond, executed, latencies, errors, problem, total);
+  }
+
   double millisAt(double percentile) {
     return latencies.getValueAtPercentile(percentile) / NANOS_IN_MILLI;
   }

@@ -33,7 +33,10 @@ final class ResultFiles {
       List.of(
           new Curve("", "replies a second", Row::perSecond),
           new Curve("-p99", "p99 in ms", median(each -> each.millisAt(99))),
-          new Curve("-cpu", "CPU µs a request", median(each -> each.usage().processorMicros())),
+          new Curve(
+              "-cpu",
+              "CPU µs a request",
+              (row, server) -> new Rounds(row.rounds().get(server)).usage(Usage::processorMicros)),
           new Curve(
               "-files",
               "files in MB",

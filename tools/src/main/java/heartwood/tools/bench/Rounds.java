@@ -12,6 +12,18 @@ record Rounds(List<Measurement> all) {
     return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
   }
 
+  /**
+   * A figure of usage per request, over the requests of all rounds. A median would leave out the
+   * one round that has a checkpoint or a compaction.
+   */
+  double usage(ToDoubleFunction<Usage> figure) {
+    double total =
+        all.stream()
+            .mapToDouble(each -> figure.applyAsDouble(each.usage()) * each.perSecond())
+            .sum();
+    return total / all.stream().mapToDouble(Measurement::perSecond).sum();
+  }
+
   double highest(ToDoubleFunction<Measurement> figure) {
     return all.stream().mapToDouble(figure).max().orElse(0);
   }

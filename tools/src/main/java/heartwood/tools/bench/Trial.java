@@ -4,6 +4,7 @@ import heartwood.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** All rounds of one load in one shape on one server, with its restarts. Confined to one thread. */
 final class Trial {
@@ -17,6 +18,7 @@ final class Trial {
   private final KeyChoice keys;
   private final List<Measurement> rounds = new ArrayList<>();
 
+  private @Nullable Usage usageAfterRound;
   private double keyBytes = Double.NaN;
   private double historyBytesBefore = Double.NaN;
   private double restartSeconds = Double.NaN;
@@ -43,6 +45,7 @@ final class Trial {
 
   /** Runs the next round. */
   Measurement measure(long seed) {
+    chargeLastRound();
     Duration warmUp = settings.warmUp();
     if (restarts(Restart.COLD)) {
       started().restartCold();
@@ -56,8 +59,20 @@ final class Trial {
     // The kill must follow at once. An idle server would checkpoint, and have nothing to replay.
     if (restarts(Restart.KILL) && rounds.size() == settings.rounds()) {
       restartSeconds = started().killAndRestart();
+    } else {
+      usageAfterRound = Usage.of(target.processes());
     }
     return measured;
+  }
+
+  /** A server finishes checkpoints and compactions while the others have their turn. */
+  private void chargeLastRound() {
+    if (usageAfterRound != null) {
+      int last = rounds.size() - 1;
+      rounds.set(
+          last, rounds.get(last).withLaterUsage(usageAfterRound, Usage.of(target.processes())));
+      usageAfterRound = null;
+    }
   }
 
   List<Measurement> rounds() {
@@ -66,6 +81,7 @@ final class Trial {
 
   /** Call it after the last round. */
   Footprint end() {
+    chargeLastRound();
     double historyBytes = Double.NaN;
     if (restarts(Restart.CHECKPOINT)) {
       started().restart();

@@ -108,6 +108,15 @@ record Usage(
     return Math.min(writeCallBytes, diskBytes);
   }
 
+  Usage plus(Usage other) {
+    return new Usage(
+        processorMicros + other.processorMicros,
+        switches + other.switches,
+        diskBytes + other.diskBytes,
+        writeCallBytes + other.writeCallBytes,
+        majorFaults + other.majorFaults);
+  }
+
   /** The average usage per request since an earlier reading. */
   Usage perRequest(Usage before, long requests) {
     return requests == 0

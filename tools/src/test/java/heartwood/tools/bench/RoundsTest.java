@@ -1,0 +1,23 @@
+package heartwood.tools.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Test;
+
+class RoundsTest {
+  @Test
+  void aCheckpointAfterOneRoundCountsForAllRequests() {
+    Measurement plain = new Measurement(100, 100, new Histogram(1), 0, "", micros(2));
+    Measurement followedByACheckpoint = plain.withLaterUsage(micros(1000), micros(1900));
+
+    Rounds rounds = new Rounds(List.of(plain, followedByACheckpoint, plain));
+
+    assertThat(rounds.usage(Usage::processorMicros)).isEqualTo(5);
+  }
+
+  private static Usage micros(double micros) {
+    return new Usage(micros, 0, 0, 0, 0);
+  }
+}
