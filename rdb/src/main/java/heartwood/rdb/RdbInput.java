@@ -43,6 +43,7 @@ final class RdbInput {
   private final long size;
   private final MemoryLimit memory;
   private final byte[] buffer;
+  private final Source plain = this::fill;
   private int position;
   private int limit;
 
@@ -193,7 +194,7 @@ final class RdbInput {
       long length = number();
       return new OpenString(length, new Lzf(this, compressedLength, length)::fill);
     }
-    return new OpenString(requireRemaining(number(first)), this::fill);
+    return new OpenString(requireRemaining(number(first)), plain);
   }
 
   static byte[] digits(long value) {

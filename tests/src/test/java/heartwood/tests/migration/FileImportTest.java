@@ -155,11 +155,24 @@ class FileImportTest extends MigrationRig {
 
     assertThat(importing(file).expect(1)).contains("Use --replace");
     assertThat(Replied.texts(heartwood.call("LRANGE", "k", "0", "-1"))).containsExactly("old");
-    assertThat(importing(log("FLUSHALL"), "--replace").expect(1)).contains("other sources");
 
     importing(file, "--replace").expect(0);
     assertThat(Replied.texts(heartwood.call("LRANGE", "k", "0", "-1"))).containsExactly("new");
     assertThat(heartwood.call("DBSIZE")).isEqualTo(new Reply.IntegerReply(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHDB", "SWAPDB 0 1", "FUNCTION FLUSH", "FUNCTION RESTORE x FLUSH"})
+  void aFlushOfOtherDataIsRefusedBeforeAnythingIsWritten(String flush) throws IOException {
+    heartwood.run("SET k own");
+    Path file = log("SET k imported", flush);
+
+    assertThat(importing(file, "--replace", "--check").expect(1)).contains("other sources");
+    assertThat(importing(file, "--replace", "--batch-bytes", 1).expect(1))
+        .contains("other sources");
+
+    assertThat(Replied.text(heartwood.call("GET", "k"))).isEqualTo("own");
+    assertNoImportIsRunning();
   }
 
   @Test

@@ -54,6 +54,21 @@ final class CommandReplay implements CommandStream.Visitor {
     return ON_ALL_KEYS.contains(name);
   }
 
+  /** Whether a command deletes or moves keys or libraries that it does not name. */
+  static boolean isFlush(List<byte[]> command) {
+    String name = Words.name(command);
+    if (!name.equals("function") || command.size() < 2) {
+      return changesAllKeys(name);
+    }
+    // FUNCTION FLUSH [mode], or FUNCTION RESTORE payload FLUSH
+    int option = command.size() == 4 ? 3 : 1;
+    return Words.name(command.subList(option, command.size())).equals("flush");
+  }
+
+  static String describeFlush(List<byte[]> command) {
+    return describe(command) + ": it would also flush data from other sources";
+  }
+
   static String describe(List<byte[]> command) {
     return "the command " + KeyText.quote(command.get(0));
   }
@@ -79,9 +94,9 @@ final class CommandReplay implements CommandStream.Visitor {
 
   private void hold(String name, int database, List<byte[]> command) {
     Position position = writer.confirmed();
-    if (changesAllKeys(name) && (!position.wasEmpty() || position.marks().size() > 1)) {
-      throw Failure.failed(
-          "cannot import " + describe(command) + ": it would also hit keys from other sources.");
+    if ((isFlush(command) && !position.wasEmpty())
+        || (changesAllKeys(name) && position.marks().size() > 1)) {
+      throw Failure.failed("cannot import " + describeFlush(command) + ".");
     }
     transaction.add(new Held(database, command));
     for (byte[] word : command) {

@@ -26,6 +26,9 @@ final class RemoteValues {
   private static final long BYTES_AT_ONCE = 4 << 20;
   private static final int KEYS_A_PAGE = 1000;
 
+  /** With Redis' default of 5, a large list or stream looks small if its first elements are. */
+  private static final int SIZE_SAMPLES = 1000;
+
   private final RetryingClient server;
   private final boolean hasExpireTime;
 
@@ -82,7 +85,10 @@ final class RemoteValues {
   void read(int database, List<byte[]> keys, FileVisitor visitor) {
     List<Reply> sizes =
         server.callAll(
-            database, keys.stream().map(key -> Words.of("MEMORY", "USAGE", key)).toList());
+            database,
+            keys.stream()
+                .map(key -> Words.of("MEMORY", "USAGE", key, "SAMPLES", SIZE_SAMPLES))
+                .toList());
     List<byte[]> small = new ArrayList<>();
     long smallBytes = 0;
     for (int i = 0; i < keys.size(); i++) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.ValueVisitor;
+import heartwood.resp.Reply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.RetryingClient;
@@ -25,6 +26,7 @@ final class SourceCheck implements FileVisitor {
   private static final int BATCH_RESERVE_BYTES = 1 << 20;
 
   private final Settings settings;
+  private final RetryingClient cluster;
   private final long maxElementBytes;
   private final Set<String> listed = new HashSet<>();
   private long keyCount;
@@ -33,11 +35,9 @@ final class SourceCheck implements FileVisitor {
   private boolean areAllSkippable = true;
   private int streamDatabase;
 
-  /**
-   * @param cluster gives the limit for the size of an element
-   */
   SourceCheck(Settings settings, RetryingClient cluster) {
     this.settings = settings;
+    this.cluster = cluster;
     long budgetBytes = Long.parseLong(cluster.info("all").getOrDefault("raft_command_budget", "0"));
     long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
@@ -101,7 +101,21 @@ final class SourceCheck implements FileVisitor {
       onProblem(CommandReplay.describe(command), true);
     } else if (byteCount(command) > maxElementBytes) {
       onProblem(tooLarge(CommandReplay.describe(command), byteCount(command)), false);
+    } else if (CommandReplay.isFlush(command) && hasOtherData()) {
+      onProblem(CommandReplay.describeFlush(command), false);
     }
+  }
+
+  /** Whether the import will run, or is running, beside data that it has not written. */
+  private boolean hasOtherData() {
+    String stored = BatchWriter.storedPosition(cluster);
+    if (stored != null) {
+      return !Position.parse(stored).wasEmpty();
+    }
+    return settings.replaces()
+        && (RemoteValues.keyCount(cluster) > 0
+            || (cluster.call("FUNCTION", "LIST") instanceof Reply.Array libraries
+                && !libraries.elements().isEmpty()));
   }
 
   private static long byteCount(List<byte[]> words) {
