@@ -65,6 +65,39 @@ class ClusterBackupTest {
     }
   }
 
+  @Test
+  void archiveTakesEntriesThatItsNodeLacksFromAnother() {
+    Path archive = directory.resolve("archive");
+    try (LocalCluster cluster = LocalCluster.of(3, "--log-max-bytes", "1mb")) {
+      cluster.awaitVersion();
+      int follower = cluster.follower();
+      int other = follower % 3 + 1;
+      int port = cluster.address(follower).redirectPort();
+      Object[] once = {"archive", "--to", archive, "-p", port, "--once", "--timeout", "2m"};
+      run(ExitCode.OK, once);
+      Await.until(
+          "another node keeps the log",
+          BOUND,
+          () -> number(cluster, other, "archive_last_index") > 0);
+      long next = number(cluster, other, "archive_last_index") + 1;
+      cluster.stop(follower);
+      cluster.start(follower, "--archive-hold-bytes", "0");
+      Await.until(
+          "the follower's log is cut",
+          BOUND,
+          () -> {
+            cluster.call(cluster.awaitLeader(), "SET", "filler", "x".repeat(100_000));
+            return number(cluster, follower, "raft_first_log_index") > next;
+          });
+
+      assertThat(run(ExitCode.OK, once)).doesNotContain("gap");
+    }
+  }
+
+  private static long number(LocalCluster cluster, int node, String field) {
+    return Long.parseLong(cluster.info(node, "everything").getOrDefault(field, "0"));
+  }
+
   private static boolean hasKey(RawConnection connection) {
     try {
       return Replied.text(connection.call("INFO", "keyspace")).contains("db0:keys=1");
@@ -85,11 +118,12 @@ class ClusterBackupTest {
             "dir " + directory.resolve("peer-" + peer)));
   }
 
-  private static void run(int expectedExitCode, Object... words) {
+  private static String run(int expectedExitCode, Object... words) {
     StringWriter text = new StringWriter();
     PrintWriter writer = new PrintWriter(text, true);
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
     int exitCode = Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(arguments);
     assertThat(exitCode).as(text.toString()).isEqualTo(expectedExitCode);
+    return text.toString();
   }
 }

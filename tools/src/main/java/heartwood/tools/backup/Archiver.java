@@ -2,10 +2,12 @@ package heartwood.tools.backup;
 
 import heartwood.server.command.node.Backups.Point;
 import heartwood.tools.backup.NodeSource.Refusal;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -86,23 +88,46 @@ final class Archiver implements AutoCloseable {
               + ". Its nodes may run on old copies of their directories: archive it to another place");
     }
     if (end.index() > index || last == null || nowMillis - last.completeMillis() >= IDLE_MILLIS) {
-      try {
-        catalog.add(save(source, new Manifest(index, 0, end), new Throttle(0)));
-      } catch (Refusal e) {
-        if (!e.code().equals("COMPACTED")) {
-          throw e;
-        }
+      ArchiveFile segment = trySaveFromAnyNode(source, new Manifest(index, 0, end));
+      if (segment == null) {
         events.accept(
-            "gap in the archive: the node no longer has all of entries "
+            "gap in the archive: no reachable node has all of entries "
                 + (index + 1)
                 + " to "
                 + end.index()
                 + ". A new base backup follows. See archive-hold-bytes");
-        catalog.add(save(source, new Manifest(end.index(), 0, end), new Throttle(0)));
+        segment = save(source, new Manifest(end.index(), 0, end), new Throttle(0));
       }
+      catalog.add(segment);
       index = end.index();
     }
     source.reportArchived(index);
+  }
+
+  /** A node that has received a snapshot lacks entries that the others still keep. */
+  private @Nullable ArchiveFile trySaveFromAnyNode(NodeSource first, Manifest manifest)
+      throws IOException {
+    ArchiveFile segment = trySaveSegment(first, manifest);
+    for (Iterator<ClientOptions> members = nodes.all().iterator();
+        segment == null && members.hasNext(); ) {
+      try (NodeSource other = nodes.tryConnect(members.next())) {
+        segment = other == null ? null : trySaveSegment(other, manifest);
+      }
+    }
+    return segment;
+  }
+
+  /** Null if the node no longer has the entries. */
+  private @Nullable ArchiveFile trySaveSegment(NodeSource source, Manifest manifest)
+      throws IOException {
+    try {
+      return save(source, manifest, new Throttle(0));
+    } catch (Refusal e) {
+      if (!e.code().equals("COMPACTED")) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /** Lists the archive at the start, and when another cluster has replaced the old one. */

@@ -7,6 +7,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.recovery.Restore;
 import heartwood.storage.Directories;
 import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,19 +99,32 @@ public final class BackupCheck implements Callable<Integer> {
   private void check(Storage storage, Restorer restorer) throws IOException {
     if (source.equals("-")) {
       print(restorer.fromBackup("standard input", System.in));
-    } else if (storage.exists("")) {
+    } else if (Restorer.isFile(storage)) {
       try (InputStream in = storage.open("")) {
         print(restorer.fromBackup(source, in));
       }
     } else {
-      for (Map.Entry<String, Catalog> each : Restorer.requireArchive(storage).entrySet()) {
-        Catalog catalog = each.getValue();
-        out().println(storage.describe(each.getKey()) + ": " + catalog.files().size() + " files");
-        catalog.ranges().forEach(range -> out().println("restorable: " + range));
-        Catalog.Chain newest = catalog.plan(new Moment.Now());
+      checkArchive(storage, restorer);
+    }
+  }
+
+  /** A fault in one cluster's folder does not end the check of the others. */
+  private void checkArchive(Storage storage, Restorer restorer) throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (Map.Entry<String, Catalog> each : Restorer.requireArchive(storage).entrySet()) {
+      String folder = storage.describe(each.getKey());
+      Catalog catalog = each.getValue();
+      out().println(folder + ": " + catalog.files().size() + " files");
+      catalog.ranges().forEach(range -> out().println("restorable: " + range));
+      try {
         readAll(storage, catalog.files());
-        print(restorer.fromChain(newest));
+        print(restorer.fromCatalog(catalog));
+      } catch (Failure e) {
+        faults.add(folder + ": " + e.getMessage());
       }
+    }
+    if (!faults.isEmpty()) {
+      throw Failure.failed(String.join("\n", faults));
     }
   }
 

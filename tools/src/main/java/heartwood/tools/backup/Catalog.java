@@ -5,6 +5,7 @@ import heartwood.server.command.Timeline;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -63,6 +64,11 @@ final class Catalog {
 
   synchronized @Nullable ArchiveFile lastSegment() {
     return segments.isEmpty() ? null : segments.last();
+  }
+
+  /** The file that reaches furthest. The catalog must not be empty. */
+  ArchiveFile lastFile() {
+    return Collections.max(files(), ArchiveFile.ORDER);
   }
 
   /** The chain of the newest base; null if there is no base. */

@@ -10,6 +10,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +102,7 @@ final class NodeSource implements AutoCloseable {
 
   /** Lets the node copy its state, waits for that, and describes the backup. */
   Manifest prepareBackup(boolean mayBeStale) throws Refusal {
-    Copy copy = copy();
+    Copy copy = Waiting.during("the node copies its state", this::copy);
     return new Manifest(copy.index(), copy.byteCount(), point(mayBeStale));
   }
 
@@ -126,13 +127,15 @@ final class NodeSource implements AutoCloseable {
 
   private void transferLog(Manifest manifest, BackupWriter writer, Throttle throttle)
       throws IOException {
-    try (Progress progress = Progress.begin("saving the log", Progress.UNKNOWN)) {
+    long entryCount = manifest.end().index() - manifest.afterIndex();
+    try (Progress progress = Progress.beginCount("saving the log", entryCount, "entries")) {
       for (long index = manifest.afterIndex(); index < manifest.end().index(); ) {
         byte[] block = entries(index + 1, manifest.end(), String.valueOf(throttle.chunkBytes()));
         writer.write(BackupFormat.ENTRIES, block);
-        index = EntryBlock.lastIndex(block);
+        long lastIndex = EntryBlock.lastIndex(block);
         throttle.pace(block.length);
-        progress.add(block.length);
+        progress.add(lastIndex - index);
+        index = lastIndex;
       }
     }
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes that a backup may be read from. Thread-safe. */
 final class Nodes {
@@ -55,8 +56,7 @@ final class Nodes {
   }
 
   private NodeSource connectOnce(boolean mayBeStale) throws Refusal {
-    List<ClientOptions> candidates = new ArrayList<>(named);
-    candidates.addAll(learned);
+    List<ClientOptions> candidates = all();
     ClientOptions leader = null;
     Refusal reason = null;
     for (int i = 0; i < candidates.size() && (leader == null || i < named.size()); i++) {
@@ -77,6 +77,25 @@ final class Nodes {
       throw Objects.requireNonNull(reason);
     }
     return new NodeSource(leader, timeout);
+  }
+
+  /** The named nodes, and then the other members. */
+  List<ClientOptions> all() {
+    List<ClientOptions> all = new ArrayList<>(named);
+    all.addAll(learned);
+    return all;
+  }
+
+  /** Connects to one node. Null if it is down or not up to date. */
+  @Nullable NodeSource tryConnect(ClientOptions member) {
+    NodeSource node = new NodeSource(member, timeout);
+    try {
+      node.point(false);
+      return node;
+    } catch (Refusal e) {
+      node.close();
+      return null;
+    }
   }
 
   /** Ends a command because of a refusal. */

@@ -93,7 +93,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (source.equals("-")) {
       return restorer.fromBackup("standard input", System.in);
     }
-    if (!storage.exists("")) {
+    if (!Restorer.isFile(storage)) {
       return restorer.fromArchive();
     }
     try (InputStream in = storage.open("")) {

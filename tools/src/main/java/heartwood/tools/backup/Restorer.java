@@ -9,6 +9,7 @@ import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.node.Backups.Point;
+import heartwood.server.config.PasswordChange;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.HeapTooSmallException;
 import heartwood.server.recovery.Restore;
@@ -19,6 +20,7 @@ import heartwood.storage.StorageException;
 import heartwood.tools.backup.BackupReader.Block;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import heartwood.tools.console.Waiting;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -56,6 +58,19 @@ final class Restorer {
     this.lastStep = lastStep;
   }
 
+  /** Whether a location is one file. Otherwise it may be an archive. */
+  static boolean isFile(Storage storage) throws IOException {
+    try {
+      return storage.exists("");
+    } catch (IOException e) {
+      // Rights for the objects below a prefix do not cover an object with the prefix as its name.
+      if (Catalog.of(storage).isEmpty()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** Lists the archive at a location that is not a file. */
   static SortedMap<String, Catalog> requireArchive(Storage storage) throws IOException {
     SortedMap<String, Catalog> catalogs = Catalog.of(storage);
@@ -79,17 +94,26 @@ final class Restorer {
               + Timeline.iso(end.completeMillis())
               + "). Without --at, all of it is restored.");
     }
-    return restore(backup, List.of());
+    return restore(backup, List.of(), end.password());
   }
 
   /** Restores from the archive in the storage. */
   Restore.Result fromArchive() throws IOException {
-    return fromChain(choose(requireArchive(storage)).plan(moment));
+    return fromCatalog(choose(requireArchive(storage)));
   }
 
-  Restore.Result fromChain(Catalog.Chain chain) throws IOException {
+  Restore.Result fromCatalog(Catalog catalog) throws IOException {
+    Catalog.Chain chain = catalog.plan(moment);
+    PasswordChange password = passwordOf(catalog.lastFile());
     try (InputStream in = new BufferedInputStream(storage.open(chain.base().name()))) {
-      return restore(reader(storage, chain.base(), in), chain.segments());
+      return restore(reader(storage, chain.base(), in), chain.segments(), password);
+    }
+  }
+
+  /** A password is not in the log, so the files that lead to a moment may have a replaced one. */
+  private PasswordChange passwordOf(ArchiveFile file) throws IOException {
+    try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
+      return reader(storage, file, in).manifest().end().password();
     }
   }
 
@@ -115,7 +139,8 @@ final class Restorer {
     return reader;
   }
 
-  private Restore.Result restore(BackupReader base, List<ArchiveFile> segments) throws IOException {
+  private Restore.Result restore(
+      BackupReader base, List<ArchiveFile> segments, PasswordChange password) throws IOException {
     Manifest manifest = base.manifest();
     if (manifest.stateBytes() == 0) {
       throw Failure.failed(
@@ -132,7 +157,6 @@ final class Restorer {
     try (Restore restore = new Restore(config, manifest.clusterId())) {
       unpack(base, restore);
       RestoredState state = restore.open(moment);
-      Manifest last = manifest;
       long logBytes =
           Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
       try (Progress progress = Progress.begin("replaying the log", logBytes)) {
@@ -142,14 +166,12 @@ final class Restorer {
         }
         for (ArchiveFile segment : segments) {
           try (InputStream in = new BufferedInputStream(storage.open(segment.name()))) {
-            BackupReader reader = reader(storage, segment, in);
-            replay(reader, state, progress);
-            last = reader.manifest();
+            replay(reader(storage, segment, in), state, progress);
           }
         }
       }
-      restore.keepPassword(last.end().password());
-      return lastStep.apply(restore);
+      restore.keepPassword(password);
+      return Waiting.during("completing the state", () -> lastStep.apply(restore));
     } catch (StorageException | HeapTooSmallException e) {
       throw Failure.failed("cannot restore " + base.name() + ": " + FileFault.told(e));
     }

@@ -54,8 +54,13 @@ public final class Progress implements AutoCloseable {
 
   /** Like {@link #begin}, for work that is counted in keys. */
   public static Progress beginKeys(String label, long totalKeys) {
-    Progress progress = begin(label, totalKeys);
-    progress.amountText = keys -> String.format(Locale.ROOT, "%,d keys", keys);
+    return beginCount(label, totalKeys, "keys");
+  }
+
+  /** Like {@link #begin}, for work that is counted in another unit. */
+  public static Progress beginCount(String label, long total, String unit) {
+    Progress progress = begin(label, total);
+    progress.amountText = count -> String.format(Locale.ROOT, "%,d %s", count, unit);
     return progress;
   }
 
@@ -72,9 +77,12 @@ public final class Progress implements AutoCloseable {
   }
 
   private String line(double seconds) {
+    if (doneBytes == 0) {
+      return label + ": " + timeText((long) seconds) + " so far";
+    }
     double rate = doneBytes / seconds;
     String speed = amountText.apply((long) rate) + "/s";
-    if (doneBytes == 0 || doneBytes > totalBytes) {
+    if (doneBytes > totalBytes) {
       return label + ": " + amountText.apply(doneBytes) + ", " + speed;
     }
     return String.format(

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -142,9 +144,47 @@ class ArchiveTest {
     assertThat(restored).doesNotExist();
   }
 
-  private String archive(TestNode node) {
-    return succeeding(
-        "archive", "--to", archive, "-p", node.port(), "--once", "--rate", "0", "--timeout", "2m");
+  @Test
+  void folderWithoutABaseDoesNotEndTheCheckOfTheOthers() throws Exception {
+    for (String name : List.of("first", "second")) {
+      try (TestNode node = new TestNode(directory.resolve(name))) {
+        archive(node);
+      }
+    }
+    Path broken = Collections.min(Directories.list(archive));
+    Directories.list(broken).stream()
+        .filter(file -> file.toString().endsWith(".backup"))
+        .forEach(Directories::delete);
+
+    assertThat(failing("verify", archive))
+        .contains("digests match", broken + ": the archive has no base backup");
+  }
+
+  @Test
+  void restoreOfAnEarlierMomentDoesNotBringBackAReplacedPassword() throws Exception {
+    String early;
+    try (TestNode node = new TestNode(source)) {
+      node.run("CONFIG SET requirepass leaked", "SET a early");
+      early = node.now();
+      archive(node, "-a", "leaked");
+      node.run("CONFIG SET requirepass current", "SET a late");
+      archive(node, "-a", "current");
+    }
+
+    succeeding("restore", archive, "--dir", restored, "--at", early);
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("AUTH", "leaked")).startsWith("(error) WRONGPASS");
+      node.run("AUTH current");
+      assertThat(node.call("GET", "a")).isEqualTo("early");
+    }
+  }
+
+  private String archive(TestNode node, String... options) {
+    List<Object> words = new ArrayList<>(List.of("archive", "--to", archive, "-p", node.port()));
+    words.addAll(List.of("--once", "--rate", "0", "--timeout", "2m"));
+    words.addAll(List.of(options));
+    return succeeding(words.toArray());
   }
 
   private static void fillLog(TestNode node) {

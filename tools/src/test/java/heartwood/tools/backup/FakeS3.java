@@ -35,6 +35,9 @@ final class FakeS3 implements AutoCloseable {
   /** How many of the next PUT requests fail. */
   final AtomicInteger failingPuts = new AtomicInteger();
 
+  /** Amazon answers 403 for a missing object that the caller's rights do not cover. */
+  final AtomicInteger missingStatus = new AtomicInteger(404);
+
   private final HttpServer server;
 
   FakeS3() throws IOException {
@@ -72,7 +75,7 @@ final class FakeS3 implements AutoCloseable {
     byte[] object = objects.get(key);
     boolean isPart = query.containsKey("uploadId");
     switch (exchange.getRequestMethod()) {
-      case "HEAD" -> send(exchange, object == null ? 404 : 200, new byte[0]);
+      case "HEAD" -> send(exchange, object == null ? missingStatus.get() : 200, new byte[0]);
       case "GET" ->
           send(exchange, 200, key.isEmpty() ? page(query) : Objects.requireNonNull(object));
       case "PUT" -> send(exchange, put(exchange, key, isPart, body), new byte[0]);

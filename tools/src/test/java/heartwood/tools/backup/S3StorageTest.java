@@ -70,6 +70,16 @@ class S3StorageTest {
     }
   }
 
+  @Test
+  void archiveIsFoundWithRightsOnlyBelowItsPrefix() throws IOException {
+    s3.missingStatus.set(403);
+    assertThatThrownBy(() -> Restorer.isFile(storage)).hasMessageContaining("HTTP 403");
+
+    s3.objects.put("shop/" + new ArchiveFile("", true, 1, 2, 3, 4, 1).name(), new byte[1]);
+
+    assertThat(Restorer.isFile(storage)).isFalse();
+  }
+
   private void write(String name, byte[] bytes) throws IOException {
     try (Output output = storage.create(name, false)) {
       output.stream().write(bytes);

@@ -35,6 +35,16 @@ class ProgressTest {
     assertThat(shown.toString(UTF_8)).isEqualTo("\r\033[Kcopying: 2.0 KB, 1.0 KB/s\r\033[K");
   }
 
+  @Test
+  void workWithoutAResultYetShowsItsTime() {
+    try (Progress progress = progress(Progress.UNKNOWN, false)) {
+      seconds = 75;
+      progress.add(0);
+    }
+
+    assertThat(shown.toString(UTF_8).lines()).containsExactly("copying: 1m15s so far");
+  }
+
   private Progress progress(long totalBytes, boolean isTerminal) {
     PrintStream out = new PrintStream(shown, true, UTF_8);
     return new Progress(
