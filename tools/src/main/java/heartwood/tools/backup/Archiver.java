@@ -110,7 +110,7 @@ final class Archiver implements AutoCloseable {
     ArchiveFile segment = trySaveSegment(first, manifest);
     for (Iterator<ClientOptions> members = nodes.all().iterator();
         segment == null && members.hasNext(); ) {
-      try (NodeSource other = nodes.tryConnect(members.next())) {
+      try (NodeSource other = nodes.tryConnect(members.next(), manifest.end().origin())) {
         segment = other == null ? null : trySaveSegment(other, manifest);
       }
     }

@@ -88,6 +88,7 @@ public final class BackupCheck implements Callable<Integer> {
               storage,
               config,
               new Moment.Now(),
+              Objects.requireNonNull(spec).commandLine().getErr(),
               restore -> restore.check(System.currentTimeMillis())));
     } finally {
       Directories.delete(work);

@@ -5,7 +5,6 @@ import heartwood.server.command.Timeline;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -66,9 +65,8 @@ final class Catalog {
     return segments.isEmpty() ? null : segments.last();
   }
 
-  /** The file that reaches furthest. The catalog must not be empty. */
-  ArchiveFile lastFile() {
-    return Collections.max(files(), ArchiveFile.ORDER);
+  List<ArchiveFile> newestFirst() {
+    return files().stream().sorted(ArchiveFile.ORDER.reversed()).toList();
   }
 
   /** The chain of the newest base; null if there is no base. */

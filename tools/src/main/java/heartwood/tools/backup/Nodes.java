@@ -86,16 +86,20 @@ final class Nodes {
     return all;
   }
 
-  /** Connects to one node. Null if it is down or not up to date. */
-  @Nullable NodeSource tryConnect(ClientOptions member) {
+  /** Connects to one node. Null if it is down, not up to date, or of another origin. */
+  @Nullable NodeSource tryConnect(ClientOptions member, String origin) {
     NodeSource node = new NodeSource(member, timeout);
+    boolean isUsable;
     try {
-      node.point(false);
-      return node;
+      isUsable = node.point(false).origin().equals(origin);
     } catch (Refusal e) {
+      isUsable = false;
+    }
+    if (!isUsable) {
       node.close();
       return null;
     }
+    return node;
   }
 
   /** Ends a command because of a refusal. */

@@ -83,6 +83,7 @@ public final class RestoreCommand implements Callable<Integer> {
               storage,
               config,
               moment,
+              Objects.requireNonNull(spec).commandLine().getErr(),
               restore -> restore.found(System.currentTimeMillis(), mayMissKeys));
       print(restore(restorer, storage), config, arguments);
     }

@@ -26,6 +26,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,21 +41,25 @@ final class Restorer {
   private final Storage storage;
   private final ServerConfig config;
   private final Moment moment;
+  private final PrintWriter err;
   private final Function<Restore, Restore.Result> lastStep;
 
   /**
    * @param config of the node; names the directory
    * @param moment a revision, a time, or now for the end
+   * @param err receives warnings
    * @param lastStep founds a cluster on the replayed state, or checks it
    */
   Restorer(
       Storage storage,
       ServerConfig config,
       Moment moment,
+      PrintWriter err,
       Function<Restore, Restore.Result> lastStep) {
     this.storage = storage;
     this.config = config;
     this.moment = moment;
+    this.err = err;
     this.lastStep = lastStep;
   }
 
@@ -104,17 +109,25 @@ final class Restorer {
 
   Restore.Result fromCatalog(Catalog catalog) throws IOException {
     Catalog.Chain chain = catalog.plan(moment);
-    PasswordChange password = passwordOf(catalog.lastFile());
+    PasswordChange password = lastPassword(catalog);
     try (InputStream in = new BufferedInputStream(storage.open(chain.base().name()))) {
       return restore(reader(storage, chain.base(), in), chain.segments(), password);
     }
   }
 
-  /** A password is not in the log, so the files that lead to a moment may have a replaced one. */
-  private PasswordChange passwordOf(ArchiveFile file) throws IOException {
-    try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
-      return reader(storage, file, in).manifest().end().password();
+  /**
+   * A password is not in the log, so the files that lead to a moment may have a replaced one. A
+   * damaged later file does not prevent the restore of that moment.
+   */
+  private PasswordChange lastPassword(Catalog catalog) throws IOException {
+    for (ArchiveFile file : catalog.newestFirst()) {
+      try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
+        return reader(storage, file, in).manifest().end().password();
+      } catch (Failure e) {
+        err.println("heartwood: " + e.getMessage() + " The password comes from an earlier file.");
+      }
     }
+    throw Failure.failed("no file of the archive can be read.");
   }
 
   /** The newest cluster may be an empty one that was started after a loss, so the user chooses. */

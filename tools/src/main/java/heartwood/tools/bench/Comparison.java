@@ -81,6 +81,7 @@ final class Comparison {
                 summary(targets.get(turn), measured)));
       }
     }
+    trials.forEach(Trial::chargeLastRound); // All at the same moment, before any restart.
     List<Footprint> footprints = trials.stream().map(Trial::end).toList();
     return new Row(load, shape, settings, trials.stream().map(Trial::rounds).toList(), footprints);
   }

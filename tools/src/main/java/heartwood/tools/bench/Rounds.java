@@ -19,6 +19,7 @@ record Rounds(List<Measurement> all) {
   double usage(ToDoubleFunction<Usage> figure) {
     double total =
         all.stream()
+            .filter(each -> each.perSecond() > 0)
             .mapToDouble(each -> figure.applyAsDouble(each.usage()) * each.perSecond())
             .sum();
     return total / all.stream().mapToDouble(Measurement::perSecond).sum();

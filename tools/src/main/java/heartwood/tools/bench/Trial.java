@@ -66,7 +66,7 @@ final class Trial {
   }
 
   /** A server finishes checkpoints and compactions while the others have their turn. */
-  private void chargeLastRound() {
+  void chargeLastRound() {
     if (usageAfterRound != null) {
       int last = rounds.size() - 1;
       rounds.set(
@@ -81,7 +81,6 @@ final class Trial {
 
   /** Call it after the last round. */
   Footprint end() {
-    chargeLastRound();
     double historyBytes = Double.NaN;
     if (restarts(Restart.CHECKPOINT)) {
       started().restart();

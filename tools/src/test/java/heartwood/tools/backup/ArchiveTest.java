@@ -145,6 +145,22 @@ class ArchiveTest {
   }
 
   @Test
+  void damagedLastSegmentDoesNotPreventAnEarlierMoment() throws Exception {
+    String early;
+    try (TestNode node = new TestNode(source)) {
+      node.run("SET a 1");
+      early = node.now();
+      archive(node);
+      node.run("SET b 2");
+      archive(node);
+    }
+    Files.write(Collections.max(files("log-")), new byte[0]);
+
+    assertThat(succeeding("restore", archive, "--dir", restored, "--at", early))
+        .contains("1 keys", "The password comes from an earlier file");
+  }
+
+  @Test
   void folderWithoutABaseDoesNotEndTheCheckOfTheOthers() throws Exception {
     for (String name : List.of("first", "second")) {
       try (TestNode node = new TestNode(directory.resolve(name))) {

@@ -17,6 +17,14 @@ class RoundsTest {
     assertThat(rounds.usage(Usage::processorMicros)).isEqualTo(5);
   }
 
+  @Test
+  void aRoundWithoutRepliesDoesNotHideTheOthers() {
+    Measurement plain = new Measurement(100, 100, new Histogram(1), 0, "", micros(2));
+    Measurement stalled = new Measurement(0, 0, new Histogram(1), 0, "", Usage.UNKNOWN);
+
+    assertThat(new Rounds(List.of(plain, stalled)).usage(Usage::processorMicros)).isEqualTo(2);
+  }
+
   private static Usage micros(double micros) {
     return new Usage(micros, 0, 0, 0, 0);
   }
