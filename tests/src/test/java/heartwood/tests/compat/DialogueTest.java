@@ -173,6 +173,9 @@ class DialogueTest {
     for (String name : names) {
       String expected = Dialogue.read(DialogueTest.class, name);
       Dialogue.with(port, "a> FLUSHALL\na> SCRIPT FLUSH");
+      // A follower that applied the flush later would invalidate the dialogue's caches.
+      assertThat(Dialogue.with(port, "s> SUBSCRIBE flushed\na> PUBLISH flushed done\ns<"))
+          .contains("\"message\"");
 
       assertThat(Dialogue.with(port, expected)).as(name).isEqualTo(expected);
     }
