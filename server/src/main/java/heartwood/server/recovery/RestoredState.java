@@ -136,7 +136,7 @@ public final class RestoredState {
     return point;
   }
 
-  /** A replay towards a skipped revision ends after the gap, at a moment that nobody asked for. */
+  /** Refuses a revision that a recovery has skipped. The replay would stop at a later one. */
   private void requireOutsideGaps() {
     Keyspace keyspace = new Keyspace();
     keyspace.load(store);

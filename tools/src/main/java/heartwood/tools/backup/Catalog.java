@@ -160,7 +160,7 @@ final class Catalog {
     return reaches(file.revision(), file.completeMillis(), moment);
   }
 
-  /** Whether data that ends at a revision and a time includes a moment. Never true for now. */
+  /** Whether data that ends at a revision and a time includes a moment. It never includes now. */
   static boolean reaches(long revision, long completeMillis, Moment moment) {
     return moment instanceof Moment.Revision asked
         ? revision >= asked.revision()
