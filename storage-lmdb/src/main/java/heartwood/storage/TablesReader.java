@@ -20,4 +20,12 @@ public interface TablesReader extends TablesView {
   default long diskReads() {
     return 0;
   }
+
+  /**
+   * Whether hints pay, if these lookups have read so many pages from a disk. A hint for a page that
+   * is in memory costs about a twentieth of the wait for one that is not.
+   */
+  static boolean isReadAheadWorthwhile(long lookups, long diskReads) {
+    return diskReads * 20 >= lookups;
+  }
 }

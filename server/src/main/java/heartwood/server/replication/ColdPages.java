@@ -1,68 +1,87 @@
 package heartwood.server.replication;
 
-import heartwood.server.command.Arguments;
-import heartwood.server.keyspace.Keyspace;
-import java.util.ArrayList;
+import heartwood.server.command.CommandTable;
+import heartwood.storage.TablesReader;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Requests the pages for a batch of reads together, while reads find their pages on disk and not in
- * memory. Otherwise each major page fault would stop the apply thread until the disk answers. This
- * is only a hint, and changes no reply. Confined to the apply thread.
+ * Requests the pages for the commands of a batch or an entry together, while commands find their
+ * pages on disk and not in memory. Otherwise each major page fault would stop the apply thread
+ * until the disk answers. This is only a hint, and changes no reply. Confined to the apply thread.
  */
 final class ColdPages {
-  /** Fewer reads gain too little from overlapping. */
-  private static final int MIN_READS = 4;
+  /** Counting takes two system calls. So while pages are warm, most commands are not counted. */
+  private static final int COMMANDS_BETWEEN_SAMPLES = 2048;
 
-  private static final int MAX_KEYS = 1024;
-
-  /** A hint costs about a tenth of what it saves on a cold page. */
-  private static final int MAX_READS_PER_COLD_PAGE = 10;
-
-  /** Counting takes two system calls. So while pages are warm, most batches are not counted. */
-  private static final int READS_PER_SAMPLE = 1024;
+  /** A sample has at least this many commands, because one warm page proves little. */
+  private static final int SAMPLE_COMMANDS = 64;
 
   private final CurrentState state;
+  private final CommandTable table;
   private boolean isCold;
-  private int readsUntilSample;
+  private int commandsUntilSample;
+  private int sampledCommands;
+  private long sampledDiskReads;
 
-  ColdPages(CurrentState state) {
+  ColdPages(CurrentState state, CommandTable table) {
     this.state = state;
+    this.table = table;
   }
 
-  /** Runs the reads of a batch, after a hint if the last counted batch was cold. */
-  void run(CommandBatch batch, Runnable reads) {
-    if (batch.count() < MIN_READS || !state.isInitialized() || !isCounted(batch)) {
-      reads.run();
+  /** Runs the reads of a batch. */
+  void read(CommandBatch batch, Runnable reads) {
+    run(batch.count(), rows -> rows.addReads(batch), reads);
+  }
+
+  /**
+   * Applies an entry. A write reads its old row too.
+   *
+   * @param payload must be intact
+   * @param proposal has the reads that run with the entry; null if this node did not propose it
+   */
+  void apply(byte[] payload, @Nullable EntryProposal proposal, Runnable entry) {
+    List<CommandBatch> batches = proposal == null ? List.of() : proposal.batches();
+    int commands = EntryFormat.commandCount(payload);
+    for (CommandBatch batch : batches) {
+      commands += batch.count() - batch.writeCount();
+    }
+    run(
+        commands,
+        rows -> {
+          rows.addWrites(payload, table);
+          batches.forEach(rows::addReads);
+        },
+        entry);
+  }
+
+  private void run(int commands, Consumer<MetadataRowKeys> keys, Runnable work) {
+    commandsUntilSample = Math.max(0, commandsUntilSample - commands);
+    if (commandsUntilSample > 0 || commands == 0 || !state.isInitialized()) {
+      work.run();
       return;
     }
     long before = state.store().diskReads();
     if (isCold) {
-      state.store().readAhead(rowKeys(batch));
-    }
-    reads.run();
-    isCold = (state.store().diskReads() - before) * MAX_READS_PER_COLD_PAGE >= batch.count();
-    readsUntilSample = isCold ? 0 : READS_PER_SAMPLE;
-  }
-
-  private boolean isCounted(CommandBatch batch) {
-    readsUntilSample -= batch.count();
-    return readsUntilSample <= 0;
-  }
-
-  /** The metadata rows of the reads that have exactly one key. */
-  private List<byte[]> rowKeys(CommandBatch batch) {
-    Keyspace keyspace = state.reading();
-    List<byte[]> rowKeys = new ArrayList<>();
-    for (int i = 0; i < batch.count() && rowKeys.size() < MAX_KEYS; i++) {
-      if (batch.isRead(i) && !batch.isPastRead(i) && batch.spec(i).onlyKey() > 0) {
-        Arguments arguments = batch.arguments(i);
-        int key = batch.spec(i).onlyKey();
-        if (key < arguments.count() && batch.database(i) < keyspace.databases().count()) {
-          rowKeys.add(keyspace.rowKey(batch.database(i), arguments.bytes(key)));
-        }
+      MetadataRowKeys rows = new MetadataRowKeys(state.reading());
+      keys.accept(rows);
+      if (rows.list().size() > 1) { // A single read has nothing to overlap with.
+        state.store().readAhead(rows.list());
       }
     }
-    return rowKeys;
+    work.run();
+    sampledDiskReads += state.store().diskReads() - before;
+    sampledCommands += commands;
+    if (sampledCommands >= SAMPLE_COMMANDS) {
+      endSample();
+    }
+  }
+
+  private void endSample() {
+    isCold = TablesReader.isReadAheadWorthwhile(sampledCommands, sampledDiskReads);
+    commandsUntilSample = isCold ? 0 : COMMANDS_BETWEEN_SAMPLES;
+    sampledCommands = 0;
+    sampledDiskReads = 0;
   }
 }

@@ -113,7 +113,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.reads = new BatchReads(state, this.replies, counters, longReads, clockMillis);
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
-    this.coldPages = new ColdPages(state);
+    this.coldPages = new ColdPages(state, table);
     this.sweeper = new Sweeper(state, clockMillis);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
     this.blocking = new BlockedExecution(state, reads, this.replies);
@@ -254,7 +254,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     awaitRoom();
     long began = System.nanoTime();
     if (entry.kind() == EntryKind.COMMANDS) {
-      applyCommands(entry, (EntryProposal) proposal);
+      EntryProposal own = (EntryProposal) proposal;
+      EntryFormat.requireIntact(entry.payload());
+      coldPages.apply(entry.payload(), own, () -> applyCommands(entry, own));
     } else if (entry.kind() == EntryKind.CONFIGURATION) {
       configuration = entry.payload();
     }
@@ -320,7 +322,6 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private void applyCommands(LogEntry entry, @Nullable EntryProposal proposal) {
     byte[] payload = entry.payload();
-    EntryFormat.requireIntact(payload);
     state.moveTo(EntryFormat.stampMillis(payload));
     long seed = EntryFormat.seed(payload);
     raiseVersion(EntryFormat.version(payload));
@@ -504,13 +505,13 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Runs a batch of reads at a moment that is known to be linearizable. */
   public void executeReads(CommandBatch batch) {
-    coldPages.run(batch, () -> waitingReads.execute(batch, false));
+    coldPages.read(batch, () -> waitingReads.execute(batch, false));
     replies.flush();
   }
 
   /** Like {@link #executeReads}, but on a follower. */
   public void executeReadsAtFollower(CommandBatch batch) {
-    coldPages.run(batch, () -> waitingReads.execute(batch, true));
+    coldPages.read(batch, () -> waitingReads.execute(batch, true));
     replies.flush();
   }
 
@@ -521,7 +522,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Runs a batch of reads on this node's state, even if that is out of date. */
   public void executeStale(CommandBatch batch) {
-    coldPages.run(batch, () -> readStale(batch));
+    coldPages.read(batch, () -> readStale(batch));
     replies.flush();
   }
 

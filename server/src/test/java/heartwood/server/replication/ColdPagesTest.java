@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When the reads of a batch are announced to the tables, over a disk that the test plays. */
+/** When the rows of commands are announced to the tables, over a disk that the test plays. */
 class ColdPagesTest {
   private static final String[] READS = {"c GET a", "c GET b", "c HLEN h", "c GET missing"};
 
@@ -27,6 +27,10 @@ class ColdPagesTest {
 
   @BeforeEach
   void fill() {
+    fill(replica);
+  }
+
+  private static void fill(Replica replica) {
     replica.write(1000, "c SET a 1", "c SET b 2", "c HSET h f 3");
     replica.store.checkpoint();
     replica.write(1000, "c SET other 4");
@@ -35,20 +39,19 @@ class ColdPagesTest {
   }
 
   @Test
-  void warmReadsGetNoHintsAndAreRarelyCounted() {
-    for (int i = 0; i < 500; i++) {
+  void warmCommandsGetNoHintsAndAreRarelyCounted() {
+    for (int i = 0; i < 5000; i++) {
       read(READS);
     }
 
     assertThat(hinted).isEmpty();
-    assertThat(samples).isEqualTo(4); // Before and after two batches.
+    assertThat(samples).isLessThan(400);
   }
 
   @Test
-  void afterAColdBatchTheNextOneAnnouncesItsRows() {
-    isCold = true;
+  void aColdBatchAnnouncesItsRows() {
     List<String> replies = read(READS);
-    assertThat(hinted).isEmpty();
+    turnCold();
 
     assertThat(read(READS)).isEqualTo(replies);
 
@@ -56,32 +59,92 @@ class ColdPagesTest {
   }
 
   @Test
-  void rowsInAnOverlayAndCommandsWithoutOneKeyAreLeftOut() {
-    isCold = true;
-    read(READS);
-    replica.write(1000, "c SET a new");
+  void oneCommandAnnouncesAllItsKeys() {
+    turnCold();
 
-    read("c GET a", "c GET other", "c DBSIZE", "c =+PONG", "c MGET a other", "c GET b");
+    read("c MGET a b missing");
+
+    assertThat(hinted).hasSize(3).isEqualTo(lookedUp);
+  }
+
+  @Test
+  void aLeaderAnnouncesTheWritesOfAnEntryAndTheReadsBetweenThem() {
+    turnCold();
+
+    replica.write(1000, "c SET a 5", "c GET b", "c MSET x 1 y 2", "c HSET h g 4");
+
+    assertThat(hinted).hasSize(5).doesNotHaveDuplicates().isSubsetOf(lookedUp);
+    assertThat(replica.takeAnswers()).hasSize(4);
+  }
+
+  @Test
+  void aFollowerThatOnlyAppliesWritesNoticesColdPagesAndAnnouncesItsRows() {
+    isCold = true;
+    for (int i = 0; i < 100; i++) {
+      hinted.clear();
+      replica.follow(Replica.entry(1000, replica.batch("c INCR x" + i, "c DEL y" + i + " b")));
+    }
+
+    assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
+  }
+
+  @Test
+  void hintsChangeNeitherRepliesNorTheState() {
+    Replica warm = new Replica();
+    fill(warm);
+    turnCold();
+    String[] commands = {
+      "c SINTERSTORE out a b",
+      "c ZUNIONSTORE out 9 a",
+      "c LMPOP x a LEFT",
+      "c FLUSHDB",
+      "c SET b 7",
+      "c MSET a 1 b",
+      "c SORT b STORE"
+    };
+
+    replica.write(1000, commands);
+    warm.write(1000, commands);
+
+    assertThat(hinted).isNotEmpty();
+    assertThat(replica.takeAnswers()).isEqualTo(warm.takeAnswers());
+    assertThat(replica.state.digest()).isEqualTo(warm.state.digest());
+  }
+
+  @Test
+  void rowsInAnOverlayAndCommandsWithoutKeysAreLeftOut() {
+    replica.write(1000, "c SET a new");
+    turnCold();
+
+    read("c GET a", "c GET other", "c DBSIZE", "c =+PONG", "c GET b");
 
     assertThat(hinted).hasSize(1);
   }
 
   @Test
   void hintsEndWhenThePagesAreWarmAndReturnWhenTheyAreColdAgain() {
-    isCold = true;
-    read(READS);
+    turnCold();
     isCold = false;
-    read(READS);
+    for (int i = 0; i < 50; i++) {
+      read(READS);
+    }
     hinted.clear();
 
     read(READS);
     assertThat(hinted).isEmpty();
 
+    turnCold();
+  }
+
+  /** Reads cold pages until the hints begin. */
+  private void turnCold() {
     isCold = true;
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < 1000 && hinted.isEmpty(); i++) {
       read(READS);
     }
     assertThat(hinted).isNotEmpty();
+    hinted.clear();
+    lookedUp.clear();
   }
 
   private List<String> read(String... operations) {

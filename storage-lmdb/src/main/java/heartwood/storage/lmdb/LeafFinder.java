@@ -4,7 +4,6 @@ import com.kenai.jffi.MemoryIO;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Env;
@@ -105,7 +104,7 @@ final class LeafFinder {
       int high = DataFileCheck.nodeCount(page) - 1;
       while (low < high) {
         int middle = (low + high + 1) >>> 1;
-        if (Arrays.compareUnsigned(keyOf(page, nodeAt(page, middle)), key) <= 0) {
+        if (compareKey(page, nodeAt(page, middle), key) <= 0) {
           low = middle;
         } else {
           high = middle - 1;
@@ -121,10 +120,15 @@ final class LeafFinder {
     return page.getShort(DataFileCheck.HEADER_BYTES + Short.BYTES * position) & 0xFFFF;
   }
 
-  private static byte[] keyOf(ByteBuffer page, int node) {
-    byte[] key = new byte[page.getShort(node + KEY_SIZE_OFFSET) & 0xFFFF];
-    page.get(node + KEY_OFFSET, key);
-    return key;
+  private static int compareKey(ByteBuffer page, int node, byte[] key) {
+    int length = page.getShort(node + KEY_SIZE_OFFSET) & 0xFFFF;
+    for (int i = 0; i < Math.min(length, key.length); i++) {
+      int order = Byte.compareUnsigned(page.get(node + KEY_OFFSET + i), key[i]);
+      if (order != 0) {
+        return order;
+      }
+    }
+    return length - key.length;
   }
 
   private static ByteBuffer pageAt(long address, int pageBytes) {

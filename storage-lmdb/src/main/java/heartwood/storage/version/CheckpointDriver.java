@@ -46,6 +46,7 @@ final class CheckpointDriver {
   private final HistoryWriter history;
   private final CheckpointWriter.Target target;
   private final CheckpointWriter.SliceSize sliceSize;
+  private final SliceReadAhead readAhead;
   private final LongSupplier durableLogIndex;
 
   /** The last checkpoint passed to {@link #begin}, or null. Written by the apply thread. */
@@ -99,6 +100,7 @@ final class CheckpointDriver {
     this.target =
         new CheckpointWriter.Target(
             current, meta, new UndoTable(tables), kinds, history, changeList, stampList);
+    this.readAhead = new SliceReadAhead(tables, current, sliceSize.rows());
     UnfinishedCheckpoint.rollBack(tables, target, sliceSize);
     try (TablesReader reader = tables.read()) {
       this.durable = MetaRows.applied(reader, meta);
@@ -156,9 +158,8 @@ final class CheckpointDriver {
       slices = present;
     }
     boolean isLast;
-    try (TablesWriter writer = tables.write()) {
-      isLast = present.writeSlice(writer);
-      writer.commit();
+    try {
+      isLast = writeSlice(present);
     } catch (RuntimeException | Error e) {
       failure = e;
       throw e;
@@ -172,6 +173,15 @@ final class CheckpointDriver {
       tablesVersion.incrementAndGet();
     }
     return true;
+  }
+
+  private boolean writeSlice(CheckpointWriter present) {
+    readAhead.beforeSlice(view -> present.nextKeys());
+    try (TablesWriter writer = tables.write()) {
+      boolean isLast = present.writeSlice(writer);
+      writer.commit();
+      return isLast;
+    }
   }
 
   private void finish(Checkpoint written) {

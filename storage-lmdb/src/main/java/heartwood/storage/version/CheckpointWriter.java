@@ -9,6 +9,7 @@ import heartwood.storage.history.HistoryWriter;
 import heartwood.storage.history.StampList;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +167,12 @@ final class CheckpointWriter implements AutoCloseable {
 
   Checkpoint checkpoint() {
     return checkpoint;
+  }
+
+  /** The keys of the rows that the next slice writes, unless it is full earlier. */
+  List<byte[]> nextKeys() {
+    int[] next = new int[Math.min(sliceSize.rows(), overlay.rowCount())];
+    return Arrays.stream(next, 0, rows.peekRows(next)).mapToObj(overlay::keyBytes).toList();
   }
 
   /** Writes the next slice. The caller commits it. True if it is the last one. */

@@ -44,27 +44,30 @@ final class UndoTable {
     writer.clear(table);
   }
 
+  interface Visitor {
+    /**
+     * @param row the former row; null if there was none
+     */
+    void visit(byte[] key, @Nullable ByteBuffer row);
+  }
+
   /**
-   * Restores some of the rows that the slices have overwritten.
+   * Visits some of the rows that the slices have overwritten.
    *
    * @param from the first key; empty: no bound
    * @return the key at which to continue, or null after the last row
    */
-  byte @Nullable [] putBack(TablesWriter writer, Table current, byte[] from, int maxRows) {
-    try (TableCursor rows = writer.cursor(table)) {
+  byte @Nullable [] forEach(TablesView view, byte[] from, int maxRows, Visitor visitor) {
+    try (TableCursor rows = view.cursor(table)) {
       boolean on = from.length == 0 ? rows.first() : rows.seek(ByteBuffer.wrap(from));
       for (int count = 0; on; on = rows.next()) {
+        ByteBuffer stored = rows.key();
+        byte[] key = new byte[stored.remaining()];
+        stored.get(stored.position(), key);
         if (count++ == maxRows) {
-          ByteBuffer key = rows.key();
-          byte[] next = new byte[key.remaining()];
-          key.get(key.position(), next);
-          return next;
+          return key;
         }
-        if (rows.value().hasRemaining()) {
-          writer.put(current, rows.key(), rows.value());
-        } else {
-          writer.delete(current, rows.key());
-        }
+        visitor.visit(key, rows.value().hasRemaining() ? rows.value() : null);
       }
     }
     return null;

@@ -1,9 +1,13 @@
 package heartwood.storage.version;
 
+import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesView;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.history.HistoryWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +42,17 @@ final class UnfinishedCheckpoint {
       revision = MetaRows.applied(view, target.meta()).revision();
     }
     int rows = sliceSize.rows();
-    inSlices(tables, (writer, from) -> putBackFromRun(writer, target, revision, from, rows));
-    inSlices(tables, (writer, from) -> target.undo().putBack(writer, target.current(), from, rows));
+    putBack(
+        tables,
+        target.current(),
+        rows,
+        (view, from, visitor) ->
+            forEachInRun(target.history(), view, revision, from, rows, visitor));
+    putBack(
+        tables,
+        target.current(),
+        rows,
+        (view, from, visitor) -> target.undo().forEach(view, from, rows, visitor));
     try (TablesWriter writer = tables.write()) {
       target.history().forgetUnfinished(writer);
       target.undo().clear(writer);
@@ -49,34 +62,58 @@ final class UnfinishedCheckpoint {
     }
   }
 
-  private interface Slice {
-    /** Restores some rows from a key on, and returns the next key; null after the last row. */
-    byte @Nullable [] write(TablesWriter writer, byte[] from);
+  private interface FormerRows {
+    /**
+     * Visits one slice of rows from a key on, and returns the next key; null after the last row.
+     */
+    byte @Nullable [] forEach(TablesView view, byte[] from, UndoTable.Visitor visitor);
   }
 
-  private static void inSlices(Tables tables, Slice slice) {
-    for (byte[] from = new byte[0]; from != null; ) {
+  /** After a power failure, none of the pages is in memory. */
+  private static void putBack(Tables tables, Table current, int sliceRows, FormerRows former) {
+    SliceReadAhead readAhead = new SliceReadAhead(tables, current, sliceRows);
+    for (byte[] next = new byte[0]; next != null; ) {
+      byte[] from = next;
+      readAhead.beforeSlice(view -> keysOf(former, view, from));
       try (TablesWriter writer = tables.write()) {
-        from = slice.write(writer, from);
+        next = former.forEach(writer, from, (key, row) -> putBack(writer, current, key, row));
         writer.commit();
       }
     }
   }
 
-  private static byte @Nullable [] putBackFromRun(
-      TablesWriter writer, CheckpointWriter.Target target, long revision, byte[] from, int rows) {
-    return target
-        .history()
-        .forEachUnfinished(
-            writer,
-            from,
-            rows,
-            (key, born, value) -> {
-              // Newer versions were written and replaced after that checkpoint.
-              if (born <= revision) {
-                writer.put(target.current(), ByteBuffer.wrap(key), CurrentRow.of(born, value));
-              }
-            });
+  private static void putBack(
+      TablesWriter writer, Table current, byte[] key, @Nullable ByteBuffer row) {
+    if (row == null) {
+      writer.delete(current, ByteBuffer.wrap(key));
+    } else {
+      writer.put(current, ByteBuffer.wrap(key), row);
+    }
+  }
+
+  private static List<byte[]> keysOf(FormerRows former, TablesView view, byte[] from) {
+    List<byte[]> keys = new ArrayList<>();
+    former.forEach(view, from, (key, row) -> keys.add(key));
+    return keys;
+  }
+
+  private static byte @Nullable [] forEachInRun(
+      HistoryWriter history,
+      TablesView view,
+      long revision,
+      byte[] from,
+      int rows,
+      UndoTable.Visitor visitor) {
+    return history.forEachUnfinished(
+        view,
+        from,
+        rows,
+        (key, born, value) -> {
+          // Newer versions were written and replaced after that checkpoint.
+          if (born <= revision) {
+            visitor.visit(key, CurrentRow.of(born, value));
+          }
+        });
   }
 
   /**

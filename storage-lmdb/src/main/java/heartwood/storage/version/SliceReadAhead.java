@@ -1,0 +1,42 @@
+package heartwood.storage.version;
+
+import heartwood.storage.Table;
+import heartwood.storage.Tables;
+import heartwood.storage.TablesReader;
+import heartwood.storage.TablesView;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Requests the pages that the next slice will change together, while slices find their pages on
+ * disk. Otherwise the writer would wait for each page in turn. Confined to the thread that writes.
+ */
+final class SliceReadAhead {
+  private final Tables tables;
+  private final Table table;
+  private final int sliceRows;
+
+  /** The thread's disk reads before the previous slice. The first slice counts as warm. */
+  private long diskReads = Long.MAX_VALUE;
+
+  SliceReadAhead(Tables tables, Table table, int sliceRows) {
+    this.tables = tables;
+    this.table = table;
+    this.sliceRows = sliceRows;
+  }
+
+  /**
+   * Call it before a slice's transaction begins.
+   *
+   * @param keys lists the keys of the slice; called only if the previous slice was cold
+   */
+  void beforeSlice(Function<TablesView, List<byte[]>> keys) {
+    try (TablesReader reader = tables.read()) {
+      long before = diskReads;
+      diskReads = reader.diskReads();
+      if (TablesReader.isReadAheadWorthwhile(sliceRows, Math.max(0, diskReads - before))) {
+        reader.readAhead(table, keys.apply(reader));
+      }
+    }
+  }
+}

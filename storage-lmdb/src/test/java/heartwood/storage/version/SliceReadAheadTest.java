@@ -1,0 +1,145 @@
+package heartwood.storage.version;
+
+import static heartwood.storage.TestKinds.KINDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.storage.Table;
+import heartwood.storage.Tables;
+import heartwood.storage.TablesReader;
+import heartwood.storage.TablesWriter;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.memory.MemoryTables;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** How often checkpoints and rollbacks wait for a row, over a disk that the test plays. */
+class SliceReadAheadTest {
+  private static final int ROWS = 400;
+  private static final int SLICE_ROWS = CheckpointWriter.SliceSize.STEPPED.rows();
+
+  /** Each row has a page of its own. */
+  private final Set<ByteBuffer> inMemory = new HashSet<>();
+
+  private int waits;
+  private int hints;
+  private long diskReads;
+  private MemoryTables tables = new MemoryTables();
+  private VersionedStore store = open();
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void aColdCheckpointWaitsOnlyInItsFirstSlice() {
+    write(1, ROWS);
+
+    store.checkpoint();
+
+    assertThat(waits).isEqualTo(SLICE_ROWS);
+    assertThat(inMemory).hasSize(ROWS);
+  }
+
+  @Test
+  void aWarmCheckpointGetsNoHints() {
+    write(1, ROWS);
+    store.checkpoint();
+    write(2, ROWS);
+    hints = 0;
+
+    store.checkpoint();
+
+    assertThat(hints).isZero();
+  }
+
+  /** The old rows come from the run, and the new ones are deleted by the table undo. */
+  @Test
+  void aColdRollbackWaitsOnlyInTheFirstSliceOfEachKind() {
+    write(1, ROWS / 2);
+    store.checkpoint();
+    write(2, ROWS);
+    for (int rows = SLICE_ROWS; rows < ROWS; rows += SLICE_ROWS) {
+      store.maybeCheckpoint();
+    }
+    store.close();
+    tables = tables.restart();
+    inMemory.clear();
+    waits = 0;
+
+    store = open();
+
+    assertThat(NumberedRows.scan(store.read(), 0, ROWS, true, ROWS)).hasSize(ROWS / 2);
+    assertThat(inMemory).hasSize(ROWS - SLICE_ROWS);
+    assertThat(waits).isEqualTo(2 * SLICE_ROWS);
+  }
+
+  /** Writes the first rows and seals them. */
+  private void write(long revision, int rows) {
+    try (WriteTxn txn = store.write(revision)) {
+      for (int i = 0; i < rows; i++) {
+        txn.put(NumberedRows.key(i), NumberedRows.VALUE);
+      }
+      txn.commit();
+    }
+    store.requestCheckpoint();
+    RowText.applied(store, revision);
+  }
+
+  private VersionedStore open() {
+    Tables onDisk =
+        proxy(
+            Tables.class,
+            (self, method, arguments) ->
+                switch (method.getName()) {
+                  case "read" -> onDisk(tables.read());
+                  case "write" -> onDisk(tables.write());
+                  default -> method.invoke(tables, arguments);
+                });
+    return VersionedStore.openStepped(onDisk, KINDS, 64 << 20, () -> Long.MAX_VALUE);
+  }
+
+  private TablesReader onDisk(TablesReader reader) {
+    return proxy(
+        TablesReader.class,
+        (self, method, arguments) -> {
+          if (method.getName().equals("readAhead")) {
+            hints++;
+            ((List<?>) arguments[1]).forEach(key -> load(ByteBuffer.wrap((byte[]) key)));
+          }
+          return method.getName().equals("diskReads")
+              ? diskReads
+              : method.invoke(reader, arguments);
+        });
+  }
+
+  private TablesWriter onDisk(TablesWriter writer) {
+    return proxy(
+        TablesWriter.class,
+        (self, method, arguments) -> {
+          if (Set.of("get", "put", "delete").contains(method.getName())
+              && ((Table) arguments[0]).name().equals(VersionedStore.CURRENT_TABLE)
+              && load((ByteBuffer) arguments[1])) {
+            waits++;
+          }
+          return method.invoke(writer, arguments);
+        });
+  }
+
+  /** Returns whether the row was on disk. */
+  private boolean load(ByteBuffer key) {
+    boolean isRead = inMemory.add(ByteBuffer.allocate(key.remaining()).put(key.duplicate()).flip());
+    diskReads += isRead ? 1 : 0;
+    return isRead;
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
