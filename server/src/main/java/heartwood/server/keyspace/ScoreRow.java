@@ -1,48 +1,55 @@
 package heartwood.server.keyspace;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.stream.LongStream;
 
 /**
  * Searches and edits a row of a {@link ScoreTree} as bytes, without an object for each entry.
  * {@link ScoreNode} has the layouts. An edit returns a new row, with the bytes that {@link
- * ScoreNode#encode} would make. Valid as long as the row's buffer is. Confined to one command.
+ * ScoreNode#encode} would make. Confined to one command.
  */
 final class ScoreRow {
   /** A step from an inner node to one of its children. */
   record Step(int at, long child) {}
 
-  private final ByteBuffer row;
-  private final int begin;
-  private final int end;
+  private static final VarHandle DOUBLE =
+      MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.BIG_ENDIAN);
+
+  /** A copy, because a search steps through an array several times faster than through a buffer. */
+  private final byte[] row;
 
   /** The next byte to read. Each search starts after the format byte. */
   private int offset;
 
   ScoreRow(ByteBuffer row) {
+    this(KeyLayout.bytes(row));
+  }
+
+  ScoreRow(byte[] row) {
     this.row = row;
-    this.begin = row.position();
-    this.end = row.limit();
   }
 
   boolean isInner() {
-    return row.get(begin) == ScoreNode.INNER;
+    return row[0] == ScoreNode.INNER;
   }
 
   /** The whole row, to decode it. */
   ByteBuffer bytes() {
-    return row;
+    return ByteBuffer.wrap(row);
   }
 
   // An inner node.
 
   /** Finds the child that holds the members just before a point. */
   Step stepBefore(ScorePoint point) {
-    offset = begin + 1;
+    offset = 1;
     long child = varint();
     skipEntry();
     int at = 0;
-    while (offset < end) {
+    while (offset < row.length) {
       long next = varint();
       if (!trySkipEntryBefore(point)) {
         break;
@@ -55,7 +62,7 @@ final class ScoreRow {
 
   long[] childIds() {
     LongStream.Builder ids = LongStream.builder();
-    for (offset = begin + 1; offset < end; skipEntry()) {
+    for (offset = 1; offset < row.length; skipEntry()) {
       ids.add(varint());
     }
     return ids.build().toArray();
@@ -65,9 +72,9 @@ final class ScoreRow {
 
   /** The number of members before a point. Leaves the offset at the next member. */
   int membersBefore(ScorePoint point) {
-    offset = begin + 1;
+    offset = 1;
     int count = 0;
-    while (offset < end && trySkipEntryBefore(point)) {
+    while (offset < row.length && trySkipEntryBefore(point)) {
       count++;
     }
     return count;
@@ -77,7 +84,7 @@ final class ScoreRow {
   byte[] with(ScoredMember member) {
     seek(member);
     byte[] copy = copyWithGap(offset, offset, ScoreNode.encodedBytes(member));
-    ScoreNode.put(ByteBuffer.wrap(copy).position(offset - begin), member);
+    ScoreNode.put(ByteBuffer.wrap(copy).position(offset), member);
     return copy;
   }
 
@@ -95,7 +102,7 @@ final class ScoreRow {
 
   /** The number of members below the children before one. Leaves the offset at that one's count. */
   long countBefore(int child) {
-    offset = begin + 1;
+    offset = 1;
     long sum = 0;
     for (int i = 0; i < child; i++) {
       sum += varint();
@@ -109,7 +116,7 @@ final class ScoreRow {
     int from = offset;
     long count = varint() + members;
     byte[] copy = copyWithGap(from, offset, Varint.length(count));
-    Varint.put(ByteBuffer.wrap(copy).position(from - begin), count);
+    Varint.put(ByteBuffer.wrap(copy).position(from), count);
     return copy;
   }
 
@@ -117,10 +124,9 @@ final class ScoreRow {
 
   /** Copies the row with a gap in the place of a range. */
   private byte[] copyWithGap(int from, int to, int gapBytes) {
-    int head = from - begin;
-    byte[] copy = new byte[head + gapBytes + end - to];
-    row.get(begin, copy, 0, head);
-    row.get(to, copy, head + gapBytes, end - to);
+    byte[] copy = new byte[from + gapBytes + row.length - to];
+    System.arraycopy(row, 0, copy, 0, from);
+    System.arraycopy(row, to, copy, from + gapBytes, row.length - to);
     return copy;
   }
 
@@ -129,7 +135,7 @@ final class ScoreRow {
     int entry = offset;
     offset += Double.BYTES;
     int length = (int) varint();
-    boolean isBefore = point.isAfter(row.getDouble(entry), row, offset, length);
+    boolean isBefore = point.isAfter((double) DOUBLE.get(row, entry), row, offset, length);
     offset = isBefore ? offset + length : entry;
     return isBefore;
   }
@@ -143,7 +149,7 @@ final class ScoreRow {
   private long varint() {
     long value = 0;
     for (int shift = 0; ; shift += 7) {
-      byte next = row.get(offset++);
+      byte next = row[offset++];
       value |= (next & 0x7fL) << shift;
       if (next >= 0) {
         return value;

@@ -16,7 +16,9 @@ final class OrderedIndex {
   /*
    * A leaf is a sorted block of at most 64 rows. The directory lists the leaves in key order. The
    * first 16 bytes of each row's key are stored beside the row number. So a search touches only a
-   * few neighbouring cache lines, and reads a whole key only if those bytes are equal.
+   * few neighbouring cache lines. The nodes of lists and sorted sets differ only in their 17th and
+   * 18th bytes, so the row number shares a word with four more bytes of the key. A search reads a
+   * whole key only if all 20 are equal.
    *
    *   directory   order:  leaf 4   leaf 0   leaf 7 ...     firsts: first 16 bytes of each leaf
    *                          │        │
@@ -42,6 +44,8 @@ final class OrderedIndex {
   /** No place: before the first row or after the last. */
   static final long NOWHERE = -1;
 
+  private static final long HIGH_HALF = -1L << 32;
+
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final VarHandle SEQUENCE;
@@ -54,7 +58,7 @@ final class OrderedIndex {
     }
   }
 
-  /** Compares whole keys. Called only if the first 16 bytes are equal. */
+  /** Compares whole keys. Called only if the first 20 bytes are equal. */
   interface KeyOrder {
     int compare(byte[] key, int row);
   }
@@ -75,8 +79,11 @@ final class OrderedIndex {
   /** Rows in each leaf, by leaf id. */
   private int[] counts = new int[16];
 
-  /** The row numbers: {@code LEAF_ROWS} places for each leaf, by leaf id. */
-  private int[] rows = new int[16 * LEAF_ROWS];
+  /**
+   * {@code LEAF_ROWS} places for each leaf, by leaf id. The low half of a word is the row number,
+   * and the high half has the four bytes of the key that follow its prefix.
+   */
+  private long[] rows = new long[16 * LEAF_ROWS];
 
   /** The first 16 bytes of each key: two words for each place of {@code rows}. */
   private long[] prefixes = new long[32 * LEAF_ROWS];
@@ -131,7 +138,7 @@ final class OrderedIndex {
     int tail = counts[leaf] - slot;
     System.arraycopy(rows, start + slot, rows, start + slot + 1, tail);
     System.arraycopy(prefixes, 2 * (start + slot), prefixes, 2 * (start + slot + 1), 2 * tail);
-    rows[start + slot] = row;
+    rows[start + slot] = (word(key, 16) & HIGH_HALF) | row;
     prefixes[2 * (start + slot)] = high;
     prefixes[2 * (start + slot) + 1] = low;
     counts[leaf]++;
@@ -228,7 +235,7 @@ final class OrderedIndex {
       int middle = (below + above) >>> 1;
       int order = compare(high, low, firsts, middle);
       if (order == 0) {
-        order = keyOrder.compare(key, rows[this.order[middle] * LEAF_ROWS]);
+        order = compareRest(key, rows[this.order[middle] * LEAF_ROWS]);
       }
       if (order >= 0) {
         below = middle;
@@ -244,7 +251,7 @@ final class OrderedIndex {
       int middle = (from + to) >>> 1;
       int order = compare(high, low, prefixes, start + middle);
       if (order == 0) {
-        order = keyOrder.compare(key, rows[start + middle]);
+        order = compareRest(key, rows[start + middle]);
       }
       if (order > 0) {
         from = middle + 1;
@@ -258,6 +265,12 @@ final class OrderedIndex {
   private static int compare(long high, long low, long[] words, int at) {
     int order = Long.compareUnsigned(high, words[2 * at]);
     return order != 0 ? order : Long.compareUnsigned(low, words[2 * at + 1]);
+  }
+
+  /** Compares a key with a word of {@code rows} that has the same prefix. */
+  private int compareRest(byte[] key, long row) {
+    int order = Long.compareUnsigned(word(key, 16) & HIGH_HALF, row & HIGH_HALF);
+    return order != 0 ? order : keyOrder.compare(key, (int) row);
   }
 
   /** The place of the first row whose key is at least the given one, or {@link #NOWHERE}. */
@@ -357,7 +370,7 @@ final class OrderedIndex {
   }
 
   int row(long place) {
-    return rows[order[directoryPlace(place)] * LEAF_ROWS + slot(place)];
+    return (int) rows[order[directoryPlace(place)] * LEAF_ROWS + slot(place)];
   }
 
   private long firstOf(int at) {
@@ -398,8 +411,8 @@ final class OrderedIndex {
   }
 
   long bytes() {
-    return 4L * (order.length + counts.length + rows.length)
-        + 8L * (firsts.length + prefixes.length + liveSlots.length + deletedAt.length)
+    return 4L * (order.length + counts.length)
+        + 8L * (rows.length + firsts.length + prefixes.length + liveSlots.length + deletedAt.length)
         + liveLeaves.bytes();
   }
 

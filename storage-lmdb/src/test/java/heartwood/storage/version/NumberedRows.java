@@ -14,7 +14,7 @@ final class NumberedRows {
 
   private NumberedRows() {}
 
-  /** Neighbouring keys have the same first 16 bytes, so an index must compare whole keys too. */
+  /** Neighbouring keys have the same first 20 bytes, so an index must compare whole keys too. */
   static byte[] key(int number) {
     return ByteBuffer.allocate(KEY_BYTES)
         .put((byte) 'k')

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -44,6 +46,30 @@ class OverlayTest {
       assertThat(forward).as("seed %s", seed).isEqualTo(List.copyOf(model.keySet()));
       assertThat(backward).as("seed %s", seed).isEqualTo(List.copyOf(model.descendingKeySet()));
     }
+  }
+
+  @Test
+  void keysThatDifferOnlyAroundTheEndOfTheIndexedBytesAreInOrder() {
+    Overlay overlay = new Overlay(0);
+    TreeSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    SplittableRandom random = new SplittableRandom(1);
+    for (long born = 1; born <= 3000; born++) {
+      byte[] key = new byte[random.nextInt(14, 24)];
+      for (int i = 14; i < key.length; i++) {
+        key[i] = (byte) random.nextInt(-1, 2);
+      }
+      overlay.put(key, Layers.hashOf(key), born, new byte[1], false);
+      keys.add(key);
+    }
+
+    List<byte[]> found = new ArrayList<>();
+    try (OverlayCursor cursor = overlay.cursor(Long.MAX_VALUE)) {
+      for (boolean on = cursor.seek(new byte[0]); on; on = cursor.next()) {
+        found.add(overlay.keyBytes(cursor.row()));
+      }
+    }
+
+    assertThat(found).containsExactlyElementsOf(keys);
   }
 
   @Test

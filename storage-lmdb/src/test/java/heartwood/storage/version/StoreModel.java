@@ -439,7 +439,7 @@ final class StoreModel {
     String beginning =
         switch (random.nextInt(8)) {
           case 0, 1, 2 -> "k";
-          case 3, 4 -> "ka common beginning of more than 16 bytes";
+          case 3, 4 -> "ka common beginning of more than 20 bytes";
           case 5 -> "k\u00ff\u0001";
           case 6 -> "N";
           default -> "F";
