@@ -19,6 +19,8 @@ import redis
 
 HOST = "127.0.0.1"
 BOUND_SECONDS = 180
+FIELDS = 500
+LMDB_ROW_OVERHEAD_BYTES = 10
 
 
 class Node:
@@ -64,6 +66,15 @@ class Node:
             command = ["redis-cli", "-h", HOST, "-p", str(self.port), "--pipe"]
             subprocess.run(command, stdin=lines.stdout, check=True, stdout=subprocess.DEVNULL)
 
+    def load_hashes(self, count):
+        """Each hash has too many fields to be packed."""
+        for key in range(count):
+            self.client.hset(f"hash:{key}", mapping={f"field:{field}": "v" * 16 for field in range(FIELDS)})
+
+    def stop(self):
+        self.process.terminate()
+        self.process.wait(BOUND_SECONDS)
+
     def overwrite(self, keys, count):
         cpu, written = self.cpu_seconds(), self.written_bytes()
         command = f"redis-benchmark -h {HOST} -p {self.port} -t set -d 100 -c 50 -P 16 -n {count} -r {keys} --csv"
@@ -95,19 +106,37 @@ def measure(node, arguments):
         print("defrag:", node.defragment(), node.describe())
 
 
+def measure_fill(node, directory, hashes):
+    import lmdb  # Only this measurement needs it.
+
+    node.start()
+    node.load_hashes(hashes)
+    node.stop()
+    (file,) = pathlib.Path(directory).glob("state/*/data.mdb")
+    with lmdb.open(str(file.parent), readonly=True, lock=False, max_dbs=1) as state, state.begin() as txn:
+        table = state.open_db(b"current", txn=txn, create=False)
+        used = sum(len(key) + len(value) + LMDB_ROW_OVERHEAD_BYTES for key, value in txn.cursor(table))
+        stat = txn.stat(table)
+    print(f"{stat['entries']} rows fill {used / (stat['leaf_pages'] * stat['psize']):.0%} of their pages")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("builds", metavar="BUILD", nargs="+")
     parser.add_argument("--keys", type=int, default=5_000_000)
     parser.add_argument("--sets", type=int, default=5_000_000)
     parser.add_argument("--defrag", action="store_true")
+    parser.add_argument("--hashes", type=int, help="measure only how full this many hashes leave the pages; needs python3-lmdb")
     arguments = parser.parse_args()
     for build in arguments.builds:
         print(build)
         with tempfile.TemporaryDirectory() as directory:
             node = Node(build, directory)
             try:
-                measure(node, arguments)
+                if arguments.hashes:
+                    measure_fill(node, directory, arguments.hashes)
+                else:
+                    measure(node, arguments)
             finally:
                 node.kill()
 

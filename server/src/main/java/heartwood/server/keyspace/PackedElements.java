@@ -114,7 +114,8 @@ final class PackedElements {
 
   /** Whether a member of a sorted set is before a point. */
   boolean isBefore(int position, ScorePoint point) {
-    return point.isAfter(score(position), bytes, position + HEAD_BYTES, bytes[position]);
+    return point.isAfter(
+        score(position), ByteBuffer.wrap(bytes), position + HEAD_BYTES, bytes[position]);
   }
 
   byte[] copyOfValue(int position) {

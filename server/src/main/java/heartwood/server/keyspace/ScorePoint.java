@@ -1,6 +1,6 @@
 package heartwood.server.keyspace;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,15 +27,18 @@ public final class ScorePoint {
   }
 
   /** Whether this point comes after a member whose name lies in a row. */
-  boolean isAfter(double otherScore, byte[] row, int nameOffset, int nameBytes) {
+  boolean isAfter(double otherScore, ByteBuffer row, int nameOffset, int nameBytes) {
     if (otherScore != score) {
       return otherScore < score;
     }
-    int order =
-        member == null
-            ? 0
-            : Arrays.compareUnsigned(
-                row, nameOffset, nameOffset + nameBytes, member, 0, member.length);
+    int order = member == null ? 0 : compare(row, nameOffset, nameBytes, member);
     return order < 0 || (order == 0 && isAfter);
+  }
+
+  private static int compare(ByteBuffer row, int offset, int length, byte[] name) {
+    int same = row.slice(offset, length).mismatch(ByteBuffer.wrap(name));
+    return same < 0 || same == length || same == name.length
+        ? length - name.length
+        : Byte.compareUnsigned(row.get(offset + same), name[same]);
   }
 }

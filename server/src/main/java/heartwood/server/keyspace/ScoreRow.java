@@ -1,55 +1,53 @@
 package heartwood.server.keyspace;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.stream.LongStream;
 
 /**
  * Searches and edits a row of a {@link ScoreTree} as bytes, without an object for each entry.
  * {@link ScoreNode} has the layouts. An edit returns a new row, with the bytes that {@link
- * ScoreNode#encode} would make. Confined to one command.
+ * ScoreNode#encode} would make. Valid as long as the row's buffer is. Confined to one command.
  */
 final class ScoreRow {
   /** A step from an inner node to one of its children. */
   record Step(int at, long child) {}
 
-  private static final VarHandle DOUBLE =
-      MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.BIG_ENDIAN);
+  /** A longer row has few and long entries, so a search takes few steps in it. */
+  private static final int MAX_COPIED_BYTES = 4096;
 
-  /** A copy, because a search steps through an array several times faster than through a buffer. */
-  private final byte[] row;
+  private final ByteBuffer row;
+  private final int begin;
+  private final int end;
 
   /** The next byte to read. Each search starts after the format byte. */
   private int offset;
 
-  ScoreRow(ByteBuffer row) {
-    this(KeyLayout.bytes(row));
-  }
-
-  ScoreRow(byte[] row) {
-    this.row = row;
+  ScoreRow(ByteBuffer stored) {
+    // Stored rows come in several kinds of buffer. With only one kind, the JIT inlines each read.
+    this.row =
+        stored.remaining() <= MAX_COPIED_BYTES ? ByteBuffer.wrap(KeyLayout.bytes(stored)) : stored;
+    this.begin = row.position();
+    this.end = row.limit();
   }
 
   boolean isInner() {
-    return row[0] == ScoreNode.INNER;
+    return row.get(begin) == ScoreNode.INNER;
   }
 
   /** The whole row, to decode it. */
   ByteBuffer bytes() {
-    return ByteBuffer.wrap(row);
+    return row;
   }
 
   // An inner node.
 
   /** Finds the child that holds the members just before a point. */
   Step stepBefore(ScorePoint point) {
-    offset = 1;
+    offset = begin + 1;
     long child = varint();
     skipEntry();
     int at = 0;
-    while (offset < row.length) {
+    while (offset < end) {
       long next = varint();
       if (!trySkipEntryBefore(point)) {
         break;
@@ -62,7 +60,7 @@ final class ScoreRow {
 
   long[] childIds() {
     LongStream.Builder ids = LongStream.builder();
-    for (offset = 1; offset < row.length; skipEntry()) {
+    for (offset = begin + 1; offset < end; skipEntry()) {
       ids.add(varint());
     }
     return ids.build().toArray();
@@ -72,9 +70,9 @@ final class ScoreRow {
 
   /** The number of members before a point. Leaves the offset at the next member. */
   int membersBefore(ScorePoint point) {
-    offset = 1;
+    offset = begin + 1;
     int count = 0;
-    while (offset < row.length && trySkipEntryBefore(point)) {
+    while (offset < end && trySkipEntryBefore(point)) {
       count++;
     }
     return count;
@@ -84,7 +82,7 @@ final class ScoreRow {
   byte[] with(ScoredMember member) {
     seek(member);
     byte[] copy = copyWithGap(offset, offset, ScoreNode.encodedBytes(member));
-    ScoreNode.put(ByteBuffer.wrap(copy).position(offset), member);
+    ScoreNode.put(ByteBuffer.wrap(copy).position(offset - begin), member);
     return copy;
   }
 
@@ -102,7 +100,7 @@ final class ScoreRow {
 
   /** The number of members below the children before one. Leaves the offset at that one's count. */
   long countBefore(int child) {
-    offset = 1;
+    offset = begin + 1;
     long sum = 0;
     for (int i = 0; i < child; i++) {
       sum += varint();
@@ -116,7 +114,7 @@ final class ScoreRow {
     int from = offset;
     long count = varint() + members;
     byte[] copy = copyWithGap(from, offset, Varint.length(count));
-    Varint.put(ByteBuffer.wrap(copy).position(from), count);
+    Varint.put(ByteBuffer.wrap(copy).position(from - begin), count);
     return copy;
   }
 
@@ -124,9 +122,10 @@ final class ScoreRow {
 
   /** Copies the row with a gap in the place of a range. */
   private byte[] copyWithGap(int from, int to, int gapBytes) {
-    byte[] copy = new byte[from + gapBytes + row.length - to];
-    System.arraycopy(row, 0, copy, 0, from);
-    System.arraycopy(row, to, copy, from + gapBytes, row.length - to);
+    int head = from - begin;
+    byte[] copy = new byte[head + gapBytes + end - to];
+    row.get(begin, copy, 0, head);
+    row.get(to, copy, head + gapBytes, end - to);
     return copy;
   }
 
@@ -135,7 +134,7 @@ final class ScoreRow {
     int entry = offset;
     offset += Double.BYTES;
     int length = (int) varint();
-    boolean isBefore = point.isAfter((double) DOUBLE.get(row, entry), row, offset, length);
+    boolean isBefore = point.isAfter(row.getDouble(entry), row, offset, length);
     offset = isBefore ? offset + length : entry;
     return isBefore;
   }
@@ -149,7 +148,7 @@ final class ScoreRow {
   private long varint() {
     long value = 0;
     for (int shift = 0; ; shift += 7) {
-      byte next = row[offset++];
+      byte next = row.get(offset++);
       value |= (next & 0x7fL) << shift;
       if (next >= 0) {
         return value;

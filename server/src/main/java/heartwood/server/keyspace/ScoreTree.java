@@ -285,7 +285,7 @@ final class ScoreTree {
       }
       row = node(id);
     }
-    putNode(id, new ScoreRow(row.without(from)).with(to));
+    putNode(id, new ScoreRow(ByteBuffer.wrap(row.without(from))).with(to));
   }
 
   private static ScorePoint after(ScoredMember member) {

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  * until the disk answers. This is only a hint, and changes no reply. Confined to the apply thread.
  */
 final class ColdPages {
-  /** Counting takes two system calls. So while pages are warm, most commands are not counted. */
-  private static final int COMMANDS_BETWEEN_SAMPLES = 2048;
+  /** Counting takes two system calls. So while pages are warm, most work is not counted. */
+  private static final int BYTES_BETWEEN_SAMPLES = 32 << 10;
 
-  /** A sample has at least this many commands, because one warm page proves little. */
-  private static final int SAMPLE_COMMANDS = 64;
+  /** So many lookups must have been warm before the counting pauses. */
+  private static final int SAMPLE_LOOKUPS = 64;
 
   private final CurrentState state;
   private final CommandTable table;
   private boolean isCold;
-  private int commandsUntilSample;
-  private int sampledCommands;
+  private long bytesUntilSample;
+  private long sampledLookups;
   private long sampledDiskReads;
 
   ColdPages(CurrentState state, CommandTable table) {
@@ -32,7 +32,7 @@ final class ColdPages {
 
   /** Runs the reads of a batch. */
   void read(CommandBatch batch, Runnable reads) {
-    run(batch.count(), rows -> rows.addReads(batch), reads);
+    run(batch.count(), batch.bytes(), rows -> rows.addReads(batch), reads);
   }
 
   /**
@@ -44,11 +44,14 @@ final class ColdPages {
   void apply(byte[] payload, @Nullable EntryProposal proposal, Runnable entry) {
     List<CommandBatch> batches = proposal == null ? List.of() : proposal.batches();
     int commands = EntryFormat.commandCount(payload);
+    long bytes = payload.length;
     for (CommandBatch batch : batches) {
       commands += batch.count() - batch.writeCount();
+      bytes += batch.bytes() - batch.writeLength();
     }
     run(
         commands,
+        bytes,
         rows -> {
           rows.addWrites(payload, table);
           batches.forEach(rows::addReads);
@@ -56,32 +59,39 @@ final class ColdPages {
         entry);
   }
 
-  private void run(int commands, Consumer<MetadataRowKeys> keys, Runnable work) {
-    commandsUntilSample = Math.max(0, commandsUntilSample - commands);
-    if (commandsUntilSample > 0 || commands == 0 || !state.isInitialized()) {
+  private void run(int commands, long bytes, Consumer<MetadataRowKeys> keys, Runnable work) {
+    bytesUntilSample -= bytes;
+    if (bytesUntilSample > 0 || commands == 0 || !state.isInitialized()) {
       work.run();
       return;
     }
     long before = state.store().diskReads();
-    if (isCold) {
-      MetadataRowKeys rows = new MetadataRowKeys(state.reading());
-      keys.accept(rows);
-      if (rows.list().size() > 1) { // A single read has nothing to overlap with.
-        state.store().readAhead(rows.list());
-      }
-    }
+    int keyCount = isCold ? hint(keys) : 0;
     work.run();
-    sampledDiskReads += state.store().diskReads() - before;
-    sampledCommands += commands;
-    if (sampledCommands >= SAMPLE_COMMANDS) {
-      endSample();
-    }
+    sample(Math.max(commands, keyCount), state.store().diskReads() - before);
   }
 
-  private void endSample() {
-    isCold = TablesReader.isReadAheadWorthwhile(sampledCommands, sampledDiskReads);
-    commandsUntilSample = isCold ? 0 : COMMANDS_BETWEEN_SAMPLES;
-    sampledCommands = 0;
-    sampledDiskReads = 0;
+  /** Returns the number of keys. */
+  private int hint(Consumer<MetadataRowKeys> keys) {
+    MetadataRowKeys rows = new MetadataRowKeys(state.reading());
+    keys.accept(rows);
+    if (rows.list().size() > 1) { // A single read has nothing to overlap with.
+      state.store().readAhead(rows.list());
+    }
+    return rows.list().size();
+  }
+
+  private void sample(int lookups, long diskReads) {
+    sampledLookups += lookups;
+    sampledDiskReads += diskReads;
+    boolean isWorthwhile =
+        TablesReader.isReadAheadWorthwhile(
+            Math.max(sampledLookups, SAMPLE_LOOKUPS), sampledDiskReads);
+    if (isWorthwhile || sampledLookups >= SAMPLE_LOOKUPS) {
+      isCold = isWorthwhile;
+      bytesUntilSample = isCold ? 0 : BYTES_BETWEEN_SAMPLES;
+      sampledLookups = 0;
+      sampledDiskReads = 0;
+    }
   }
 }

@@ -126,6 +126,11 @@ public final class EntryFormat {
     return Bytes.getLong(payload, SEED_OFFSET);
   }
 
+  /** Where the first command begins. */
+  static int commandsOffset(byte[] payload) {
+    return HEADER_BYTES + (setsBudget(payload) ? Long.BYTES : 0);
+  }
+
   public static int commandCount(byte[] payload) {
     return Bytes.getInt(payload, COUNT_OFFSET);
   }

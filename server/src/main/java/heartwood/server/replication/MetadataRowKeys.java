@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CarriedCommands;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.spec.KeyPositions;
@@ -38,7 +39,7 @@ final class MetadataRowKeys {
   /** Adds the commands of an intact entry. */
   void addWrites(byte[] payload, CommandTable table) {
     Arguments arguments = new Arguments();
-    int offset = EntryFormat.HEADER_BYTES;
+    int offset = EntryFormat.commandsOffset(payload);
     for (int left = EntryFormat.commandCount(payload); left > 0; left--) {
       int end = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
       CommandSpec spec = table.byId(CommandHeader.commandId(payload, offset));
@@ -50,6 +51,11 @@ final class MetadataRowKeys {
   }
 
   private void add(CommandSpec spec, Arguments arguments, int database) {
+    CarriedCommands carried = spec.carried();
+    if (carried != null) {
+      carried.forEach(arguments, this::add);
+      return;
+    }
     if (database >= keyspace.databases().count()
         || !spec.accepts(arguments.count())
         || !spec.findKeys(arguments, positions)) {

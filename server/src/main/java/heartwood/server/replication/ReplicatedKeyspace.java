@@ -333,10 +333,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     Keyspace keyspace = state.keyspace();
     long expiredBefore = keyspace.writer().expiredKeyCount();
     long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
-    int offset = EntryFormat.HEADER_BYTES;
+    int offset = EntryFormat.commandsOffset(payload);
     if (EntryFormat.setsBudget(payload)) {
       setBudget(EntryFormat.budgetBytes(payload));
-      offset += Long.BYTES;
     }
     retry.beginEntry();
     once.beginEntry();

@@ -1,7 +1,14 @@
 package heartwood.server.replication;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.Arguments;
+import heartwood.server.command.HistoryRead;
+import heartwood.server.command.Moment;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -45,7 +52,7 @@ class ColdPagesTest {
     }
 
     assertThat(hinted).isEmpty();
-    assertThat(samples).isLessThan(400);
+    assertThat(samples).isLessThan(1000);
   }
 
   @Test
@@ -82,10 +89,59 @@ class ColdPagesTest {
     isCold = true;
     for (int i = 0; i < 100; i++) {
       hinted.clear();
+      lookedUp.clear();
       replica.follow(Replica.entry(1000, replica.batch("c INCR x" + i, "c DEL y" + i + " b")));
     }
 
     assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
+  }
+
+  @Test
+  void aTransactionAnnouncesTheKeysOfItsCommands() {
+    List<QueuedCommand> queued = List.of(queued("SET", "a", "5"), queued("GET", "b"));
+    CommandBatch batch = new CommandBatch();
+    batch.addWrite(
+        replica.client("c"),
+        TransactionCommands.of(Replica.DATA).run(),
+        TransactionRequest.of(List.of(), queued));
+    turnCold();
+
+    replica.lead(Replica.entry(1000, batch));
+
+    assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
+  }
+
+  private static QueuedCommand queued(String... words) {
+    Arguments command = Arguments.of(words);
+    return new QueuedCommand(requireNonNull(Replica.DATA.lookup(command)), command);
+  }
+
+  @Test
+  void aReadOfThePastAnnouncesTheCurrentRow() {
+    Arguments get = Arguments.of("MGET", "a", "b");
+    Moment moment = new Moment.Revision(replica.state.revision());
+    CommandBatch batch = new CommandBatch();
+    batch.addPastRead(
+        replica.client("c"),
+        HistoryRead.of(moment, requireNonNull(Replica.DATA.lookup(get)), get),
+        moment);
+    turnCold();
+
+    replica.state.executeReads(batch);
+
+    assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
+  }
+
+  @Test
+  void oneColdPageAmongManyKeysEndsTheHints() {
+    String manyKeys = "c MGET a" + " other".repeat(100);
+    turnCold();
+    read(manyKeys);
+    hinted.clear();
+
+    read(READS);
+
+    assertThat(hinted).isEmpty();
   }
 
   @Test
@@ -139,7 +195,7 @@ class ColdPagesTest {
   /** Reads cold pages until the hints begin. */
   private void turnCold() {
     isCold = true;
-    for (int i = 0; i < 1000 && hinted.isEmpty(); i++) {
+    for (int i = 0; i < 10_000 && hinted.isEmpty(); i++) {
       read(READS);
     }
     assertThat(hinted).isNotEmpty();

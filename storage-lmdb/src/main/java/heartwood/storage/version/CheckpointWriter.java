@@ -90,6 +90,7 @@ final class CheckpointWriter implements AutoCloseable {
   private final NewRows newRows;
   private boolean isOnRow;
   private int rowsWritten;
+  private int nextListingRow;
 
   /**
    * The versions of the present row, the newest first; the first {@code versionsLeft} remain to be
@@ -169,8 +170,15 @@ final class CheckpointWriter implements AutoCloseable {
     return checkpoint;
   }
 
-  /** The keys of the rows that the next slice writes, unless it is full earlier. */
+  /**
+   * The keys of as many rows as a slice can write. Slices of large rows end early, so the list is
+   * empty until half of the rows that were listed last are written.
+   */
   List<byte[]> nextKeys() {
+    if (rowsWritten < nextListingRow) {
+      return List.of();
+    }
+    nextListingRow = rowsWritten + sliceSize.rows() / 2;
     int[] next = new int[Math.min(sliceSize.rows(), overlay.rowCount())];
     return Arrays.stream(next, 0, rows.peekRows(next)).mapToObj(overlay::keyBytes).toList();
   }

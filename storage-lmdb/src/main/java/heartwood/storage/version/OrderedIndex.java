@@ -22,7 +22,7 @@ final class OrderedIndex {
    *
    *   directory   order:  leaf 4   leaf 0   leaf 7 ...     firsts: first 16 bytes of each leaf
    *                          │        │
-   *   leaf 4      rows:   [17 3 99 ...]                    prefixes: 16 bytes of each row
+   *   leaf 4      rows:   [17 3 99 ...] + 4 bytes each     prefixes: 16 bytes of each row
    *
    * Why not a skip list: there, a search in 300,000 rows costs twenty dependent cache misses; here,
    * three or four. Why not three levels: the overlay is bounded. 64 MiB make some ten thousand

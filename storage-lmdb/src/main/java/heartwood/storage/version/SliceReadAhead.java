@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Requests the pages that the next slice will change together, while slices find their pages on
- * disk. Otherwise the writer would wait for each page in turn. Confined to the thread that writes.
+ * Requests all pages of the next slice at once, while slices find their pages on disk. Otherwise
+ * the writer would wait for each page in turn. Confined to the thread that writes.
  */
 final class SliceReadAhead {
   private final Tables tables;
   private final Table table;
   private final int sliceRows;
 
-  /** The thread's disk reads before the previous slice. The first slice counts as warm. */
+  /** The thread's disk reads at the previous call. The first call gives no hint. */
   private long diskReads = Long.MAX_VALUE;
 
   SliceReadAhead(Tables tables, Table table, int sliceRows) {
@@ -28,7 +28,8 @@ final class SliceReadAhead {
   /**
    * Call it before a slice's transaction begins.
    *
-   * @param keys lists the keys of the slice; called only if the previous slice was cold
+   * @param keys lists the keys of the slice; called only if the thread has read enough pages from
+   *     the disk since the previous call
    */
   void beforeSlice(Function<TablesView, List<byte[]>> keys) {
     try (TablesReader reader = tables.read()) {

@@ -69,7 +69,7 @@ final class UnfinishedCheckpoint {
     byte @Nullable [] forEach(TablesView view, byte[] from, UndoTable.Visitor visitor);
   }
 
-  /** After a power failure, none of the pages is in memory. */
+  /** Restores rows in slices. It reads ahead, because no page is cached after a power failure. */
   private static void putBack(Tables tables, Table current, int sliceRows, FormerRows former) {
     SliceReadAhead readAhead = new SliceReadAhead(tables, current, sliceRows);
     for (byte[] next = new byte[0]; next != null; ) {

@@ -26,6 +26,11 @@ class SliceReadAheadTest {
   /** Each row has a page of its own. */
   private final Set<ByteBuffer> inMemory = new HashSet<>();
 
+  private byte[] value = NumberedRows.VALUE;
+
+  /** Large values have pages of their own, which no hint covers. */
+  private int readsOfEachWrite;
+
   private int waits;
   private int hints;
   private long diskReads;
@@ -59,6 +64,18 @@ class SliceReadAheadTest {
     assertThat(hints).isZero();
   }
 
+  @Test
+  void shortSlicesDoNotRequestTheSameRowsEachTime() {
+    value = new byte[(int) CheckpointWriter.SliceSize.STEPPED.bytes()];
+    readsOfEachWrite = 4;
+    write(1, ROWS);
+
+    store.checkpoint();
+
+    assertThat(waits).isOne();
+    assertThat(hints).isLessThanOrEqualTo(2 * ROWS);
+  }
+
   /** The old rows come from the run, and the new ones are deleted by the table undo. */
   @Test
   void aColdRollbackWaitsOnlyInTheFirstSliceOfEachKind() {
@@ -84,7 +101,7 @@ class SliceReadAheadTest {
   private void write(long revision, int rows) {
     try (WriteTxn txn = store.write(revision)) {
       for (int i = 0; i < rows; i++) {
-        txn.put(NumberedRows.key(i), NumberedRows.VALUE);
+        txn.put(NumberedRows.key(i), value);
       }
       txn.commit();
     }
@@ -110,7 +127,7 @@ class SliceReadAheadTest {
         TablesReader.class,
         (self, method, arguments) -> {
           if (method.getName().equals("readAhead")) {
-            hints++;
+            hints += ((List<?>) arguments[1]).size();
             ((List<?>) arguments[1]).forEach(key -> load(ByteBuffer.wrap((byte[]) key)));
           }
           return method.getName().equals("diskReads")
@@ -128,6 +145,7 @@ class SliceReadAheadTest {
               && load((ByteBuffer) arguments[1])) {
             waits++;
           }
+          diskReads += method.getName().equals("put") ? readsOfEachWrite : 0;
           return method.invoke(writer, arguments);
         });
   }
