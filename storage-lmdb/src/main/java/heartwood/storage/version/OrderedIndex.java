@@ -267,7 +267,7 @@ final class OrderedIndex {
     return order != 0 ? order : Long.compareUnsigned(low, words[2 * at + 1]);
   }
 
-  /** Compares a key with a word of {@code rows} that has the same prefix. */
+  /** Compares a key with a word of {@link #rows} that has the same prefix. */
   private int compareRest(byte[] key, long row) {
     int order = Long.compareUnsigned(word(key, 16) & HIGH_HALF, row & HIGH_HALF);
     return order != 0 ? order : keyOrder.compare(key, (int) row);
