@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>test-support</artifactId>
   <description>For the tests of other modules: log files, and launchers of Redis and Chromium.</description>

@@ -13,10 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A real Redis for tests to compare with. It listens on a Unix socket of its own and saves nothing.
- * {@code -Dredis.server=PATH} runs another program than the installed one. Thread-safe.
+ * Thread-safe.
  */
 public final class RedisProcess implements AutoCloseable {
-  private static final String PROGRAM = System.getProperty("redis.server", "redis-server");
   private static final long START_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -24,8 +23,8 @@ public final class RedisProcess implements AutoCloseable {
   private final Path log = directory.path().resolve("log");
   private final Process process;
 
-  private RedisProcess(String... flags) throws IOException {
-    List<String> command = new ArrayList<>(List.of(PROGRAM, "--port", "0", "--bind", "127.0.0.1"));
+  private RedisProcess(String program, String... flags) throws IOException {
+    List<String> command = new ArrayList<>(List.of(program, "--port", "0", "--bind", "127.0.0.1"));
     command.addAll(List.of("--unixsocket", socket().toString(), "--save", ""));
     command.addAll(List.of(flags));
     process =
@@ -42,9 +41,13 @@ public final class RedisProcess implements AutoCloseable {
    * @param flags override the defaults: {@code --port} opens a TCP port on loopback
    */
   public static RedisProcess start(String... flags) {
-    Installed.require(PROGRAM);
+    return start(RealServer.INSTALLED, flags);
+  }
+
+  /** The same for another release of Redis or Valkey. */
+  public static RedisProcess start(RealServer server, String... flags) {
     try {
-      RedisProcess redis = new RedisProcess(flags);
+      RedisProcess redis = new RedisProcess(server.program(), flags);
       redis.awaitStart();
       return redis;
     } catch (IOException e) {
@@ -62,7 +65,7 @@ public final class RedisProcess implements AutoCloseable {
         if (!process.isAlive() || System.nanoTime() - deadline > 0) {
           String output = Files.readString(log);
           close();
-          throw new IOException(PROGRAM + " does not start:\n" + output, e);
+          throw new IOException("the server does not start:\n" + output, e);
         }
         LockSupport.parkNanos(RETRY_NANOS);
       }

@@ -1,5 +1,6 @@
 package heartwood.server.command;
 
+import heartwood.testsupport.RealServer;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,8 +29,12 @@ public final class RealRedis implements Server {
 
   /** See {@link RedisProcess#start}. */
   public static RealRedis start(String... flags) {
+    return start(RealServer.INSTALLED, flags);
+  }
+
+  public static RealRedis start(RealServer server, String... flags) {
     try {
-      return new RealRedis(RedisProcess.start(flags));
+      return new RealRedis(RedisProcess.start(server, flags));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,6 +3,7 @@ package heartwood.tests.migration;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.FreePorts;
 import heartwood.tests.process.RawConnection;
+import heartwood.testsupport.RealServer;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,11 +17,15 @@ final class Redis implements AutoCloseable {
 
   /** Returns when it has loaded the directory's data. */
   Redis(Path directory, String... moreFlags) throws IOException {
+    this(RealServer.INSTALLED, directory, moreFlags);
+  }
+
+  Redis(RealServer server, Path directory, String... moreFlags) throws IOException {
     int port = FreePorts.find(1).get(0);
     List<String> flags = new ArrayList<>(List.of("--port", "" + port, "--dir", "" + directory));
     flags.addAll(List.of("--repl-diskless-sync-delay", "0"));
     flags.addAll(List.of(moreFlags));
-    process = RedisProcess.start(flags.toArray(String[]::new));
+    process = RedisProcess.start(server, flags.toArray(String[]::new));
     try {
       client = new Client(port);
       Await.until(
