@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>dist</artifactId>
   <description>heartwood dist: builds the tarball, the Debian package and the image from a checkout.</description>

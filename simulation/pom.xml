@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>simulation</artifactId>
   <description>Clusters under simulated faults, decided by a seed; knows raft alone, and runs in a browser too.</description>

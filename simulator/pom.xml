@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>simulator</artifactId>
   <description>The simulation compiled to JavaScript, and the page on which one plays with it.</description>

@@ -38,9 +38,9 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
   /**
    * The protocol level of this release. Level 0 has the original kinds of frames. Level 1 adds news
    * frames. Level 2 adds published messages and entries of cluster version 1. Level 3 adds entries
-   * of cluster version 2, and level 4 those of version 3.
+   * of cluster version 2, level 4 those of version 3, and level 5 those of version 4.
    */
-  public static final int PROTOCOL = 4;
+  public static final int PROTOCOL = 5;
 
   private static final short MAGIC = 0x4857;
   private static final byte VERSION = 1;

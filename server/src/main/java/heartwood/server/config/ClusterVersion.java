@@ -16,6 +16,7 @@ import heartwood.storage.version.VersionedStore;
  *   1  transactions, pub/sub, scripts, lists, sets and sorted sets
  *   2  streams, places, HyperLogLog, SORT, and commands that wait for elements
  *   3  the command budget comes from the log; large work goes in slices
+ *   4  pins have owners, and replies to followers say whether a command ran
  * </pre>
  *
  * Stateless.
