@@ -165,6 +165,14 @@ public final class CommandSpec {
     return facts.categories().contains(category);
   }
 
+  /**
+   * Whether only {@code @admin}, {@code @all} or its name allows the command. Its other categories
+   * can only forbid it.
+   */
+  public boolean isOnlyForAdmins() {
+    return has(CommandFlag.ADMIN) && facts.isOwn();
+  }
+
   /** Whether the number of arguments, including the name, fits the arity. */
   public boolean accepts(int argumentCount) {
     int arity = facts.arity();

@@ -68,7 +68,7 @@ public final class CommandTable {
           "raft");
 
   /** The commands that only a {@link PortKind#SENTINEL} has. */
-  static final String SENTINEL_GROUP = "sentinel";
+  public static final String SENTINEL_GROUP = "sentinel";
 
   /** The groups that contain commands available on a {@link PortKind#SENTINEL} port. */
   private static final List<String> GROUPS_AT_SENTINEL =

@@ -121,13 +121,17 @@ public final class AccessCheck {
 
   /**
    * Reads and writes are checked when they run, against the users of that revision. This node's
-   * present users may be older.
+   * present users may be older. But entries of earlier cluster versions let ordinary categories
+   * allow administrative commands, and so do followers of earlier releases.
    */
   private @Nullable Outcome refuseForwarded(
       DispatchedClient client, CommandSpec spec, Request request) {
-    if (spec.action() instanceof Read
-        || spec.action() instanceof Write
-        || spec.action() instanceof ReadPast) {
+    boolean isCheckedLater =
+        spec.action() instanceof Read
+            || spec.action() instanceof Write
+            || spec.action() instanceof ReadPast;
+    if (isCheckedLater
+        && (!spec.isOnlyForAdmins() || applied.clusterVersion() >= Users.ADMIN_ONLY_VERSION)) {
       return null;
     }
     return users.table().isLater(client.userNumber())

@@ -103,8 +103,8 @@ public final class Admission {
     if (refusal != null && !client.hasBegunCommand()) {
       return transactions.refuse(client, spec, refusal);
     }
-    // The Sentinel port has no data, and serves every user.
-    Outcome denied = commands == table ? access.refuse(client, spec, request) : null;
+    boolean isChecked = commands == table || needsRightsAtSentinel(spec);
+    Outcome denied = isChecked ? access.refuse(client, spec, request) : null;
     if (denied != null) {
       return denied;
     }
@@ -117,6 +117,11 @@ public final class Admission {
       return transactions.refuse(client, spec, ErrorReplies.TOO_LARGE);
     }
     return null;
+  }
+
+  /** Every user may find the master. Listing or disconnecting other clients needs the right. */
+  private static boolean needsRightsAtSentinel(CommandSpec spec) {
+    return spec.has(CommandFlag.ADMIN) && !spec.facts().group().equals(CommandTable.SENTINEL_GROUP);
   }
 
   /**

@@ -8,8 +8,13 @@ import org.jspecify.annotations.Nullable;
  * they are the same on every node. The default methods allow everything.
  */
 public interface Rights {
-  /** For the node's own work, and for users without restrictions. */
-  Rights ALL = new Rights() {};
+  /** For the node's own work, and for the default user while it has no restrictions. */
+  Rights ALL = () -> 0;
+
+  /** The rights of a user without restrictions. */
+  static Rights all(int user) {
+    return user == ALL.user() ? ALL : () -> user;
+  }
 
   /** Where a command is called. {@code ACL LOG} shows the name in lower case. */
   enum Place {
@@ -17,6 +22,9 @@ public interface Rights {
     MULTI,
     LUA
   }
+
+  /** The user's number. No other user ever gets it, not even a later one with the same name. */
+  int user();
 
   /** The error that refuses a request, or null if it may run. A refusal goes into the ACL log. */
   default @Nullable String refusal(Request request, Place place) {

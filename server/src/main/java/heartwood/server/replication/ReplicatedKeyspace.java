@@ -474,7 +474,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       kept = forwardOutcomes.beginWrite(ticket);
     }
     int user = CommandHeader.user(payload, offset);
-    Rights rights = users().rightsOf(user, replies.calls().caller());
+    Rights rights = users().rightsOf(user, replies.calls().caller(), state.store().rules());
     long revision = state.nextRevision();
     replies.calls().onRevision(revision);
     KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();

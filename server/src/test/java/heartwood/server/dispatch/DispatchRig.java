@@ -271,6 +271,21 @@ final class DispatchRig implements NodeListener {
     return new ScriptedClient(this, ++clientCount, true, true);
   }
 
+  /** A client of the proxy port that has logged in as a user without a password. */
+  ScriptedClient loggedIn(String user) {
+    ScriptedClient client = proxiedClient();
+    ask(client, "AUTH " + user + " x");
+    return client;
+  }
+
+  /** Sends commands, and returns the reply to the last one. */
+  String ask(ScriptedClient client, String... commands) {
+    client.heard.clear();
+    client.send(commands);
+    settle();
+    return client.heard.get(commands.length - 1);
+  }
+
   // ---- Threads and time ----
 
   /** Runs what all threads have to do, until nothing is left but for what is stuck. */
@@ -368,8 +383,12 @@ final class DispatchRig implements NodeListener {
 
   /** All members say that they know the latest version of the cluster, and it is raised. */
   DispatchRig upgrade() {
-    engine.onGossip(PEER, clockMillis, ClusterVersion.LATEST, budgetBytes);
-    engine.onGossip(RIVAL, clockMillis, ClusterVersion.LATEST, budgetBytes);
+    return upgradeTo(ClusterVersion.LATEST);
+  }
+
+  DispatchRig upgradeTo(int version) {
+    engine.onGossip(PEER, clockMillis, version, budgetBytes);
+    engine.onGossip(RIVAL, clockMillis, version, budgetBytes);
     tick();
     return this;
   }

@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A command of {@code @history} must also pass a second test, in which only {@code @all}, {@code
  * @history} and the command's own name count. So {@code +@read} does not reveal deleted values. And
  * {@code +@history} alone allows no write.
+ *
+ * <p>No category but {@code @admin} allows an administrative command of Heartwood's own. So {@code
+ * +@write} cannot erase history, and {@code +@slow} cannot remove a member.
  */
 final class CommandRules {
   private static final String HISTORY = "@" + AclCategory.HISTORY.word();
+  private static final String ADMIN = "@" + AclCategory.ADMIN.word();
   private static final int CACHED_IDS = 2048;
   private static final byte ALLOWED = 1;
   private static final byte DENIED = 2;
@@ -50,7 +54,13 @@ final class CommandRules {
     return beginsWithAll && targets.isEmpty();
   }
 
-  boolean allows(CommandSpec command, Request request) {
+  /**
+   * @param version the cluster version whose rules decide
+   */
+  boolean allows(CommandSpec command, Request request, int version) {
+    if (version < Users.ADMIN_ONLY_VERSION && command.isOnlyForAdmins()) {
+      return decide(command, request, false);
+    }
     int id = command.id();
     byte[] known = verdicts;
     if (known == null) {
@@ -60,14 +70,14 @@ final class CommandRules {
     if (id < CACHED_IDS && known[id] != 0) {
       return known[id] == ALLOWED;
     }
-    boolean isAllowed = decide(command, request);
+    boolean isAllowed = decide(command, request, command.isOnlyForAdmins());
     if (id < CACHED_IDS && !hasFirstArgumentRule(command)) {
       known[id] = isAllowed ? ALLOWED : DENIED;
     }
     return isAllowed;
   }
 
-  private boolean decide(CommandSpec command, Request request) {
+  private boolean decide(CommandSpec command, Request request, boolean isOnlyForAdmins) {
     boolean isAllowed = beginsWithAll;
     boolean hasHistory = beginsWithAll;
     for (Map.Entry<String, Boolean> rule : targets.entrySet()) {
@@ -79,7 +89,8 @@ final class CommandRules {
       if (isHistory || !target.startsWith("@")) {
         hasHistory = rule.getValue();
       }
-      if (!isHistory || !command.isWrite()) {
+      boolean isOrdinaryGrant = rule.getValue() && target.startsWith("@") && !target.equals(ADMIN);
+      if (!(isHistory && command.isWrite()) && !(isOnlyForAdmins && isOrdinaryGrant)) {
         isAllowed = rule.getValue();
       }
     }

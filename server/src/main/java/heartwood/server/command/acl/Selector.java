@@ -72,10 +72,11 @@ public final class Selector {
   /**
    * Checks a request. If it does not fit the arity, only its command is checked.
    *
+   * @param version the cluster version whose rules decide
    * @return null if it is allowed
    */
-  @Nullable Denial check(CommandSpec command, Request request) {
-    Denial denial = checkCommand(command, request);
+  @Nullable Denial check(CommandSpec command, Request request, int version) {
+    Denial denial = checkCommand(command, request, version);
     if (denial != null || !command.accepts(request.count())) {
       return denial;
     }
@@ -83,8 +84,8 @@ public final class Selector {
     return denial != null || channels.isAll() ? denial : checkChannels(command, request);
   }
 
-  @Nullable Denial checkCommand(CommandSpec command, Request request) {
-    return command.has(CommandFlag.NO_AUTH) || commands.allows(command, request)
+  @Nullable Denial checkCommand(CommandSpec command, Request request, int version) {
+    return command.has(CommandFlag.NO_AUTH) || commands.allows(command, request, version)
         ? null
         : new Denial(Reason.COMMAND, command.name(), 0);
   }

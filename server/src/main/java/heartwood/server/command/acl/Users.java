@@ -7,6 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.feed.FeedName;
+import heartwood.server.config.ClusterVersion;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Rights;
 import heartwood.storage.ReadTxn;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * the calls of scripts, and rights that were revoked in between.
  */
 public final class Users {
+  /** The first cluster version whose entries respect {@link CommandSpec#isOnlyForAdmins}. */
+  public static final int ADMIN_ONLY_VERSION = 4;
+
   /** Is told of the requests and logins that this node refuses. Any thread. */
   public interface DenialListener {
     void onDenied(Denial denial, String user, Rights.Place place, Caller caller);
@@ -65,8 +69,15 @@ public final class Users {
    * @param caller null if this node only replicates the command; then refusals are not reported
    */
   public Rights rightsOf(int number, @Nullable Caller caller) {
+    return rightsOf(number, caller, ClusterVersion.LATEST);
+  }
+
+  /** The rights for a logged command, by the rules of its entry's cluster version. */
+  public Rights rightsOf(int number, @Nullable Caller caller, int version) {
     User user = numbered(number);
-    return user.isUnrestricted() ? Rights.ALL : new Restricted(user, caller, Scope.PRESENT);
+    return user.isUnrestricted()
+        ? Rights.all(number)
+        : new Restricted(user, caller, Scope.PRESENT, version);
   }
 
   /**
@@ -78,25 +89,27 @@ public final class Users {
    */
   public @Nullable Denial check(User user, Request request, boolean isFrozen) {
     CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
+    Scope scope = isFrozen ? Scope.HISTORY : Scope.PRESENT;
     if (command != null && FeedName.isReadBy(command, request)) {
-      return check(user, request, Scope.FEED); // A real key is checked when the command runs.
+      scope = Scope.FEED; // A real key is checked when the command runs.
     }
-    return check(user, request, isFrozen ? Scope.HISTORY : Scope.PRESENT);
+    return check(user, request, scope, ClusterVersion.LATEST);
   }
 
-  private @Nullable Denial check(User user, Request request, Scope scope) {
+  private @Nullable Denial check(User user, Request request, Scope scope, int version) {
     CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
     if (command == null) {
       return null;
     }
     if (command == commands.at()) {
-      return checkAt(user, request);
+      return checkAt(user, request, version);
     }
     CommandSpec run = commands.lookup(request);
-    return check(user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT);
+    return check(
+        user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT, version);
   }
 
-  private @Nullable Denial checkAt(User user, Request request) {
+  private @Nullable Denial checkAt(User user, Request request, int version) {
     HistoryRead read = null;
     try {
       read =
@@ -108,14 +121,15 @@ public final class Users {
     }
     CommandSpec inner = read != null && read.hasCommand() ? commands.called(read.request()) : null;
     return read == null || inner == null
-        ? check(user, commands.at(), request, Scope.PRESENT)
-        : check(user, inner, read.request(), Scope.HISTORY);
+        ? check(user, commands.at(), request, Scope.PRESENT, version)
+        : check(user, inner, read.request(), Scope.HISTORY, version);
   }
 
-  private @Nullable Denial check(User user, CommandSpec command, Request request, Scope scope) {
+  private @Nullable Denial check(
+      User user, CommandSpec command, Request request, Scope scope, int version) {
     Denial furthest = null;
     for (Selector selector : user.selectors()) {
-      Denial denial = check(selector, command, request, scope);
+      Denial denial = check(selector, command, request, scope, version);
       if (denial == null) {
         return null;
       }
@@ -127,14 +141,15 @@ public final class Users {
   }
 
   private @Nullable Denial check(
-      Selector selector, CommandSpec command, Request request, Scope scope) {
-    Denial denial = scope == Scope.PRESENT ? null : selector.checkCommand(commands.at(), request);
+      Selector selector, CommandSpec command, Request request, Scope scope, int version) {
+    Denial denial =
+        scope == Scope.PRESENT ? null : selector.checkCommand(commands.at(), request, version);
     if (denial != null) {
       return denial;
     }
     return scope == Scope.FEED
-        ? selector.checkCommand(command, request)
-        : selector.check(command, request);
+        ? selector.checkCommand(command, request, version)
+        : selector.check(command, request, version);
   }
 
   /** What a request reads. For history and the feed, only the selectors count that allow AT. */
@@ -148,32 +163,39 @@ public final class Users {
     private final User user;
     private final @Nullable Caller caller;
     private final Scope scope;
+    private final int version;
 
-    Restricted(User user, @Nullable Caller caller, Scope scope) {
+    Restricted(User user, @Nullable Caller caller, Scope scope, int version) {
       this.user = user;
       this.caller = caller;
       this.scope = scope;
+      this.version = version;
+    }
+
+    @Override
+    public int user() {
+      return user.number();
     }
 
     @Override
     public Rights inHistory() {
-      return new Restricted(user, caller, Scope.HISTORY);
+      return new Restricted(user, caller, Scope.HISTORY, version);
     }
 
     @Override
     public Rights inFeed() {
-      return new Restricted(user, caller, Scope.FEED);
+      return new Restricted(user, caller, Scope.FEED, version);
     }
 
     @Override
     public @Nullable String refusal(Request request, Place place) {
-      Denial denial = check(user, request, scope);
+      Denial denial = check(user, request, scope, version);
       return denial == null ? null : refuse(denial, place);
     }
 
     @Override
     public boolean allows(Request request) {
-      return check(user, request, scope) == null;
+      return check(user, request, scope, version) == null;
     }
 
     @Override
@@ -190,7 +212,9 @@ public final class Users {
     private Stream<Selector> selectorsAllowing(Request request) {
       CommandSpec command = commands.called(request);
       return user.selectors().stream()
-          .filter(selector -> command != null && check(selector, command, request, scope) == null);
+          .filter(
+              selector ->
+                  command != null && check(selector, command, request, scope, version) == null);
     }
 
     @Override

@@ -78,6 +78,11 @@ public record CommandDescription(
     return bar < 0 ? null : name.substring(0, bar);
   }
 
+  /** Whether Heartwood has added the command, and Redis does not have it. */
+  public boolean isOwn() {
+    return since.startsWith("0.") || categories.contains(AclCategory.HISTORY);
+  }
+
   /** The name within the container, or the whole name. */
   public String ownName() {
     return name.substring(name.indexOf('|') + 1);
