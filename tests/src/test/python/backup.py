@@ -3,6 +3,7 @@
 
 latency   p99 of writes with and without a backup; the restored data equals the source's.
 disaster  archives to SeaweedFS (weed on the PATH), kills a node, loses all disks, and restores.
+replay    a restore of an archive with BullMQ jobs takes no longer than the jobs did (npm ci in ../js).
 """
 
 import argparse
@@ -238,13 +239,32 @@ def disaster(rig):
     assert missing <= 10
 
 
+def replay(rig):
+    archive = ["archive", "--to", rig.directory / "archive", "-p", f"{HOST}:{rig.base + rig.follower}", "--once"]
+    rig.run(*archive)
+    jobs, port = rig.options.jobs, rig.base + rig.leader
+    began = time.monotonic()
+    assert rig.start(["node", ROOT / "tests/src/test/js/bullmq.js", "work", port, jobs]).wait() == 0
+    live = time.monotonic() - began
+    assert "saved" not in rig.run(*archive), "a second base backup would leave no log to replay"
+    source = content_hash(port)
+    began = time.monotonic()
+    restored = rig.restore("restored", rig.directory / "archive")
+    seconds = time.monotonic() - began
+    print(f"{jobs} jobs took {live:.1f} s. The restore and the node's start took {seconds:.1f} s: {jobs / seconds:.0f} jobs a second")
+    assert content_hash(restored) == source
+    assert seconds <= live
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("check", choices=("latency", "disaster"))
-    parser.add_argument("--nodes", type=int, choices=(1, 3), default=3, help="1 if three would use up the CPU; only for latency")
+    checks = {"latency": latency, "disaster": disaster, "replay": replay}
+    parser.add_argument("check", choices=checks)
+    parser.add_argument("--nodes", type=int, choices=(1, 3), default=3, help="1 if three would use up the CPU; not for disaster")
     parser.add_argument("--keys", type=int, default=100_000, help="of about 1 KB each")
     parser.add_argument("--rate", type=int, default=10_000, help="writes per second")
     parser.add_argument("--seconds", type=int, default=8, help="of each load; about as long as the backup")
+    parser.add_argument("--jobs", type=int, default=200_000, help="for replay")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--dir", help="where to keep the files")
     parser.add_argument("--heartwood", default=str(ROOT / "heartwood"), help="the command")
@@ -252,7 +272,7 @@ def main():
     if options.check == "disaster" and options.nodes != 3:
         parser.error("disaster needs three nodes")
     with contextlib.ExitStack() as stack:
-        {"latency": latency, "disaster": disaster}[options.check](Rig(stack, options))
+        checks[options.check](Rig(stack, options))
     print("ok")
 
 

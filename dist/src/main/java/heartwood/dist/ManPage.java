@@ -35,7 +35,7 @@ final class ManPage {
       the limit of the cgroup.
       .TP
       .B HEARTWOOD_OPTS
-      Further JVM flags for nodes, as in \\-Xmx2g.
+      Further JVM flags for nodes and tools, as in \\-Xmx2g.
       .TP
       .BI HEARTWOOD_ DIRECTIVE
       A directive for \\fBheartwood server\\fR, as in HEARTWOOD_PROXY_PORT=6380.

@@ -9,6 +9,7 @@ import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.node.Backups.Point;
+import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.HeapTooSmallException;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.StringJoiner;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Reads a backup or an archive into a {@link Restore}. Confined to one thread. */
@@ -152,7 +155,22 @@ final class Restorer {
     return reader;
   }
 
+  /** Runs on one thread with the stack for scripts, so that no script call needs its own. */
   private Restore.Result restore(
+      BackupReader base, List<ArchiveFile> segments, PasswordChange password) {
+    AtomicReference<Restore.Result> result = new AtomicReference<>();
+    ScriptThread.run(
+        () -> {
+          try {
+            result.set(build(base, segments, password));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+    return Objects.requireNonNull(result.get());
+  }
+
+  private Restore.Result build(
       BackupReader base, List<ArchiveFile> segments, PasswordChange password) throws IOException {
     Manifest manifest = base.manifest();
     if (manifest.stateBytes() == 0) {

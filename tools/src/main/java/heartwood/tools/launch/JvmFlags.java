@@ -35,6 +35,17 @@ public final class JvmFlags {
   /** Chaos runs should be comparable between machines, so their nodes have a fixed heap. */
   private static final String CHAOS_HEAP = "-Xmx1g ";
 
+  /**
+   * The flags of HEARTWOOD_OPTS that tools leave out. A tool often runs beside a node, with its
+   * environment. It must not take the node's ports, log files or memory, and its output may be
+   * data. Class archives are made for nodes.
+   */
+  private static final Pattern ONLY_FOR_NODES =
+      Pattern.compile(
+          "-(agent|javaagent|Xrun|Dcom\\.sun\\.management|Xlog|verbose|Xms|Xmn)"
+              + "|-XX:\\+?(AlwaysPreTouch|Initial(Heap|RAM)|MinHeapSize|PrintGC|StartFlightRecording"
+              + "|SharedArchiveFile|ArchiveClassesAtExit|AOT)");
+
   private final Map<String, String> environment;
 
   JvmFlags(Map<String, String> environment) {
@@ -68,7 +79,8 @@ public final class JvmFlags {
     return switch (command) {
       case "server", "demo" ->
           ofNode(NodeSize.of(Machine.detect(), 1, () -> isMetered(arguments)), nodeFlags());
-      case "simulate", "restore", "verify" -> ofTool("", "");
+      case "restore", "verify" -> ofTool(LESS_INLINING + " " + replayHeap(), "");
+      case "simulate" -> ofTool("", "");
       case "chaos" -> ofTool(LESS_INLINING, CHAOS_HEAP + nodeFlags());
       case "bench" -> ofTool(LESS_INLINING, nodeFlags());
       case "cluster" -> ofTool("-XX:TieredStopAtLevel=1", nodeFlags());
@@ -101,12 +113,21 @@ public final class JvmFlags {
     return flags;
   }
 
-  private List<String> ofTool(String compilerFlags, String nodeFlags) {
-    List<String> flags = words(commonFlags() + " " + compilerFlags);
+  /** A replay runs the commands that a node ran, so it needs a node's heap. */
+  private String replayHeap() {
+    NodeSize size = NodeSize.of(Machine.detect(), 1, () -> true);
+    return String.join(" ", size.heapFlags(usersFlags() + " " + flagsForAllJvms()));
+  }
+
+  private List<String> ofTool(String toolFlags, String nodeFlags) {
+    List<String> flags = words(commonFlags() + " " + toolFlags);
     flags.addAll(NativeLibraries.flags());
-    if (!choosesCollector(flagsForAllJvms())) {
+    if (!choosesCollector(usersFlags() + " " + flagsForAllJvms())) {
       flags.add("-XX:+UseSerialGC");
     }
+    words(usersFlags()).stream()
+        .filter(flag -> !ONLY_FOR_NODES.matcher(flag).lookingAt())
+        .forEach(flags::add);
     if (!nodeFlags.isEmpty()) {
       flags.add("-D" + NODE_FLAGS_PROPERTY + "=" + nodeFlags);
     }
@@ -122,7 +143,7 @@ public final class JvmFlags {
 
   /** The user's flags come last, so they override the others. */
   private String nodeFlags() {
-    String own = environment.getOrDefault("HEARTWOOD_OPTS", "");
+    String own = usersFlags();
     List<String> flags = words(commonFlags() + " " + LESS_INLINING);
     // A node without memory stops, so that another node takes its place.
     flags.add("-XX:+ExitOnOutOfMemoryError");
@@ -138,6 +159,10 @@ public final class JvmFlags {
     }
     flags.addAll(words(own));
     return String.join(" ", flags);
+  }
+
+  private String usersFlags() {
+    return environment.getOrDefault("HEARTWOOD_OPTS", "");
   }
 
   private String flagsForAllJvms() {

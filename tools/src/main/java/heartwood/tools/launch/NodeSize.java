@@ -67,10 +67,7 @@ public record NodeSize(Machine machine, long memoryBytes, long heapBytes, int pr
    * @param otherFlags all further flags of the JVM; a heap or a processor count in them is kept
    */
   public List<String> flags(String otherFlags) {
-    List<String> flags = new ArrayList<>();
-    if (!SETS_HEAP.matcher(otherFlags).find()) {
-      flags.add("-Xmx" + heapBytes / MB + "m");
-    }
+    List<String> flags = new ArrayList<>(heapFlags(otherFlags));
     if (!otherFlags.contains("-XX:ActiveProcessorCount")) {
       flags.add("-XX:ActiveProcessorCount=" + processors);
     }
@@ -79,5 +76,12 @@ public record NodeSize(Machine machine, long memoryBytes, long heapBytes, int pr
     flags.add("-D" + Sizing.MEMORY_SOURCE_PROPERTY + "=" + machine.memorySource());
     flags.add("-D" + Sizing.CPU_QUOTA_PROPERTY + "=" + machine.hasCpuQuota());
     return flags;
+  }
+
+  /** The flag for the heap, unless the other flags set it. */
+  List<String> heapFlags(String otherFlags) {
+    return SETS_HEAP.matcher(otherFlags).find()
+        ? List.of()
+        : List.of("-Xmx" + heapBytes / MB + "m");
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.storage.Directories;
 import heartwood.tools.client.RespConnection;
 import io.netty.buffer.Unpooled;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,25 @@ class ArchiveTest {
       assertThat(node.call("MGET", "a", "b", "cache:c", "later")).isEqualTo("1 2 3 (nil)");
       assertThat(node.call("DBSIZE")).isEqualTo("3");
     }
+  }
+
+  @Test
+  void replayStartsNoThreadForAScriptCall() throws Exception {
+    try (TestNode node = new TestNode(source)) {
+      archive(node);
+      node.run("MULTI");
+      for (int i = 0; i < 1000; i++) {
+        node.call("EVAL", "return redis.call('incr', 'calls')", "0");
+      }
+      node.run("EXEC");
+      archive(node);
+    }
+    long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
+
+    assertThat(succeeding("verify", archive)).contains("1 keys");
+
+    long started = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - before;
+    assertThat(started).isLessThan(500);
   }
 
   @Test

@@ -17,6 +17,30 @@ class JvmFlagsTest {
   }
 
   @Test
+  void restoreAndVerifyGetTheHeapOfANode() {
+    JvmFlags flags = new JvmFlags(Map.of());
+    String heap = flags.of(List.of("demo")).get(0);
+
+    assertThat(heap).startsWith("-Xmx");
+    assertThat(flags.of(List.of("restore"))).contains(heap);
+    assertThat(flags.of(List.of("verify"))).contains(heap);
+  }
+
+  @Test
+  void everyToolTakesTheUsersFlagsExceptThoseThatBelongToANode() {
+    String ofNode = "-Xms2g -Xlog:gc -javaagent:a.jar -XX:SharedArchiveFile=start ";
+    JvmFlags flags = new JvmFlags(Map.of("HEARTWOOD_OPTS", ofNode + "-Xmx3g -XX:+UseZGC -Da=b"));
+
+    for (String tool : List.of("restore", "verify", "import", "cli", "cluster", "bench", "chaos")) {
+      assertThat(flags.of(List.of(tool)))
+          .filteredOn(
+              flag -> flag.matches("-Xm[sx].*|-XX:\\+Use.*GC|-Da=b") || ofNode.contains(flag))
+          .as(tool)
+          .containsExactly("-Xmx3g", "-XX:+UseZGC", "-Da=b");
+    }
+  }
+
+  @Test
   void aCollectorForAllJvmsIsNotContradicted() {
     JvmFlags flags = new JvmFlags(Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC"));
 

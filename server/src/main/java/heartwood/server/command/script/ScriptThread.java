@@ -14,9 +14,10 @@ public final class ScriptThread extends Thread {
 
   /**
    * Runs a task with a large stack: on this thread if it has one, as on a node. Otherwise on a new
-   * thread, while this one waits: simulations and tests run commands on threads of any kind.
+   * thread, while this one waits: simulations and tests run commands on threads of any kind. A
+   * thread costs more than most scripts, so a caller with many commands passes them as one task.
    */
-  static void run(Runnable task) {
+  public static void run(Runnable task) {
     if (Thread.currentThread() instanceof ScriptThread) {
       task.run();
       return;
