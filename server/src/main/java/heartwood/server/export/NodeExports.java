@@ -14,6 +14,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
 import heartwood.server.command.RawOutput;
 import heartwood.server.command.node.Exports;
+import heartwood.server.command.script.ScriptThread;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.Directories;
@@ -223,7 +224,7 @@ public final class NodeExports implements Exports, AutoCloseable {
 
   private void start(String name, Runnable work) {
     Thread thread =
-        new Thread(
+        new ScriptThread( // The check of function libraries runs their code.
             () -> {
               try {
                 work.run();

@@ -10,15 +10,21 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.data.dump.ValueDump;
 import heartwood.server.command.node.Exports;
+import heartwood.server.command.script.LibraryPortability;
 import heartwood.server.keyspace.FunctionLibraries;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the keys and functions of a keyspace as an RDB file. Confined to one thread. */
 final class RdbExport {
+  private static final Logger logger = LoggerFactory.getLogger(RdbExport.class);
+
   /** The first record of each file, which marks it as Heartwood's. */
   static final String MARK = "heartwood-ver";
 
@@ -38,12 +44,18 @@ final class RdbExport {
 
   private final Keyspace keyspace;
   private final boolean hasKeys;
+  private final List<byte[]> libraries = new ArrayList<>();
+
+  /** Why Redis cannot load a file that was not requested for a certain server. */
+  private final List<String> warnings = new ArrayList<>();
+
   private long doneKeys;
   private long totalKeys;
 
   /**
    * @param current the keyspace of the current data
-   * @throws CommandException if the moment is no longer kept, or would lack keys
+   * @throws CommandException if the moment is no longer kept, or would lack keys, or if the
+   *     requested server would refuse a library
    */
   RdbExport(Keyspace current, Exports.Request request) {
     hasKeys = request.hasKeys();
@@ -62,6 +74,34 @@ final class RdbExport {
       }
       totalKeys += keyspace.databases().size();
     }
+    if (request.hasFunctions()) {
+      addLibraries(current, request.format());
+    }
+  }
+
+  private void addLibraries(Keyspace current, @Nullable RdbFormat format) {
+    boolean isForValkey = format == RdbFormat.VALKEY;
+    FunctionLibraries stored = new FunctionLibraries(current);
+    for (String name : stored.libraryNames()) {
+      byte[] code = requireNonNull(stored.find(name)).code();
+      libraries.add(code);
+      String fault = LibraryPortability.faultOf(code, isForValkey, current);
+      if (fault == null) {
+        continue;
+      }
+      String problem =
+          (isForValkey ? "Valkey" : "Redis")
+              + " cannot load the library \""
+              + name
+              + "\": "
+              + fault;
+      if (format != null) {
+        throw new CommandException(
+            "ERR " + problem + ". Change the library, or use --no-functions or --for heartwood");
+      }
+      logger.warn("file is written, but Redis cannot load it library={}", name);
+      warnings.add(problem);
+    }
   }
 
   /** {@code DONE TOTAL REVISION}. */
@@ -79,10 +119,9 @@ final class RdbExport {
     writer.aux(MARK, version);
     writer.aux("heartwood-revision", Long.toString(keyspace.context().revision()));
     writer.aux("ctime", Long.toString(keyspace.context().stampMillis() / 1000));
-    FunctionLibraries libraries = new FunctionLibraries(keyspace);
-    for (String name : libraries.libraryNames()) {
-      writer.function(requireNonNull(libraries.find(name)).code());
-    }
+    // Redis logs the fields whose names begin with %.
+    warnings.forEach(warning -> writer.aux("%heartwood-warning", warning));
+    libraries.forEach(writer::function);
     for (int database = 0; hasKeys && database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
       long cursor = 0;

@@ -8,6 +8,7 @@ import heartwood.server.command.node.Exports;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.StateView;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.storage.FileFault;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,12 +24,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes one export to a file on the node's own disk. A slow client then does not keep the store's
  * snapshot open, which would make the state's file grow. Confined to the export's thread.
  */
 final class Staging {
+  private static final Logger logger = LoggerFactory.getLogger(Staging.class);
+
   /**
    * The parts of the node that exports use. All are thread-safe.
    *
@@ -139,6 +144,7 @@ final class Staging {
       if (request.format() != null) {
         throw new CommandException(String.valueOf(e.getMessage()));
       }
+      logger.warn("data needs a format that only newer Redis loads format={}", e.format);
       write(begun, file.truncate(0), e.format);
     }
   }
@@ -173,12 +179,17 @@ final class Staging {
       if (disk.isLow() || disk.headroomBytes() < Math.min(MIN_HEADROOM_BYTES, file.position())) {
         throw new CommandException("MISCONF this node's disk is too full for a copy of the data");
       }
-      for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
-        unsyncedBytes += file.write(rest);
-      }
-      if (unsyncedBytes >= SYNC_BYTES) {
-        file.force(false);
-        unsyncedBytes = 0;
+      try {
+        for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
+          unsyncedBytes += file.write(rest);
+        }
+        if (unsyncedBytes >= SYNC_BYTES) {
+          file.force(false);
+          unsyncedBytes = 0;
+        }
+      } catch (IOException e) {
+        throw new CommandException(
+            "ERR the node cannot write to its own disk: " + FileFault.told(e));
       }
       check();
     }

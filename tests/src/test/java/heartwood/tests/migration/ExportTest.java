@@ -10,6 +10,7 @@ import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
 import heartwood.testsupport.Installed;
+import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +21,15 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class ExportTest extends MigrationRig {
   @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+
+  private static final String REGISTER =
+      "redis.register_function('one', function() return math.max(0, 1) end)";
 
   @Override
   LocalCluster cluster() {
@@ -126,6 +132,53 @@ class ExportTest extends MigrationRig {
 
     assertThat(header(file())).isEqualTo("REDIS0014");
     assertThat(heartwood.contents()).isEqualTo(before);
+  }
+
+  @Test
+  void aLibraryThatRedisWouldRefuseStopsTheExport() throws IOException {
+    heartwood.call(
+        "FUNCTION", "LOAD", "#!lua name=mine\nlocal format = string.format\n" + REGISTER);
+    heartwood.run("SET k v");
+
+    assertThat(exporting().expect(1))
+        .contains("library \"mine\"", "user_function:2", "'string'", "--no-functions");
+    assertThat(directory).isEmptyDirectory();
+
+    exporting("--no-functions").expect(0);
+    try (Redis redis = new Redis(directory)) {
+      assertThat(redis.client.keys()).isEqualTo(heartwood.keys());
+    }
+    exporting("--for", "heartwood", "--force").expect(0);
+    assertThat(Files.readString(file(), ISO_8859_1))
+        .contains("local format", "%heartwood-warning", "Redis cannot load the library");
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"INSTALLED,", "REDIS_8_8,redis8.8", "VALKEY_9_1,valkey"})
+  void anExportRefusesExactlyTheLibrariesThatTheServerRefuses(RealServer server, String name)
+      throws IOException {
+    List<Object> options = new ArrayList<>(List.of("--force"));
+    if (name != null) {
+      options.addAll(List.of("--for", name));
+    }
+    List<String> libraries = new ArrayList<>(List.of("#!lua\fname=mine\n" + REGISTER));
+    for (String value :
+        "_G math cjson pairs pcall type server redis.LOG_DEBUG ('a'):upper() false"
+            .split(" ", -1)) {
+      libraries.add("#!lua name=mine\nlocal x = " + value + "\n" + REGISTER);
+    }
+    try (Redis redis = new Redis(server, directory)) {
+      for (String code : libraries) {
+        heartwood.call("FUNCTION", "LOAD", "REPLACE", code);
+        Reply reply = redis.client.tryCall("FUNCTION", "LOAD", "REPLACE", code);
+
+        exporting(options.toArray()).expect(reply instanceof Reply.SimpleError ? 1 : 0);
+      }
+    }
+    try (Redis redis = new Redis(server, directory)) {
+      assertThat(Replied.number(redis.client.call("FCALL", "one", "0"))).isOne();
+    }
   }
 
   @Test

@@ -73,15 +73,19 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Option(
       names = "--for",
-      paramLabel = "redis|redis8.8|valkey",
+      paramLabel = "redis|redis8.8|valkey|heartwood",
       description =
-          "The oldest server to load it: Redis 7.4, Redis 8.8 or Valkey 9. Needed if fields expire.")
+          "The oldest server to load it: Redis 7.4, Redis 8.8 or Valkey 9. Needed if fields expire."
+              + " With heartwood, the file need not load in any of them.")
   private String server = "";
 
   @Option(
       names = "--allow-missing",
       description = "With --at: leave out keys whose history was excluded, trimmed or purged.")
   private boolean allowsMissing;
+
+  @Option(names = "--no-functions", description = "Leave out the function libraries.")
+  private boolean skipsFunctions;
 
   @Option(names = "--force", description = "Replace the file if it exists.")
   private boolean mayReplace;
@@ -91,8 +95,8 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (!server.matches("|redis|redis8\\.8|valkey")) {
-      throw Failure.usage("--for " + server + " (expected: redis, redis8.8 or valkey)");
+    if (!server.matches("|redis|redis8\\.8|valkey|heartwood")) {
+      throw Failure.usage("--for " + server + " (expected: redis, redis8.8, valkey or heartwood)");
     }
     boolean isStandard = target.equals("-");
     long bytes;
@@ -116,6 +120,9 @@ public final class ExportCommand implements Callable<Integer> {
         revision,
         isStandard ? "standard output" : target,
         Progress.bytesText(bytes));
+    if (skipsFunctions) {
+      report.println("The file has no function libraries.");
+    }
     report.flush();
     return ExitCode.OK;
   }
@@ -139,6 +146,9 @@ public final class ExportCommand implements Callable<Integer> {
     }
     if (allowsMissing) {
       words.add("ALLOWMISSING");
+    }
+    if (skipsFunctions) {
+      words.add("NOFUNCTIONS");
     }
     return words.stream().map(word -> word.getBytes(UTF_8)).toList();
   }

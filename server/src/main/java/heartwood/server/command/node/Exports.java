@@ -12,7 +12,8 @@ public interface Exports {
    * What to write.
    *
    * @param moment the moment; for the current data, one that the file must include
-   * @param format null for the oldest one that can express the data, as DUMP chooses it
+   * @param format null for the oldest one that can express the data, as DUMP chooses it. Otherwise
+   *     the export fails unless the format's servers can load the file
    * @param allowsMissing whether keys may be left out because their history is not kept
    */
   record Request(
@@ -20,9 +21,10 @@ public interface Exports {
       boolean isCurrent,
       @Nullable RdbFormat format,
       boolean hasKeys,
+      boolean hasFunctions,
       boolean allowsMissing) {
     static Request ofCurrent(Moment.Resolved now, boolean hasKeys) {
-      return new Request(now, true, null, hasKeys, false);
+      return new Request(now, true, null, hasKeys, true, false);
     }
   }
 

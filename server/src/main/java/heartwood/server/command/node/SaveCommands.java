@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SAVE, BGSAVE, SYNC and EXPORT. Each names a moment, if only "now", so that a follower's file has
@@ -103,13 +104,20 @@ final class SaveCommands {
     exports.send(Exports.Request.ofCurrent(resolved(connection), hasKeys), connection, false);
   }
 
-  /** EXPORT [AT moment] [FOR REDIS | REDIS8.8 | VALKEY] [ALLOWMISSING]. */
+  /**
+   * EXPORT [AT moment] [FOR REDIS | REDIS8.8 | VALKEY | HEARTWOOD] [ALLOWMISSING] [NOFUNCTIONS].
+   */
   private void export(Arguments args, Connection connection, ReplySink reply) {
     ExportOptions options = ExportOptions.parse(args);
     boolean isCurrent = options.moment() instanceof Moment.Now;
     Exports.Request request =
         new Exports.Request(
-            resolved(connection), isCurrent, options.format(), true, options.allowsMissing());
+            resolved(connection),
+            isCurrent,
+            options.format(),
+            true,
+            options.hasFunctions(),
+            options.allowsMissing());
     exports.send(request, connection, true);
   }
 
@@ -117,15 +125,19 @@ final class SaveCommands {
     return requireNonNull(connection.state().takeResolved());
   }
 
-  private record ExportOptions(Moment moment, RdbFormat format, boolean allowsMissing) {
+  private record ExportOptions(
+      Moment moment, @Nullable RdbFormat format, boolean hasFunctions, boolean allowsMissing) {
     static ExportOptions parse(Arguments args) {
       Moment moment = NOW;
       RdbFormat format = RdbFormat.PORTABLE;
+      boolean hasFunctions = true;
       boolean allowsMissing = false;
       for (int i = 1; i < args.count(); i++) {
         boolean hasValue = i + 1 < args.count();
         if (args.is(i, "allowmissing")) {
           allowsMissing = true;
+        } else if (args.is(i, "nofunctions")) {
+          hasFunctions = false;
         } else if (args.is(i, "at") && hasValue) {
           moment = Moment.parse(args.text(++i));
         } else if (args.is(i, "for") && hasValue) {
@@ -134,14 +146,15 @@ final class SaveCommands {
           throw Errors.syntax();
         }
       }
-      return new ExportOptions(moment, format, allowsMissing);
+      return new ExportOptions(moment, format, hasFunctions, allowsMissing);
     }
 
-    private static RdbFormat formatFor(String server) {
+    private static @Nullable RdbFormat formatFor(String server) {
       return switch (server.toLowerCase(Locale.ROOT)) {
         case "redis" -> RdbFormat.REDIS;
         case "redis8.8" -> RdbFormat.REDIS_8_8;
         case "valkey" -> RdbFormat.VALKEY;
+        case "heartwood" -> null;
         default -> throw Errors.syntax();
       };
     }
