@@ -2,12 +2,12 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.EncodedReply;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.Numbers;
+import heartwood.server.command.Login;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.spec.CommandTrait;
@@ -15,7 +15,6 @@ import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
-import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceToken;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
@@ -28,9 +27,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Commands about the connection run here, once the others have run. So SELECT or CONFIG SET has
  * no effect if a watched key has changed, or if the transaction was not executed. Only a
  * transaction that has such commands waits here for the replies of the others.
+ *
+ * <p>Later commands depend on SELECT and AUTH. So these two are tried beforehand, and then undone.
  */
 final class ExecPath {
   private static final EncodedReply NO_REPLIES = new EncodedReply(RedisText.ascii("*0\r\n"), 0, 4);
+
+  private static final String SCRIPT_AFTER_AUTH =
+      "ERR A script cannot follow AUTH as another user inside a transaction";
 
   private final TransactionCommands internal;
   private final LocalReplies answers;
@@ -58,6 +62,9 @@ final class ExecPath {
    */
   Outcome take(DispatchedClient client, CommandSpec exec, @Nullable OnceToken token) {
     Transaction transaction = client.transaction();
+    if (transaction.tryBeginExec()) {
+      plan(client, transaction);
+    }
     boolean isAllOnKeyspace = transaction.commands().stream().allMatch(QueuedCommand::isOnKeyspace);
     Outcome outcome =
         isAllOnKeyspace
@@ -69,41 +76,65 @@ final class ExecPath {
     return outcome;
   }
 
+  /** Chooses the database of each command, and answers the commands that fail in advance. */
+  private void plan(DispatchedClient client, Transaction transaction) {
+    ClientState state = client.state();
+    Login login = state.login();
+    int database = state.database();
+    for (QueuedCommand command : transaction.commands()) {
+      CommandSpec spec = command.spec();
+      command.database(state.database());
+      boolean mayRun = true;
+      if (isDependedOn(spec)) {
+        mayRun = local.tryOut(client, spec, command.arguments());
+      } else if (command.isOnKeyspace() && state.login().number() != login.number()) {
+        mayRun = mayRunAfterAuth(client, command);
+      }
+      if (!mayRun) {
+        command.reply(answers.takeBegun());
+      }
+    }
+    state.logIn(login);
+    state.database(database);
+  }
+
+  private static boolean isDependedOn(CommandSpec spec) {
+    return spec.has(CommandTrait.SELECTS_DATABASE) || spec.has(CommandTrait.LOGS_IN);
+  }
+
+  /**
+   * The log has one user for a transaction, the one that queued it. So the new user's rights are
+   * checked here, which is not possible for the calls of a script. A refusal is left begun.
+   */
+  private boolean mayRunAfterAuth(DispatchedClient client, QueuedCommand command) {
+    if (command.spec().has(CommandTrait.RUNS_SCRIPT)) {
+      answers.begin(client).error(SCRIPT_AFTER_AUTH);
+      return false;
+    }
+    return local.mayRunQueued(client, command.arguments());
+  }
+
   private Outcome send(
       DispatchedClient client, Transaction transaction, @Nullable OnceToken token) {
     return route.take(
         client, prepare(client, transaction, token), OnceRequest.of(token, transaction.request()));
   }
 
-  /** Chooses the databases, and the internal command that runs the transaction. */
+  /** Chooses the internal command that runs the transaction. */
   private CommandSpec prepare(
       DispatchedClient client, Transaction transaction, @Nullable OnceToken token) {
-    int database = client.database();
     boolean writesAny = token != null; // The token is stored, even if the commands only read.
     boolean addsAny = false;
     for (QueuedCommand command : transaction.commands()) {
       CommandSpec spec = command.spec();
-      if (command.isOnKeyspace()) {
-        command.database(database);
+      if (command.isSent()) {
         tracking.beforeRead(client, spec, command.arguments());
-      } else if (spec.has(CommandTrait.SELECTS_DATABASE)) {
-        database = selected(command.arguments(), database);
       }
       // PUBLISH is not a write, but here its message is delivered through the log.
       writesAny |= spec.isWrite() || spec.action() instanceof AskNodes;
       addsAny |= spec.mayAddData();
     }
     return addsAny ? internal.run() : writesAny ? internal.runFreeing() : internal.runReading();
-  }
-
-  /** The database after a SELECT, which may fail. */
-  private static int selected(Arguments select, int present) {
-    try {
-      int chosen = Numbers.requireInt(select, 1);
-      return chosen >= 0 && chosen < Keyspace.DEFAULT_DATABASES ? chosen : present;
-    } catch (CommandException e) {
-      return present;
-    }
   }
 
   private Outcome runBoth(
@@ -115,7 +146,7 @@ final class ExecPath {
     if (result == null) {
       boolean isAllHere =
           !transaction.hasWatched()
-              && transaction.commands().stream().noneMatch(QueuedCommand::isOnKeyspace);
+              && transaction.commands().stream().noneMatch(QueuedCommand::isSent);
       result = isAllHere ? NO_REPLIES : client.query().end();
       if (result == null) {
         return route.ask(
@@ -155,6 +186,8 @@ final class ExecPath {
       if (command.spec().action() instanceof InTransaction) {
         answers.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
         answers.ran(client, command.spec(), command.arguments(), 0);
+      } else if (isDependedOn(command.spec())) {
+        local.tryRun(client, command.spec(), command.arguments()); // The plan has allowed it.
       } else if (!local.tryRunQueued(client, command.spec(), command.arguments())) {
         return false;
       }

@@ -92,12 +92,32 @@ final class LocalCommands {
    * Like {@link #tryRun}, for a command that was queued while its user may have had more rights.
    */
   boolean tryRunQueued(DispatchedClient client, CommandSpec spec, Arguments args) {
+    return !mayRunQueued(client, args) || tryRun(client, spec, args);
+  }
+
+  /** Whether the client's user may run a queued command. If not, the error is left begun. */
+  boolean mayRunQueued(DispatchedClient client, Arguments args) {
     String denial = users.rightsOf(client.userNumber(), client).refusal(args, Rights.Place.MULTI);
-    if (denial == null) {
-      return tryRun(client, spec, args);
+    if (denial != null) {
+      answers.begin(client).error(denial);
     }
-    answers.begin(client).error(denial);
-    return true;
+    return denial == null;
+  }
+
+  /**
+   * Runs a queued command that never waits, and whose effect the caller undoes. If it fails, this
+   * returns false, and the error is left begun. Only a failure is observed.
+   */
+  boolean tryOut(DispatchedClient client, CommandSpec spec, Arguments args) {
+    if (!mayRunQueued(client, args)) {
+      return false;
+    }
+    spec.run(args, client.connection(), answers.begin(client));
+    boolean hasFailed = answers.isBegunAnError();
+    if (hasFailed) {
+      answers.ran(client, spec, args, 0);
+    }
+    return !hasFailed;
   }
 
   /**

@@ -27,6 +27,9 @@ final class Transaction {
   /** Whether a command was refused, so that EXEC will abort the transaction. */
   private boolean isSpoiled;
 
+  /** Whether EXEC has arrived. It may be held, and dispatched again. */
+  private boolean isExecBegun;
+
   private final List<QueuedCommand> commands = new ArrayList<>();
   private final Map<WatchedName, WatchedKey> watched = new LinkedHashMap<>();
   private final PendingBytes.Share commandBytes = new PendingBytes.Share();
@@ -101,6 +104,13 @@ final class Transaction {
     watchedBytes.release();
   }
 
+  /** Returns false if EXEC was dispatched before. */
+  boolean tryBeginExec() {
+    boolean isFirst = !isExecBegun;
+    isExecBegun = true;
+    return isFirst;
+  }
+
   /** The request that runs the commands on the keyspace. */
   Arguments request() {
     Arguments made = request;
@@ -123,6 +133,7 @@ final class Transaction {
   void end() {
     isOpen = false;
     isSpoiled = false;
+    isExecBegun = false;
     commands.clear();
     commandBytes.release();
     unwatch();

@@ -265,6 +265,7 @@ final class TransactionPath {
     boolean isPlain =
         action instanceof CommandAction.OnKeyspace
             || action instanceof InTransaction
+            || spec.name().equals("auth") // It fails at EXEC if it names a moment.
             || (action instanceof CommandAction.OnConnection about && about.moment() == null);
     return isPlain && !spec.has(CommandFlag.NO_MULTI);
   }

@@ -123,6 +123,10 @@ final class ConnectionCommands {
 
   /** Logs the connection in, or throws the error. */
   private void enter(Attempt attempt, Arguments args, Connection connection) {
+    if (attempt.moment() != null
+        && connection.state().queuedCount() != ClientState.NO_TRANSACTION) {
+      throw new CommandException("ERR A login with a moment is not allowed inside a transaction");
+    }
     Login login = attempt.login();
     if (attempt.user().equals(User.RESCUE.name())) {
       AuditLog.rescueLogin(connection, login != null);

@@ -41,6 +41,11 @@ public final class QueuedCommand {
     return spec.action() instanceof CommandAction.OnKeyspace;
   }
 
+  /** Whether it goes to the keyspace, because the client's node has not refused it. */
+  public boolean isSent() {
+    return isOnKeyspace() && reply == null;
+  }
+
   int database() {
     return database;
   }

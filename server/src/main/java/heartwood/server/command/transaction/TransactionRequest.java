@@ -29,7 +29,7 @@ public final class TransactionRequest {
     arguments.add("exec".getBytes(StandardCharsets.US_ASCII));
     arguments.add(encode(watched));
     for (QueuedCommand command : commands) {
-      if (command.isOnKeyspace()) {
+      if (command.isSent()) {
         arguments.add(encode(command));
       }
     }
