@@ -53,6 +53,9 @@ public final class ServerCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
     DnsCache.shorten();
+    // The JDK's TLS refuses a client that asks for a name such as redis_1. A node has one
+    // certificate for all names, so it need not read them.
+    System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
     List<String> remarks = new ArrayList<>();
     ServerConfig config = config(remarks);
     LogSettings.apply(config);

@@ -89,7 +89,7 @@ public record Authorities(Set<X509Certificate> certificates) {
     return false;
   }
 
-  private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+  static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
     if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
       return false;
     }

@@ -7,12 +7,9 @@ import heartwood.server.config.TlsMode;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All that a handshake depends on: the contents of the files, and the settings. Two equal values
@@ -132,24 +129,6 @@ record Credentials(
 
   CertificateCheck peerCheck() throws UnusableTlsException {
     return new CertificateCheck(authorities.trustManager(), peerNames);
-  }
-
-  /**
-   * Why others will refuse this node; null if there is no known reason. It assumes that peers have
-   * the same CAs and names.
-   */
-  @Nullable String flaw(ServerConfig config) throws UnusableTlsException {
-    try {
-      CertificateCheck.requireValidNow(server.certificate());
-      if (TlsPort.PEERS.mode(config) != TlsMode.OFF) {
-        CertificateCheck check = peerCheck();
-        check.checkServerTrusted(server.chain().toArray(X509Certificate[]::new), "UNKNOWN");
-        check.checkClientTrusted(client.chain().toArray(X509Certificate[]::new), "UNKNOWN");
-      }
-      return null;
-    } catch (CertificateException e) {
-      return "others would refuse this node: " + e.getMessage();
-    }
   }
 
   /** When the first of this node's own certificates expires. */

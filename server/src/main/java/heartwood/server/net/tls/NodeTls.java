@@ -148,24 +148,40 @@ public final class NodeTls implements AutoCloseable {
   }
 
   /**
-   * Refuses credentials with which others would refuse this node, if it has working ones. At a
-   * start that is only a warning: the node's clock or its own CA bundle may be what is wrong.
+   * Refuses credentials with which others would refuse this node. At a start that is only a
+   * warning: the node's clock or its own CA bundle may be what is wrong.
    */
   private State load(ServerConfig config, boolean isStart) throws UnusableTlsException {
     if (!TlsDirectives.isOn(config)) {
       return new State(config, null);
     }
     Credentials read = Credentials.read(config);
-    Credentials old = state.credentials();
-    boolean isSame = read.equals(old);
-    String flaw = read.flaw(config);
-    if (flaw != null && !isStart && (old == null || old.flaw(state.config()) == null)) {
+    TlsContexts old = state.contexts();
+    TlsContexts next = old != null && read.equals(old.credentials()) ? old : TlsContexts.of(read);
+    boolean isSame = next.equals(old);
+    if (isSame && TlsPort.PEERS.mode(config) == TlsPort.PEERS.mode(state.config())) {
+      return new State(config, next);
+    }
+    String flaw = next.flaw(config);
+    if (flaw != null && !isStart && !isNoWorse(read, flaw)) {
       throw new UnusableTlsException(flaw);
     }
     if (flaw != null && !isSame) {
       logger.warn("TLS certificate is unusable reason=\"{}\"", flaw);
     }
-    return new State(config, isSame ? state.contexts() : TlsContexts.of(read));
+    return new State(config, next);
+  }
+
+  /** A node whose certificate is unusable may be repaired in steps, but gets no new flaw. */
+  private boolean isNoWorse(Credentials read, String flaw) {
+    TlsContexts old = state.contexts();
+    String oldFlaw = old == null ? null : old.flaw(state.config());
+    if (old == null || oldFlaw == null) {
+      return false;
+    }
+    return flaw.equals(oldFlaw)
+        || (read.server().equals(old.credentials().server())
+            && read.client().equals(old.credentials().client()));
   }
 
   private synchronized void install(State next) {

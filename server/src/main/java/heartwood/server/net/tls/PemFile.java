@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.storage.FileFault;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,25 +18,16 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /** The certificates and keys in a PEM file (RFC 7468). Immutable. */
 final class PemFile {
   private static final int MAX_BYTES = 4 << 20;
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-
-  private static final int DER_SEQUENCE = 0x30;
-  private static final int DER_OCTET_STRING = 0x04;
-  private static final byte[] DER_ZERO = {0x02, 1, 0};
 
   private final String file;
   private final List<Block> blocks;
@@ -120,13 +110,14 @@ final class PemFile {
                 () -> new UnusableTlsException(file + " has no private key in PEM format"));
     if (block.base64().contains("Proc-Type")) {
       throw new UnusableTlsException(
-          file + " is encrypted in OpenSSL's old format: convert it with openssl pkcs8 -topk8");
+          file + " is encrypted in OpenSSL's old format" + EncryptedKey.CONVERT);
     }
     try {
       PKCS8EncodedKeySpec key =
           switch (block.label()) {
             case "PRIVATE KEY" -> new PKCS8EncodedKeySpec(block.bytes());
-            case "ENCRYPTED PRIVATE KEY" -> decrypt(block.bytes(), password);
+            case "ENCRYPTED PRIVATE KEY" ->
+                new EncryptedKey(file, Der.decode(block.bytes())).decrypt(password);
             default -> toPkcs8(block.bytes(), publicKey);
           };
       return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(key);
@@ -136,53 +127,14 @@ final class PemFile {
     }
   }
 
-  private PKCS8EncodedKeySpec decrypt(byte[] encrypted, String password)
-      throws UnusableTlsException {
-    if (password.isEmpty()) {
-      throw new UnusableTlsException(file + " is encrypted, and no password is given");
-    }
-    try {
-      EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encrypted);
-      // For PBES2, only the parameters name the cipher.
-      String name = info.getAlgName();
-      String algorithm = name.equals("PBES2") ? info.getAlgParameters().toString() : name;
-      Cipher cipher = Cipher.getInstance(algorithm);
-      cipher.init(
-          Cipher.DECRYPT_MODE,
-          SecretKeyFactory.getInstance(algorithm)
-              .generateSecret(new PBEKeySpec(password.toCharArray())),
-          info.getAlgParameters());
-      return info.getKeySpec(cipher);
-    } catch (IOException | GeneralSecurityException e) {
-      throw new UnusableTlsException(
-          file + " cannot be decrypted: the password is wrong, or the cipher is not AES", e);
-    }
-  }
-
   /**
    * The JDK reads only PKCS #8, which wraps the older formats (RFC 5208 §5): a sequence of version
    * 0, the algorithm, and the key. The public key's own sequence begins with the same algorithm.
    */
   private static PKCS8EncodedKeySpec toPkcs8(byte[] key, PublicKey publicKey) {
-    byte[] info = publicKey.getEncoded();
-    int start = 2 + (info[1] < 0 ? info[1] & 0x7f : 0);
-    byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
+    Der algorithm = Der.decode(publicKey.getEncoded()).part(0);
+    Der version = new Der(Der.INTEGER, new byte[1]);
     return new PKCS8EncodedKeySpec(
-        der(DER_SEQUENCE, DER_ZERO, algorithm, der(DER_OCTET_STRING, key)));
-  }
-
-  private static byte[] der(int tag, byte[]... parts) {
-    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-    ByteArrayOutputStream value = new ByteArrayOutputStream();
-    value.write(tag);
-    if (length > 0xff) {
-      value.write(0x82);
-      value.write(length >> 8);
-    } else if (length > 0x7f) {
-      value.write(0x81);
-    }
-    value.write(length);
-    Arrays.stream(parts).forEach(value::writeBytes);
-    return value.toByteArray();
+        Der.sequence(version, algorithm, new Der(Der.OCTET_STRING, key)).encode());
   }
 }

@@ -25,6 +25,7 @@ public final class TlsFailures {
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LINES_PER_PERIOD = 50;
   private static final int MAX_REASON_CHARS = 400;
+  private static final String NO_CERTIFICATE = "the other side has no certificate";
 
   /** How BoringSSL and the JDK word an alert of the other side. */
   private static final Pattern ALERT = Pattern.compile("(?:_ALERT_|fatal alert: )(\\w+)");
@@ -67,7 +68,7 @@ public final class TlsFailures {
         + reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
   }
 
-  private static String reasonOf(Throwable failure) {
+  static String reasonOf(Throwable failure) {
     String message = "";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateCheck.RefusedException) {
@@ -85,9 +86,11 @@ public final class TlsFailures {
     if (alert.find()) {
       return "the other side sent the alert " + alert.group(1).toLowerCase(Locale.ROOT);
     }
-    boolean isMissing =
-        message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")
-            || message.contains("Empty client certificate chain");
-    return isMissing ? "the other side has no certificate" : message;
+    // A client sends no certificate if the server cannot verify its kind of key.
+    if (message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
+      return NO_CERTIFICATE
+          + ", or one with a key that needs tls-provider jdk (P-521, EdDSA, RSA-PSS)";
+    }
+    return message.contains("Empty client certificate chain") ? NO_CERTIFICATE : message;
   }
 }

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   files ──► Credentials ──► TlsContexts ──► NodeTls ──► TlsGate, at the first byte
- *             (read again every 10 s)            │        TlsSession, after it
+ *             (every 10 s)    TrialHandshake     │        TlsSession, after it
  *                                                └──────► OpenConnections: counts and rechecks them
  * </pre>
  *
