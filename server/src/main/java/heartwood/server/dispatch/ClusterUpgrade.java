@@ -106,10 +106,12 @@ final class ClusterUpgrade {
   }
 
   private void raise(int version, long budgetBytes) {
+    boolean waitsToBeApplied =
+        proposed == version && proposedBudgetTerm == node.core().currentTerm();
     proposed = version;
     if (version < RevisionMeter.SINCE_VERSION) {
       writes.proposeVersion(version);
-    } else if (proposedBudgetTerm != node.core().currentTerm()) { // Else it waits to be applied.
+    } else if (!waitsToBeApplied) {
       proposeBudget(version, budgetBytes); // No command of this version runs without a budget.
     }
   }

@@ -20,6 +20,13 @@ class ClusterBudgetTest {
   }
 
   @Test
+  void leaderThatHasLoggedABudgetStillRaisesTheVersion() {
+    DispatchRig upgraded = new DispatchRig().lead().upgradeTo(3).upgrade();
+
+    assertThat(upgraded.state.applied().clusterVersion()).isEqualTo(ClusterVersion.LATEST);
+  }
+
+  @Test
   void theEntryThatRaisesTheVersionSetsTheBudget() {
     assertThat(budget()).isEqualTo(8 * MB);
   }
