@@ -36,6 +36,9 @@ export const selectedDatabase = () => Number(sessionStorage.getItem(DATABASE));
 /** @param {number} database */
 export const selectDatabase = database => sessionStorage.setItem(DATABASE, String(database));
 
+/** Empty for the default user. */
+export const keptUser = () => sessionStorage.getItem(USER) ?? '';
+
 /** Empty strings stand for the default user without a password. */
 export function keepLogin(user, password) {
   sessionStorage.setItem(USER, user);

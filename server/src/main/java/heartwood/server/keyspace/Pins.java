@@ -9,26 +9,51 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named moments. The horizon cannot pass a pin until the pin expires. Pins are part of the state,
- * so they are the same on all nodes. There are only a few, so each lookup reads all of them.
- * Confined to the thread of its keyspace.
+ * Named moments. A pin holds the horizon back until the pin expires. Pins are part of the state, so
+ * they are the same on all nodes. There are only a few, so each lookup reads all of them. Confined
+ * to the thread of its keyspace.
  *
  * <pre>
  *   01 │ 06 │ name … │ 00   →   format 1 (1 byte) │ revision 8 │ its stamp 8 │ expiry 8
+ *                           →   format 2 (1 byte) │ the same 24 │ user 4 │ is administrator 1
  * </pre>
  */
 public final class Pins {
   public static final int MAX_PINS = 128;
   public static final int MAX_NAME_BYTES = 64;
 
+  /** The first cluster version in which a pin has an owner. */
+  public static final int OWNERS_VERSION = 4;
+
+  /** How long after its retention a moment is kept for a user that is no administrator. */
+  public static final long MAX_EXTRA_MILLIS = 7 * 86_400_000L;
+
   private static final byte FORMAT = 1;
+  private static final byte FORMAT_WITH_OWNER = 2;
+
+  /**
+   * @param user as {@link Rights#user} gives it
+   * @param isAdmin whether the user was an administrator when it made the pin
+   */
+  public record Owner(int user, boolean isAdmin) {}
 
   /**
    * @param name printable ASCII without spaces
    * @param stampMillis the time of the revision
    * @param expiry when the pin expires, in milliseconds since 1970
+   * @param owner null if the pin belongs to the administrators
    */
-  public record Pin(String name, long revision, long stampMillis, long expiry) {}
+  public record Pin(
+      String name, long revision, long stampMillis, long expiry, @Nullable Owner owner) {
+    public boolean isOwnedBy(int user) {
+      return owner != null && owner.user() == user;
+    }
+
+    /** Whether the pin keeps its moment whatever the settings of history say. */
+    public boolean isOfAdmin() {
+      return owner == null || owner.isAdmin();
+    }
+  }
 
   private final Keyspace keyspace;
 
@@ -57,12 +82,14 @@ public final class Pins {
       return false;
     }
     removeExpired();
-    byte[] row = new byte[25];
-    row[0] = FORMAT;
-    KeyLayout.putLong(row, 1, pin.revision());
-    KeyLayout.putLong(row, 9, pin.stampMillis());
-    KeyLayout.putLong(row, 17, pin.expiry());
-    keyspace.writer().putRow(rawKey(pin.name()), row);
+    Owner owner = pin.owner();
+    ByteBuffer row = ByteBuffer.allocate(owner == null ? 25 : 30);
+    row.put(owner == null ? FORMAT : FORMAT_WITH_OWNER);
+    row.putLong(pin.revision()).putLong(pin.stampMillis()).putLong(pin.expiry());
+    if (owner != null) {
+      row.putInt(owner.user()).put((byte) (owner.isAdmin() ? 1 : 0));
+    }
+    keyspace.writer().putRow(rawKey(pin.name()), row.array());
     return true;
   }
 
@@ -83,18 +110,8 @@ public final class Pins {
     }
   }
 
-  /**
-   * The lowest revision that is pinned at a stamp, or Long.MAX_VALUE. The horizon must not pass it.
-   */
-  public static long lowestPinned(ReadTxn txn, long stampMillis) {
-    long lowest = Long.MAX_VALUE;
-    for (Pin pin : all(txn, stampMillis)) {
-      lowest = Math.min(lowest, pin.revision());
-    }
-    return lowest;
-  }
-
-  private static List<Pin> all(ReadTxn txn, long stampMillis) {
+  /** The pins that have not expired at a stamp. */
+  public static List<Pin> all(ReadTxn txn, long stampMillis) {
     List<Pin> pins = new ArrayList<>();
     byte[] from = KeyLayout.metaKey(KeyLayout.META_PIN);
     try (Cursor cursor = txn.scan(from, KeyLayout.after(from))) {
@@ -110,8 +127,9 @@ public final class Pins {
 
   private static Pin decode(ByteBuffer rawKey, ByteBuffer row) {
     int position = row.position();
-    if (row.get(position) != FORMAT) {
-      throw new IllegalStateException("format of a pin's row: " + row.get(position));
+    byte format = row.get(position);
+    if (format != FORMAT && format != FORMAT_WITH_OWNER) {
+      throw new IllegalStateException("format of a pin's row: " + format);
     }
     byte[] name = new byte[rawKey.remaining() - 3];
     rawKey.get(rawKey.position() + 2, name);
@@ -119,7 +137,10 @@ public final class Pins {
         new String(name, StandardCharsets.US_ASCII),
         row.getLong(position + 1),
         row.getLong(position + 9),
-        row.getLong(position + 17));
+        row.getLong(position + 17),
+        format == FORMAT
+            ? null
+            : new Owner(row.getInt(position + 25), row.get(position + 29) == 1));
   }
 
   private static byte[] rawKey(String name) {

@@ -189,7 +189,7 @@ public final class Restore implements AutoCloseable {
     boolean isPinned =
         !HistorySettings.read(store.read()).isOff()
             && new Pins(keyspace)
-                .put(new Pins.Pin(PIN, moment.revision(), moment.stampMillis(), expiry));
+                .put(new Pins.Pin(PIN, moment.revision(), moment.stampMillis(), expiry, null));
     keyspace.commit();
     store.applied(
         new Applied(

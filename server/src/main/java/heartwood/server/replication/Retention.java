@@ -42,15 +42,41 @@ final class Retention {
       return Long.MAX_VALUE;
     }
     Past past = store.past();
-    long horizon = past.revisionAt(stampMillis - settings.retentionMillis());
-    if (settings.maxBytes() > 0) {
-      horizon = Math.max(horizon, past.revisionKeeping(settings.maxBytes()));
-    }
+    long horizon = keeping(stampMillis - settings.retentionMillis(), settings.maxBytes());
     long pinned =
-        Math.min(
-            Pins.lowestPinned(store.read(), stampMillis),
-            Jobs.lowestPinned(store.read(), stampMillis));
+        Math.min(lowestPinned(settings, stampMillis), Jobs.lowestPinned(store.read(), stampMillis));
     return Math.min(horizon, endOfEntry(past, pinned));
+  }
+
+  /** The horizon that keeps the versions since a time, but at most some bytes; 0 is no limit. */
+  private long keeping(long sinceMillis, long maxBytes) {
+    long horizon = store.past().revisionAt(sinceMillis);
+    return maxBytes > 0 ? Math.max(horizon, store.past().revisionKeeping(maxBytes)) : horizon;
+  }
+
+  /**
+   * The lowest revision that pins keep, or Long.MAX_VALUE. A pin keeps the history of all keys, so
+   * only an administrator's does that without a bound. The others keep twice history-max-bytes,
+   * which leaves a rewind space for its own writes.
+   */
+  private long lowestPinned(HistorySettings settings, long stampMillis) {
+    long ofAdmins = Long.MAX_VALUE;
+    long ofOthers = Long.MAX_VALUE;
+    for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
+      if (pin.isOfAdmin()) {
+        ofAdmins = Math.min(ofAdmins, pin.revision());
+      } else {
+        ofOthers = Math.min(ofOthers, pin.revision());
+      }
+    }
+    if (ofOthers >= ofAdmins) {
+      return ofAdmins;
+    }
+    long bound =
+        keeping(
+            stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS,
+            2 * Math.min(settings.maxBytes(), Long.MAX_VALUE / 2));
+    return Math.min(ofAdmins, Math.max(ofOthers, bound));
   }
 
   /**

@@ -267,12 +267,11 @@ class TimelineCommandsTest {
         .isEqualTo("[\"deploy\", 1, 1700000000001, \"2023-11-14T22:13:20.001Z\", 1700000010002]");
     assertThat(revisionOf("#deploy")).isEqualTo(1);
     assertThat(call("TIMELINE PINS").toString()).startsWith("[[\"deploy\", 1,");
-    assertThat(Pins.lowestPinned(server.store.read(), server.stampMillis)).isEqualTo(1);
+    assertThat(Pins.all(server.store.read(), server.stampMillis)).hasSize(1);
     server.stampMillis += 10_000;
     assertThat(call("TIMELINE PINS")).isEqualTo(List.of());
     assertThat(call("TIMELINE RESOLVE #deploy")).isEqualTo("-ERR no such pin 'deploy'");
-    assertThat(Pins.lowestPinned(server.store.read(), server.stampMillis))
-        .isEqualTo(Long.MAX_VALUE);
+    assertThat(Pins.all(server.store.read(), server.stampMillis)).isEmpty();
   }
 
   @Test

@@ -8,16 +8,29 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Pins;
 import java.util.List;
 
-/** TIMELINE PIN, UNPIN and PINS: named moments, which are kept until the pin expires. */
+/**
+ * TIMELINE PIN, UNPIN and PINS: named moments, which are kept until the pin expires. Only a pin's
+ * owner or an administrator may move or remove it.
+ */
 public final class PinCommands {
   /** Pins expire, so that a forgotten pin does not fill the disk. */
   private static final long DEFAULT_SECONDS = 7 * 86_400;
 
   private static final long MAX_SECONDS = 100 * 366L * 86_400;
+
+  /** The most pins of a user that is no administrator. */
+  private static final int MAX_PINS_PER_USER = 32;
+
+  /** Only administrators may make the last pins. */
+  private static final int RESERVED_PINS = 16;
+
+  /** A user that may run this can already erase the moment of any pin. */
+  private static final Arguments SET = Arguments.of("timeline", "set", "history-retention", "0");
 
   private PinCommands() {}
 
@@ -41,17 +54,62 @@ public final class PinCommands {
     }
     Moments moments = new Moments(keyspace);
     long revision = moments.find(args, 3).revision();
+    boolean isAdmin = isAdmin(keyspace);
     Pins.Pin pin =
         new Pins.Pin(
             name,
             revision,
             keyspace.stampOf(revision),
-            keyspace.context().stampMillis() + seconds * 1000);
+            keyspace.context().stampMillis() + seconds * 1000,
+            keyspace.rules() < Pins.OWNERS_VERSION
+                ? null
+                : new Pins.Owner(keyspace.rights().user(), isAdmin));
+    if (!isAdmin) {
+      requireOwn(name, keyspace);
+      requireWithinLimits(pin, keyspace);
+    }
     if (!new Pins(keyspace).put(pin)) {
       throw new CommandException(
           "ERR there are " + Pins.MAX_PINS + " pins already: remove one with TIMELINE UNPIN");
     }
     reply(pin, reply);
+  }
+
+  /** Before pins had owners, every user could do what an administrator can. */
+  private static boolean isAdmin(Keyspace keyspace) {
+    return keyspace.rules() < Pins.OWNERS_VERSION || keyspace.rights().allows(SET);
+  }
+
+  private static void requireOwn(String name, Keyspace keyspace) {
+    Pins.Pin pin = new Pins(keyspace).find(name);
+    if (pin != null && !pin.isOwnedBy(keyspace.rights().user())) {
+      throw new CommandException("NOPERM The pin '" + name + "' belongs to another user");
+    }
+  }
+
+  private static void requireWithinLimits(Pins.Pin pin, Keyspace keyspace) {
+    long dueMillis = pin.expiry() - Pins.MAX_EXTRA_MILLIS;
+    if (dueMillis > keyspace.context().stampMillis()
+        && dueMillis - pin.stampMillis() > HistorySettings.of(keyspace).retentionMillis()) {
+      throw new CommandException(
+          "NOPERM Only an administrator can keep a moment for more than 7 days beyond"
+              + " history-retention");
+    }
+    Pins pins = new Pins(keyspace);
+    if (pins.find(pin.name()) != null) {
+      return;
+    }
+    List<Pins.Pin> all = pins.all();
+    int user = keyspace.rights().user();
+    if (all.stream().filter(each -> each.isOwnedBy(user)).count() >= MAX_PINS_PER_USER) {
+      throw new CommandException(
+          "ERR this user has "
+              + MAX_PINS_PER_USER
+              + " pins already: remove one with TIMELINE UNPIN");
+    }
+    if (all.size() >= Pins.MAX_PINS - RESERVED_PINS) {
+      throw new CommandException("ERR the remaining pins are reserved for administrators");
+    }
   }
 
   private static String requireName(Arguments args) {
@@ -67,15 +125,23 @@ public final class PinCommands {
 
   /** TIMELINE UNPIN name: replies 1 if it removed a pin, else 0. */
   private static void unpin(Arguments args, Keyspace keyspace, ReplySink reply) {
+    if (!isAdmin(keyspace)) {
+      requireOwn(args.text(2), keyspace);
+    }
     reply.integer(new Pins(keyspace).remove(args.text(2)) ? 1 : 0);
   }
 
   /**
    * TIMELINE PINS: replies for each pin with its name, its revision, the revision's time in two
-   * forms, and the pin's expiry.
+   * forms, and the pin's expiry. A user that may read only some keys sees only its own pins.
    */
   private static void pins(Arguments args, Keyspace keyspace, ReplySink reply) {
-    List<Pins.Pin> pins = new Pins(keyspace).all();
+    boolean seesAll = isAdmin(keyspace) || keyspace.rights().mayReadAnyKey(args);
+    List<Pins.Pin> pins =
+        new Pins(keyspace)
+            .all().stream()
+                .filter(pin -> seesAll || pin.isOwnedBy(keyspace.rights().user()))
+                .toList();
     reply.array(pins.size());
     pins.forEach(pin -> reply(pin, reply));
   }
