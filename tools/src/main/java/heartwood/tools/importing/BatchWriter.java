@@ -52,6 +52,7 @@ final class BatchWriter {
   private int wordCount;
 
   private int database;
+  private Tally skipped;
 
   /** The position after the last batch that was sent. */
   private Position sent;
@@ -65,6 +66,7 @@ final class BatchWriter {
     this.cluster = cluster;
     this.settings = settings;
     marks = new ArrayList<>(position.marks());
+    skipped = position.skipped();
     sent = position;
     confirmed = position;
   }
@@ -104,15 +106,11 @@ final class BatchWriter {
 
   private static @Nullable Position tryBegin(
       RetryingClient cluster, Settings settings, String source, String run, List<Mark> start) {
-    Position position = new Position(source, run, 0, true, settings.follows(), start);
+    Position position = new Position(source, run, 0, true, settings.follows(), start, Tally.NONE);
     Reply reply = cluster.call("IMPORT", "BEGIN", position.text());
     if (ImportCommands.NOT_EMPTY.equals(Words.error(reply))) {
-      if (!settings.replaces()) {
-        throw Failure.failed(
-            "the cluster has keys or functions. Use --replace to import over them: those with the"
-                + " same name are replaced, and the others stay.");
-      }
-      position = new Position(source, run, 0, false, settings.follows(), start);
+      requireReplaceable(cluster, settings);
+      position = new Position(source, run, 0, false, settings.follows(), start, Tally.NONE);
       reply = cluster.call("IMPORT", "BEGIN", position.text(), "REPLACE");
     }
     return isDone(reply) ? position : null;
@@ -121,17 +119,40 @@ final class BatchWriter {
   private static @Nullable Position tryTakeOver(
       RetryingClient cluster, Settings settings, String source, String run, String stored) {
     Position old = Position.parse(stored);
-    if (!old.source().equals(source) && !settings.restarts()) {
-      throw Failure.failed(
-          "an import from "
-              + old.source()
-              + " is running. Resume it, start again with --restart, or end it with --abort.");
-    }
+    requireResumable(old, settings, source);
     boolean followed = old.followed() || settings.follows();
     // Without marks, a position asks for a restart. So a crash cannot skip the deletion.
     List<Mark> marks = settings.restarts() ? List.of() : old.marks();
-    Position own = new Position(source, run, old.batches(), old.wasEmpty(), followed, marks);
+    Position own =
+        new Position(source, run, old.batches(), old.wasEmpty(), followed, marks, old.skipped());
     return isDone(cluster.call("IMPORT", "APPLY", stored, own.text())) ? own : null;
+  }
+
+  /** Fails unless an import may begin in a cluster that has data. */
+  static void requireReplaceable(RetryingClient cluster, Settings settings) {
+    if (!settings.replaces()) {
+      throw Failure.failed(
+          "the cluster has keys or functions. Use --replace to import over them: those with the"
+              + " same name are replaced, and the others stay.");
+    }
+    for (int database : RemoteValues.keyCounts(cluster).keySet()) {
+      if (Words.number(cluster.callIn(database, "EXISTS", Unsupported.PARTIAL_KEY)) > 0) {
+        throw Failure.failed(
+            "the cluster has the "
+                + Unsupported.describe(Unsupported.RESERVED, Unsupported.PARTIAL_KEY)
+                + ". Rename that key.");
+      }
+    }
+  }
+
+  /** Fails unless a source may take over a running import. */
+  static void requireResumable(Position running, Settings settings, String source) {
+    if (!running.source().equals(source) && !settings.restarts()) {
+      throw Failure.failed(
+          "an import from "
+              + running.source()
+              + " is running. Resume it, start again with --restart, or end it with --abort.");
+    }
   }
 
   /** False if the cluster was at another position. */
@@ -161,6 +182,15 @@ final class BatchWriter {
   /** Sets the mark that the commands so far lead to. */
   void setMark(int shard, Mark mark) {
     marks.set(shard, mark);
+  }
+
+  Tally skipped() {
+    return skipped;
+  }
+
+  /** Sets what was left out of the commands so far. */
+  void setSkipped(Tally all) {
+    skipped = all;
   }
 
   void add(int commandDatabase, List<byte[]> command) {
@@ -222,6 +252,7 @@ final class BatchWriter {
       add(0, Words.of("FLUSHALL"));
       add(0, Words.of("FUNCTION", "FLUSH"));
     }
+    skipped = Tally.NONE;
     marks.clear();
     marks.addAll(Collections.nCopies(shardCount, Mark.START));
     flush();
@@ -253,7 +284,7 @@ final class BatchWriter {
 
   private void send() {
     endStrings();
-    Position next = sent.next(marks);
+    Position next = sent.next(marks, skipped);
     String text = next.text();
     ByteBuf request = Unpooled.buffer(commands.readableBytes() + 3 * text.length());
     RequestEncoder.start(request, 4 + wordCount);

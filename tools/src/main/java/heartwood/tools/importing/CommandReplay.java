@@ -1,9 +1,8 @@
 package heartwood.tools.importing;
 
-import heartwood.rdb.KeyText;
-import heartwood.server.command.CommandTable;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.importing.ReplicatedForms.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,22 +14,15 @@ import java.util.Set;
 final class CommandReplay implements CommandStream.Visitor {
   private static final int MAX_TRANSACTION_BYTES = 4 << 20;
 
-  /** Commands that change no data that Heartwood keeps. */
-  private static final Set<String> IGNORED =
-      Set.of("ping", "replconf", "publish", "spublish", "pfcount", "xidmprecord", "multi", "exec");
-
   /** A source also sends these when keys or fields expire. */
   private static final Set<String> DELETIONS = Set.of("del", "unlink", "hdel");
 
   private static final Set<String> ON_ALL_KEYS = Set.of("flushall", "flushdb", "swapdb");
-  private static final Set<String> KNOWN = Set.copyOf(new CommandTable().describedNames());
-
-  private record Held(int database, List<byte[]> command) {}
 
   private final BatchWriter writer;
   private final int shard;
   private final Unsupported unsupported;
-  private final List<Held> transaction = new ArrayList<>();
+  private final List<Step> transaction = new ArrayList<>();
   private long transactionBytes;
   private boolean isInTransaction;
   private long commandCount;
@@ -42,12 +34,8 @@ final class CommandReplay implements CommandStream.Visitor {
     this.unsupported = unsupported;
   }
 
-  static boolean isKnown(String name) {
-    return KNOWN.contains(name) || isIgnored(name);
-  }
-
   static boolean isIgnored(String name) {
-    return IGNORED.contains(name);
+    return ReplicatedForms.isIgnored(name);
   }
 
   static boolean changesAllKeys(String name) {
@@ -66,11 +54,7 @@ final class CommandReplay implements CommandStream.Visitor {
   }
 
   static String describeFlush(List<byte[]> command) {
-    return describe(command) + ": it would also flush data from other sources";
-  }
-
-  static String describe(List<byte[]> command) {
-    return "the command " + KeyText.quote(command.get(0));
+    return ReplicatedForms.describe(command) + ": it would also flush data from other sources";
   }
 
   @Override
@@ -78,13 +62,11 @@ final class CommandReplay implements CommandStream.Visitor {
     String name = Words.name(command);
     if (name.equals("multi") || name.equals("exec")) {
       isInTransaction = name.equals("multi");
-    } else if (!isKnown(name)) {
-      unsupported.skip(describe(command));
-    } else if (!isIgnored(name) && (shard == 0 || !name.equals("function"))) {
+    } else if (!isIgnored(name)) {
       hold(name, database, command);
     }
     if (!isInTransaction || transactionBytes > MAX_TRANSACTION_BYTES) {
-      transaction.forEach(held -> writer.add(held.database(), held.command()));
+      transaction.forEach(step -> writer.add(step.database(), step.command()));
       transaction.clear();
       transactionBytes = 0;
       writer.setMark(shard, writer.mark(shard).at(end, database));
@@ -93,17 +75,24 @@ final class CommandReplay implements CommandStream.Visitor {
   }
 
   private void hold(String name, int database, List<byte[]> command) {
-    Position position = writer.confirmed();
-    if ((isFlush(command) && !position.wasEmpty())
-        || (changesAllKeys(name) && position.marks().size() > 1)) {
-      throw Failure.failed("cannot import " + describeFlush(command) + ".");
-    }
-    transaction.add(new Held(database, command));
-    for (byte[] word : command) {
-      transactionBytes += BatchWriter.WORD_BYTES + (long) word.length;
+    String skipped = ReplicatedForms.unsupported(command);
+    if (skipped != null) {
+      unsupported.skip(skipped);
     }
     commandCount++;
     clientWriteCount += DELETIONS.contains(name) ? 0 : 1;
+    Position position = writer.confirmed();
+    boolean hasShards = position.marks().size() > 1;
+    if (hasShards && name.equals("function")) {
+      return; // It concerns one shard. Libraries.settle joins the libraries of all.
+    }
+    if ((isFlush(command) && !position.wasEmpty()) || (changesAllKeys(name) && hasShards)) {
+      throw Failure.failed("cannot import " + describeFlush(command) + ".");
+    }
+    transaction.addAll(ReplicatedForms.steps(database, command, writer.skipped().count() > 0));
+    for (byte[] word : command) {
+      transactionBytes += BatchWriter.WORD_BYTES + (long) word.length;
+    }
   }
 
   long commandCount() {

@@ -10,6 +10,8 @@ import heartwood.tools.console.Failure;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class Comparison implements FileVisitor {
   private static final int KEYS_AT_ONCE = 2000;
   private static final int KEY_BYTES_AT_ONCE = 1 << 20;
-  private static final int MAX_LISTED = 20;
+  private static final int MAX_COPIED_AGAIN = 100_000;
+  private static final String EXTRA = "only in the cluster";
 
   /** Fields that expire within this time are not compared. */
   private static final long FIELD_MARGIN_MILLIS = 60_000;
@@ -31,15 +34,21 @@ final class Comparison implements FileVisitor {
   private final Settings settings;
   private final List<byte[]> keys = new ArrayList<>();
   private final IdentityHashMap<byte[], ValueDigest> expected = new IdentityHashMap<>();
+  private final List<byte[]> libraries = new ArrayList<>();
   private long keyBytes;
   private int database;
   private boolean areExpiriesExact = true;
   private List<ChangedKeys> changes = List.of();
 
   private long equalCount;
-  private long changedCount;
-  private long differenceCount;
-  private final List<String> differences = new ArrayList<>();
+  private Tally changed = Tally.NONE;
+  private Tally expiring = Tally.NONE;
+  private Tally unsupported = Tally.NONE;
+  private Tally differences = Tally.NONE;
+  private Tally copiedAgain = Tally.NONE;
+
+  /** The keys that differ, by database. Null if some are extra, or if they are too many. */
+  private @Nullable Map<Integer, List<byte[]>> differing = new TreeMap<>();
 
   Comparison(RetryingClient cluster, Settings settings) {
     this.cluster = cluster;
@@ -60,7 +69,21 @@ final class Comparison implements FileVisitor {
   }
 
   @Override
+  public void function(byte[] code) {
+    libraries.add(code);
+  }
+
+  @Override
   public ValueVisitor key(int keyDatabase, byte[] key, long expiry) {
+    if (Unsupported.isReserved(key)) {
+      unsupported(Unsupported.RESERVED, key, 0);
+      return RdbLoad.IGNORED;
+    }
+    if (expiry != ValueVisitor.NO_EXPIRY && expiry <= System.currentTimeMillis()) {
+      // The copy may have left it out. Then a key of this name is the cluster's own.
+      expiring = expiring.plus(describe(keyDatabase, key));
+      return RdbLoad.IGNORED;
+    }
     if (keyDatabase != database || keys.size() == KEYS_AT_ONCE || keyBytes > KEY_BYTES_AT_ONCE) {
       flush();
       database = keyDatabase;
@@ -72,9 +95,12 @@ final class Comparison implements FileVisitor {
     return digest;
   }
 
-  /** The import has reported it. */
   @Override
-  public void unsupported(String what, byte @Nullable [] key, long offset) {}
+  public void unsupported(String what, byte @Nullable [] key, long offset) {
+    if (key != null) {
+      unsupported = unsupported.plus(Unsupported.describe(what, key));
+    }
+  }
 
   /** Compares the keys that were visited. */
   void flush() {
@@ -105,7 +131,9 @@ final class Comparison implements FileVisitor {
       String difference = difference(wanted, found);
       if (difference == null) {
         equalCount++;
-      } else if (!isGone(wanted) || !isGone(found)) {
+      } else if (isGone(wanted) && isGone(found)) {
+        expiring = expiring.plus(describe(database, key));
+      } else {
         if (!knowsChanges) {
           changes.forEach(ChangedKeys::catchUp);
           knowsChanges = true;
@@ -120,7 +148,7 @@ final class Comparison implements FileVisitor {
 
   private @Nullable String difference(ValueDigest wanted, ValueDigest found) {
     if (!wanted.hasContents() || !found.hasContents()) {
-      return found.hasContents() ? "only in the cluster" : "missing";
+      return found.hasContents() ? EXTRA : "missing";
     }
     if (!wanted.hasSameValue(found)) {
       return "the value differs";
@@ -141,32 +169,60 @@ final class Comparison implements FileVisitor {
 
   private void onDifference(byte[] key, String difference) {
     if (changes.stream().anyMatch(each -> each.mayContain(key))) {
-      changedCount++;
-    } else if (++differenceCount <= MAX_LISTED) {
-      differences.add("key " + KeyText.quote(key) + " in database " + database + ": " + difference);
+      changed = changed.plus(describe(database, key));
+      return;
     }
+    differences = differences.plus(describe(database, key) + ": " + difference);
+    if (difference.equals(EXTRA) || differences.count() > MAX_COPIED_AGAIN) {
+      differing = null;
+    } else if (differing != null) {
+      differing.computeIfAbsent(database, absent -> new ArrayList<>()).add(key);
+    }
+  }
+
+  private static String describe(int database, byte[] key) {
+    return "key " + KeyText.quote(key) + " in database " + database;
   }
 
   long equalCount() {
     return equalCount;
   }
 
-  /** Fails if a key differs. */
+  /** The keys that differ, by database, if copying them again can make the cluster equal. */
+  Map<Integer, List<byte[]>> repairableKeys() {
+    return differing == null ? Map.of() : differing;
+  }
+
+  /** Takes the result of comparing the {@link #repairableKeys} after a second copy. */
+  void onCopiedAgain(Comparison second) {
+    if (second.equalCount + second.expiring.count() == differences.count()) {
+      equalCount += second.equalCount;
+      copiedAgain = differences;
+      differences = Tally.NONE;
+    }
+  }
+
+  /** Fails if a key or a library differs. */
   void report() {
-    if (differenceCount > 0) {
+    if (differences.count() > 0) {
       throw Failure.failed(
-          RdbLoad.count(differenceCount, "key differs", "keys differ")
-              + " from the source:\n  "
-              + String.join("\n  ", differences)
-              + (differenceCount > MAX_LISTED ? "\n  …" : "")
+          RdbLoad.count(differences.count(), "key differs", "keys differ")
+              + " from the source:"
+              + differences.lines()
               + "\nUse --restart to copy everything again, or --no-compare to accept the copy.");
     }
+    report("Copied %s again, because the source's commands gave another result:%s", copiedAgain);
+    Libraries.requireLoaded(libraries, cluster, settings);
     settings.report(
         "Compared %s: values and expiries are equal.", RdbLoad.count(equalCount, "key", "keys"));
-    if (changedCount > 0) {
-      settings.report(
-          "Could not compare %s that changed at the source meanwhile.",
-          RdbLoad.count(changedCount, "key", "keys"));
+    report("Did not compare %s that expired or will soon:%s", expiring);
+    report("Could not compare %s that changed at the source meanwhile:%s", changed);
+    report("The source has %s that Heartwood cannot hold:%s", unsupported);
+  }
+
+  private void report(String format, Tally keyNames) {
+    if (keyNames.count() > 0) {
+      settings.report(format, RdbLoad.count(keyNames.count(), "key", "keys"), keyNames.lines());
     }
   }
 }

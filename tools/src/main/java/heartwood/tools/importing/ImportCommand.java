@@ -159,12 +159,12 @@ public final class ImportCommand implements Callable<Integer> {
       opened.check(check);
       check.requireImportable();
       if (onlyChecks) {
-        check.report();
+        check.report(opened.name());
         return;
       }
     }
     BatchWriter writer = BatchWriter.open(cluster, settings, opened.name(), opened.shardCount());
-    Unsupported unsupported = new Unsupported(settings);
+    Unsupported unsupported = new Unsupported(settings, writer);
     try {
       opened.copy(writer, unsupported);
       writer.end();

@@ -52,6 +52,7 @@ final class LiveSource implements Source {
   public void check(SourceCheck check) {
     shards.requireSameSlots();
     for (RetryingClient server : shards.servers()) {
+      Libraries.of(server).forEach(check::function);
       long total = RemoteValues.keyCount(server);
       try (Progress progress = Progress.beginKeys("checking", total)) {
         new RemoteValues(server).readAll(check, progress::add);
@@ -95,6 +96,7 @@ final class LiveSource implements Source {
       RetryingClient server = shards.servers().get(i);
       settings.report("Imported %s from %s.", ScanCopy.run(server, i, writer, unsupported), server);
     }
+    Libraries.settle(shards.servers(), cluster, writer, settings);
     compare(writer, List.of());
     shards.requireSameSlots();
   }
@@ -156,6 +158,7 @@ final class LiveSource implements Source {
     if (clientWriteCount() > clientWrites) {
       onLateWrites(writer);
     }
+    Libraries.settle(shards.servers(), cluster, writer, settings);
   }
 
   private void copySnapshots(BatchWriter writer, Unsupported unsupported) throws IOException {
@@ -212,8 +215,7 @@ final class LiveSource implements Source {
 
   private void compare(BatchWriter writer, List<ChangedKeys> changes) {
     if (settings.compares()) {
-      new ServerComparison(shards.servers(), changes, cluster, settings)
-          .run(writer.confirmed().wasEmpty());
+      new ServerComparison(shards.servers(), changes, cluster, settings).run(writer);
     }
   }
 

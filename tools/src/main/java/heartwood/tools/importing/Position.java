@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import heartwood.tools.console.Failure;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What the cluster stores about a running import, as JSON. Immutable.
@@ -14,10 +15,21 @@ import java.util.List;
  * @param wasEmpty whether the cluster was empty, so that all of its data is the importer's
  * @param followed whether a run had {@code --follow}, so that no write of the source may be lost
  * @param marks one for each shard of the source
+ * @param skipped what was left out up to the marks
  */
 record Position(
-    String source, String run, long batches, boolean wasEmpty, boolean followed, List<Mark> marks) {
+    String source,
+    String run,
+    long batches,
+    boolean wasEmpty,
+    boolean followed,
+    List<Mark> marks,
+    Tally skipped) {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  Position {
+    skipped = Objects.requireNonNullElse(skipped, Tally.NONE); // Release 0.2.0 stores none.
+  }
 
   static Position parse(String text) {
     try {
@@ -36,8 +48,9 @@ record Position(
         "another program or version has begun an import. End it with heartwood import --abort.");
   }
 
-  Position next(List<Mark> newMarks) {
-    return new Position(source, run, batches + 1, wasEmpty, followed, List.copyOf(newMarks));
+  Position next(List<Mark> newMarks, Tally newSkipped) {
+    return new Position(
+        source, run, batches + 1, wasEmpty, followed, List.copyOf(newMarks), newSkipped);
   }
 
   String text() {

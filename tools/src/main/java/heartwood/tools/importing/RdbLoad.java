@@ -37,7 +37,7 @@ final class RdbLoad implements FileVisitor {
   @Override
   public void function(byte[] code) {
     libraryCount++;
-    if (++records > recordsBefore && shard == 0) { // All shards have the same libraries.
+    if (++records > recordsBefore) {
       writer.add(0, Words.of("FUNCTION", "LOAD", "REPLACE", code));
       onRecordDone();
     }
@@ -45,6 +45,11 @@ final class RdbLoad implements FileVisitor {
 
   @Override
   public ValueVisitor key(int database, byte[] key, long expiry) {
+    if (Unsupported.isReserved(key)) {
+      unsupported(Unsupported.RESERVED, key, 0);
+      records++;
+      return IGNORED;
+    }
     records++;
     if (expiry != ValueVisitor.NO_EXPIRY && expiry <= expiredUntilMillis) {
       expiredCount++;
@@ -63,7 +68,9 @@ final class RdbLoad implements FileVisitor {
 
   @Override
   public void unsupported(String what, byte @Nullable [] key, long offset) {
-    unsupported.skip(Unsupported.describe(what, key));
+    if (records >= recordsBefore) { // Otherwise the position counts it already.
+      unsupported.skip(Unsupported.describe(what, key));
+    }
   }
 
   /** Such as {@code 3 keys and 1 function library}. */

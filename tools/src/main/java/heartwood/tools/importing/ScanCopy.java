@@ -1,8 +1,6 @@
 package heartwood.tools.importing;
 
-import heartwood.resp.Reply;
 import heartwood.tools.client.RetryingClient;
-import heartwood.tools.client.Words;
 import heartwood.tools.console.Progress;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +23,7 @@ final class ScanCopy {
     writer.setMark(shard, Mark.startOf(ORIGIN, start.part()).at(start.offset(), start.database()));
     RdbLoad load = new RdbLoad(writer, shard, unsupported, 0);
     if (start.part() == 0) {
-      libraries(server).forEach(load::function);
+      Libraries.of(server).forEach(load::function);
       copyKeys(server, shard, writer, load);
     }
     writer.setMark(shard, Mark.startOf(ORIGIN, 1));
@@ -51,15 +49,5 @@ final class ScanCopy {
         } while (cursor != 0);
       }
     }
-  }
-
-  private static List<byte[]> libraries(RetryingClient server) {
-    Reply reply = server.call("FUNCTION", "LIST", "WITHCODE");
-    if (String.valueOf(Words.error(reply)).startsWith("ERR unknown command")) {
-      return List.of();
-    }
-    return Words.list(reply).stream()
-        .map(library -> Words.bytes(Words.field(library, "library_code")))
-        .toList();
   }
 }

@@ -5,33 +5,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.ValueVisitor;
-import heartwood.resp.Reply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what cannot be imported, without writing. Confined to one thread. */
 final class SourceCheck implements FileVisitor {
-  private static final int MAX_LISTED = 20;
-
   /** Room in a request for the other commands of a batch. */
   private static final int BATCH_RESERVE_BYTES = 1 << 20;
 
   private final Settings settings;
   private final RetryingClient cluster;
   private final long maxElementBytes;
-  private final Set<String> listed = new HashSet<>();
+  private final DryRun dryRun = new DryRun();
+  private final Set<ByteBuffer> libraries = new HashSet<>();
+  private Tally problems = Tally.NONE;
+  private Tally skipped = Tally.NONE;
   private long keyCount;
   private long commandCount;
-  private long problemCount;
   private boolean areAllSkippable = true;
   private int streamDatabase;
 
@@ -56,8 +55,25 @@ final class SourceCheck implements FileVisitor {
     return streamDatabase;
   }
 
+  /** Shards may have the same library, but not two libraries or functions of one name. */
+  @Override
+  public void function(byte[] code) {
+    if (libraries.add(ByteBuffer.wrap(code))) {
+      String refusal = dryRun.refusalOf(Words.of("FUNCTION", "LOAD", code));
+      if (refusal != null) {
+        String cause =
+            refusal.endsWith("already exists") ? " with other code on another shard" : "";
+        onProblem("the command " + refusal + cause, false);
+      }
+    }
+  }
+
   @Override
   public ValueVisitor key(int database, byte[] key, long expiry) {
+    if (Unsupported.isReserved(key)) {
+      unsupported(Unsupported.RESERVED, key, 0);
+      return RdbLoad.IGNORED;
+    }
     keyCount++;
     checkDatabase(database);
     return new ValueVisitor() {
@@ -97,25 +113,32 @@ final class SourceCheck implements FileVisitor {
   void command(int database, List<byte[]> command) {
     commandCount++;
     checkDatabase(database);
-    if (!CommandReplay.isKnown(Words.name(command))) {
-      onProblem(CommandReplay.describe(command), true);
+    String unsupported = ReplicatedForms.unsupported(command);
+    if (unsupported != null) {
+      onProblem(unsupported, true);
     } else if (byteCount(command) > maxElementBytes) {
-      onProblem(tooLarge(CommandReplay.describe(command), byteCount(command)), false);
+      onProblem(tooLarge(ReplicatedForms.describe(command), byteCount(command)), false);
     } else if (CommandReplay.isFlush(command) && hasOtherData()) {
       onProblem(CommandReplay.describeFlush(command), false);
+    } else {
+      for (ReplicatedForms.Step step : ReplicatedForms.steps(database, command, false)) {
+        String refusal = dryRun.refusalOf(step.command());
+        if (refusal != null) {
+          onProblem("the command " + refusal, false);
+        }
+      }
     }
   }
 
   /** Whether the import will run, or is running, beside data that it has not written. */
   private boolean hasOtherData() {
     String stored = BatchWriter.storedPosition(cluster);
-    if (stored != null) {
-      return !Position.parse(stored).wasEmpty();
-    }
-    return settings.replaces()
-        && (RemoteValues.keyCount(cluster) > 0
-            || (cluster.call("FUNCTION", "LIST") instanceof Reply.Array libraries
-                && !libraries.elements().isEmpty()));
+    return stored == null ? settings.replaces() && hasData() : !Position.parse(stored).wasEmpty();
+  }
+
+  private boolean hasData() {
+    return RemoteValues.keyCount(cluster) > 0
+        || !Words.list(cluster.call("FUNCTION", "LIST")).isEmpty();
   }
 
   private static long byteCount(List<byte[]> words) {
@@ -133,40 +156,55 @@ final class SourceCheck implements FileVisitor {
   private void checkDatabase(int database) {
     if (database >= Keyspace.DEFAULT_DATABASES) {
       int last = Keyspace.DEFAULT_DATABASES - 1;
-      onProblem("database " + database + ": Heartwood has the databases 0 to " + last, false);
+      String problem = "database " + database + ": Heartwood has the databases 0 to " + last;
+      if (!problems.names().contains(problem)) {
+        onProblem(problem, false);
+      }
     }
   }
 
   private void onProblem(String description, boolean isSkippable) {
-    if ((isSkippable && settings.skipsUnsupported()) || listed.contains(description)) {
-      return;
-    }
-    problemCount++;
-    areAllSkippable &= isSkippable;
-    if (listed.size() < MAX_LISTED) {
-      listed.add(description);
+    if (isSkippable && settings.skipsUnsupported()) {
+      skipped = skipped.plus(description);
+    } else {
+      problems = problems.plus(description);
+      areAllSkippable &= isSkippable;
     }
   }
 
   /** Fails if anything cannot be imported. */
   void requireImportable() {
-    if (problemCount > 0) {
-      StringBuilder message = new StringBuilder("cannot import ");
-      message
-          .append(RdbLoad.count(problemCount, "item", "items"))
-          .append(", so nothing was imported:");
-      new TreeSet<>(listed).forEach(each -> message.append("\n  ").append(each));
-      message.append(listed.size() == MAX_LISTED ? "\n  …" : "");
-      throw Failure.failed(message + (areAllSkippable ? "\n" + Unsupported.ADVICE : ""));
+    if (problems.count() > 0) {
+      throw Failure.failed(
+          "cannot import "
+              + RdbLoad.count(problems.count(), "item", "items")
+              + ", so nothing was imported:"
+              + problems.lines()
+              + (areAllSkippable ? "\n" + Unsupported.ADVICE : ""));
     }
   }
 
-  /** Ends {@code --check}. */
-  void report() {
+  /** Ends {@code --check}. Fails if the cluster would not take an import from this source. */
+  void report(String source) {
     requireImportable();
+    String stored = BatchWriter.storedPosition(cluster);
+    if (stored != null) {
+      BatchWriter.requireResumable(Position.parse(stored), settings, source);
+    } else if (hasData()) {
+      BatchWriter.requireReplaceable(cluster, settings);
+    }
     settings.report(
-        "Checked %s%s. They can be imported. Nothing was written.",
+        "Checked %s%s. %s can be imported. Nothing was written.",
         RdbLoad.count(keyCount, "key", "keys"),
-        commandCount == 0 ? "" : " and " + RdbLoad.count(commandCount, "command", "commands"));
+        commandCount == 0 ? "" : " and " + RdbLoad.count(commandCount, "command", "commands"),
+        skipped.count() == 0 ? "They" : "What Heartwood supports");
+    if (commandCount > 0 && hasOtherData()) {
+      settings.report("A command can still fail on a key that the cluster has already.");
+    }
+    if (skipped.count() > 0) {
+      settings.report(
+          "The import will skip %s:%s",
+          RdbLoad.count(skipped.count(), "unsupported item", "unsupported items"), skipped.lines());
+    }
   }
 }

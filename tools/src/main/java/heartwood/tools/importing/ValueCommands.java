@@ -4,7 +4,6 @@ import heartwood.rdb.EntryId;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
-import heartwood.server.command.data.importing.ImportCommands;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValueCommands implements ValueVisitor {
   private static final int PART_BYTES = 256 << 10;
-  private static final byte[] PARTIAL_KEY = Words.word(ImportCommands.PARTIAL_KEY);
   private static final byte[] SET = Words.word("SET");
 
   private final BatchWriter writer;
@@ -167,7 +165,7 @@ final class ValueCommands implements ValueVisitor {
     }
     write();
     if (isLarge) {
-      writer.add(database, Words.of("RENAME", PARTIAL_KEY, key));
+      writer.add(database, Words.of("RENAME", Unsupported.PARTIAL_KEY, key));
     }
     onEnd.run();
   }
@@ -209,7 +207,7 @@ final class ValueCommands implements ValueVisitor {
   private void write() {
     for (List<byte[]> command : commands) {
       if (isLarge) {
-        command.set(1, PARTIAL_KEY);
+        command.set(1, Unsupported.PARTIAL_KEY);
       }
       writer.add(database, command);
     }

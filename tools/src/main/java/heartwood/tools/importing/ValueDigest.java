@@ -5,22 +5,18 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
-import heartwood.tools.client.Words;
-import java.util.Arrays;
+import heartwood.server.command.data.hyperloglog.HyperLogLogCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A hash of one value that does not depend on its encoding. Confined to one thread.
  *
- * <p>It leaves out what Redis does not replicate: the cached count of a HyperLogLog, and the
- * counters, times and idle consumers of a stream.
+ * <p>It leaves out what Redis does not replicate: the encoding and the cached count of a
+ * HyperLogLog, and the counters, times and idle consumers of a stream.
  */
 final class ValueDigest implements ValueVisitor {
   private static final Hasher64 HASHER = Hashing.komihash5_0();
-  private static final byte[] HYPERLOGLOG = Words.word("HYLL");
-  private static final int CACHED_COUNT_OFFSET = 8;
-  private static final int HYPERLOGLOG_HEADER_BYTES = 16;
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   private final long expiry;
@@ -65,14 +61,8 @@ final class ValueDigest implements ValueVisitor {
   /** All readers divide a string at the same offsets. */
   @Override
   public void stringPart(byte[] part) {
-    byte[] compared = part;
-    if (!hasContents
-        && part.length >= HYPERLOGLOG_HEADER_BYTES
-        && Arrays.mismatch(part, HYPERLOGLOG) == HYPERLOGLOG.length) {
-      compared = part.clone();
-      Arrays.fill(compared, CACHED_COUNT_OFFSET, HYPERLOGLOG_HEADER_BYTES, (byte) 0);
-    }
-    addInOrder(of(compared));
+    byte[] registers = hasContents ? null : HyperLogLogCommands.registersOf(part);
+    addInOrder(registers == null ? of(part) : of(of(registers), registers.length));
   }
 
   @Override

@@ -66,15 +66,17 @@ final class HyperLogLog {
    * @param bytes the stored bytes; the new object takes ownership of them
    */
   static HyperLogLog of(byte[] bytes) {
-    boolean isValid =
-        bytes.length >= HEADER_BYTES
-            && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
-            && (bytes[ENCODING_AT] == SPARSE
-                || (bytes[ENCODING_AT] == DENSE && bytes.length == DENSE_BYTES));
-    if (!isValid) {
+    if (!hasValidHeader(bytes)) {
       throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
     }
     return new HyperLogLog(bytes);
+  }
+
+  static boolean hasValidHeader(byte[] bytes) {
+    return bytes.length >= HEADER_BYTES
+        && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
+        && (bytes[ENCODING_AT] == SPARSE
+            || (bytes[ENCODING_AT] == DENSE && bytes.length == DENSE_BYTES));
   }
 
   static CommandException corrupted() {

@@ -2,11 +2,13 @@ package heartwood.server.command.data.hyperloglog;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.StringValue;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that estimate the number of distinct elements. */
 public final class HyperLogLogCommands {
@@ -75,6 +77,20 @@ public final class HyperLogLogCommands {
     }
     save(merged, string, keyspace);
     reply.ok();
+  }
+
+  /** The registers of a string in either encoding, or null if it is no HyperLogLog. */
+  public static byte @Nullable [] registersOf(byte[] string) {
+    if (string.length > HyperLogLog.MAX_BYTES || !HyperLogLog.hasValidHeader(string)) {
+      return null;
+    }
+    byte[] registers = new byte[HyperLogLog.REGISTERS];
+    try {
+      HyperLogLog.of(string).addTo(registers);
+      return registers;
+    } catch (CommandException e) {
+      return null;
+    }
   }
 
   /** The HyperLogLog in a string, or an empty one if there is no string. */

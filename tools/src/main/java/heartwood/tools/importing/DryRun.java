@@ -1,0 +1,121 @@
+package heartwood.tools.importing;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandExecutor;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.SilentSink;
+import heartwood.server.command.data.DataCommands;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.VersionedStore;
+import heartwood.tools.client.Words;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries commands with a node's own code, on a store in memory. The store keeps function libraries
+ * but no keys, so this finds the errors that do not depend on a key's value. Confined to one
+ * thread.
+ */
+final class DryRun {
+  private static final CommandTable TABLE = new CommandTable();
+
+  static {
+    DataCommands.register(TABLE);
+  }
+
+  private static final Set<String> KNOWN =
+      TABLE.commands().stream().map(CommandSpec::name).collect(Collectors.toSet());
+
+  /** These run other commands, which depend on the data. */
+  private static final Set<String> SCRIPTS = Set.of("eval", "evalsha", "fcall");
+
+  private static final Pattern NEEDS_DATA =
+      Pattern.compile("ERR no such key|NOGROUP |requires the key to exist");
+
+  private final VersionedStore store;
+  private final CommandExecutor executor;
+  private long revision;
+
+  DryRun() {
+    store =
+        VersionedStore.openStepped(
+            new MemoryTables(), Keyspace.rowKinds(), VersionedStore.DEFAULT_OVERLAY_BYTES, () -> 0);
+    store.takeRules(VersionedStore.LAST_RULES);
+    try (WriteTxn txn = store.write(++revision)) {
+      Keyspace.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
+      txn.commit();
+    }
+    Keyspace keyspace = new Keyspace();
+    keyspace.load(store);
+    executor = new CommandExecutor(keyspace);
+    run(Words.of("IMPORT", "BEGIN", ""), true);
+  }
+
+  /** Whether Heartwood has a command on data with this name, in lower case. */
+  static boolean isKnown(String name) {
+    return KNOWN.contains(name);
+  }
+
+  static List<byte[]> keysOf(List<byte[]> command) {
+    Arguments args = argumentsOf(command);
+    CommandSpec spec = TABLE.lookup(args);
+    KeyPositions keys = new KeyPositions();
+    if (spec == null || !spec.accepts(args.count()) || !spec.findKeys(args, keys)) {
+      return List.of();
+    }
+    return IntStream.range(0, keys.count()).mapToObj(i -> command.get(keys.position(i))).toList();
+  }
+
+  /** The error that an import would get for a command, or null. */
+  @Nullable String refusalOf(List<byte[]> command) {
+    String name = Words.name(command);
+    if (SCRIPTS.contains(name)) {
+      return null;
+    }
+    List<byte[]> batch = Words.of("IMPORT", "APPLY", "", "", command.size());
+    batch.addAll(command);
+    String error = run(batch, name.equals("function"));
+    return error == null || NEEDS_DATA.matcher(error).find()
+        ? null
+        : error.replaceFirst("^ERR (cannot import )?", "");
+  }
+
+  private @Nullable String run(List<byte[]> command, boolean isKept) {
+    Arguments args = argumentsOf(command);
+    CommandSpec spec = requireNonNull(TABLE.lookup(args));
+    ErrorSink reply = new ErrorSink();
+    revision++;
+    executor.begin(
+        store.write(revision), new CommandContext(System.currentTimeMillis(), 0, revision));
+    if (executor.run(spec.keyspaceCommand(), args, 0, reply) && isKept) {
+      executor.commit();
+    } else {
+      executor.discard();
+    }
+    return reply.error;
+  }
+
+  private static Arguments argumentsOf(List<byte[]> command) {
+    return Arguments.of(command.toArray(byte[][]::new));
+  }
+
+  private static final class ErrorSink extends SilentSink {
+    @Nullable String error;
+
+    @Override
+    public void error(String message) {
+      error = message;
+    }
+  }
+}
