@@ -34,9 +34,18 @@ final class Codes {
   static final int STREAM_LISTPACKS_4 = 26;
   static final int STREAM_LISTPACKS_5 = 27;
   static final int ARRAY = 28;
+  static final int HASH_TMPL_LP = 29;
+  static final int HASH_TMPL_LP_REF = 30;
+  static final int HASH_TMPL_ARRAY = 31;
+  static final int HASH_TMPL_ARRAY_REF = 32;
+
+  /** Only a special build of Redis writes this. */
+  static final int GCRA = 33;
 
   /** Only Redis Enterprise writes this. */
   static final int RAM_LRU = 107;
+
+  static final int HASH_TEMPLATE = 242;
 
   /** In Valkey, this code stands for a slot import. */
   static final int KEY_META = 243;

@@ -2,15 +2,26 @@ package heartwood.rdb;
 
 /** Whose codes an input uses. Redis and Valkey agree up to version 11. */
 enum Dialect {
-  REDIS,
-  VALKEY;
+  /** Up to version 14. */
+  REDIS(Codes.ARRAY),
 
-  static final int LAST_REDIS_VERSION = 14;
+  /** Version 15 adds {@link HashTemplates}. */
+  REDIS_15(Codes.GCRA),
+
+  VALKEY(Codes.VALKEY_HASH_2);
+
+  static final int LAST_REDIS_VERSION = 15;
   static final int VALKEY_VERSION = 80;
+
+  final int lastType;
+
+  Dialect(int lastType) {
+    this.lastType = lastType;
+  }
 
   static Dialect of(int version, long offset) throws RdbException {
     if (version >= 1 && version <= LAST_REDIS_VERSION) {
-      return REDIS;
+      return version == LAST_REDIS_VERSION ? REDIS_15 : REDIS;
     }
     if (version == VALKEY_VERSION) {
       return VALKEY;

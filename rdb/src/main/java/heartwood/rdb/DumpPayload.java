@@ -12,6 +12,8 @@ import java.nio.ByteOrder;
  * <pre>
  *   type 1 │ value │ version 2 │ checksum of all earlier bytes 8      little-endian
  * </pre>
+ *
+ * In version 15, the checksum may be 0: Redis omits it when it replicates a template hash.
  */
 public final class DumpPayload {
   private static final int FOOTER_BYTES = 10;
@@ -37,10 +39,16 @@ public final class DumpPayload {
     ByteBuffer footer =
         ByteBuffer.wrap(array, offset + bodyBytes, FOOTER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     int version = Short.toUnsignedInt(footer.getShort());
-    if (footer.getLong() != Crc64.update(0, array, offset, offset + bodyBytes + 2)) {
+    long checksum = footer.getLong();
+    boolean isOmitted = checksum == 0 && version == Dialect.LAST_REDIS_VERSION;
+    if (!isOmitted && checksum != Crc64.update(0, array, offset, offset + bodyBytes + 2)) {
       throw new RdbException(Kind.CHECKSUM, "damaged: wrong checksum", bodyBytes + 2L);
     }
     return new DumpPayload(array, offset, bodyBytes, Dialect.of(version, bodyBytes));
+  }
+
+  public boolean hasVersion15() {
+    return dialect == Dialect.REDIS_15;
   }
 
   public ValueType type() throws RdbException {
@@ -52,14 +60,15 @@ public final class DumpPayload {
   public void read(MemoryLimit memory, ValueVisitor visitor) throws RdbException {
     RdbInput input = body(memory);
     int code = input.unsignedByte();
-    new ValueReader(input, dialect, visitor).read(typeOf(code, input), code);
+    new ValueReader(input, dialect, new HashTemplates(input), visitor)
+        .read(typeOf(code, input), code);
     if (!input.isAtEnd()) {
       throw input.damaged("bytes after the end of the value");
     }
   }
 
   private ValueType typeOf(int code, RdbInput input) throws RdbException {
-    if (code == Codes.KEY_META && dialect == Dialect.REDIS) {
+    if (code == Codes.KEY_META && dialect != Dialect.VALKEY) {
       throw UnsupportedData.failure(UnsupportedData.skipKeyMetadata(input), 0);
     }
     if (UnsupportedData.isValue(code, dialect)) {

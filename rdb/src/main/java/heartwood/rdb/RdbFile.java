@@ -27,6 +27,7 @@ public final class RdbFile {
   private final RdbInput input;
   private final Dialect dialect;
   private final FileVisitor visitor;
+  private final HashTemplates templates;
   private int database;
 
   /** The expiry of the next key. */
@@ -39,6 +40,7 @@ public final class RdbFile {
     this.input = input;
     this.dialect = dialect;
     this.visitor = visitor;
+    templates = new HashTemplates(input);
   }
 
   /**
@@ -99,6 +101,13 @@ public final class RdbFile {
           metadata = UnsupportedData.skipKeyMetadata(input);
         }
       }
+      case Codes.HASH_TEMPLATE -> {
+        if (dialect == Dialect.REDIS_15) {
+          templates.readTemplate();
+        } else {
+          readKey(code, offset); // It fails.
+        }
+      }
       case Codes.FUNCTION_PRE_GA -> throw FunctionPayload.preReleaseFormat(offset);
       default -> readKey(code, offset);
     }
@@ -129,7 +138,8 @@ public final class RdbFile {
       if (type == null) {
         visitor.unsupported(UnsupportedData.skipValue(code, input), key, offset);
       } else {
-        new ValueReader(input, dialect, visitor.key(database, key, expiry)).read(type, code);
+        new ValueReader(input, dialect, templates, visitor.key(database, key, expiry))
+            .read(type, code);
       }
     } catch (RdbException e) {
       throw e.inKey(key);

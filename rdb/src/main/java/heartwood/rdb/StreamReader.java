@@ -135,7 +135,7 @@ final class StreamReader {
       entriesAdded = input.number();
     }
     if (statedLength != length) {
-      throw input.damaged("a stream states " + statedLength + " entries, but has " + length);
+      visitor.wrongLength(statedLength, length);
     }
     if (entriesAdded < length) {
       throw input.damaged("a stream has " + length + " entries, of " + entriesAdded + " added");

@@ -13,7 +13,7 @@ final class UnsupportedData {
   static boolean isValue(int code, Dialect dialect) {
     return code == Codes.MODULE_PRE_GA
         || code == Codes.MODULE_2
-        || (code == Codes.ARRAY && dialect == Dialect.REDIS);
+        || (code == Codes.ARRAY && dialect != Dialect.VALKEY);
   }
 
   static String skipValue(int code, RdbInput input) throws RdbException {

@@ -15,9 +15,11 @@ final class ValueReader {
 
   private final RdbInput input;
   private final Dialect dialect;
+  private final HashTemplates templates;
   private final ValueVisitor visitor;
 
-  ValueReader(RdbInput input, Dialect dialect, ValueVisitor visitor) {
+  ValueReader(RdbInput input, Dialect dialect, HashTemplates templates, ValueVisitor visitor) {
+    this.templates = templates;
     this.input = input;
     this.dialect = dialect;
     this.visitor = visitor;
@@ -25,8 +27,7 @@ final class ValueReader {
 
   /** The type that a code stands for. The code was the last byte read. */
   static ValueType typeOf(int code, Dialect dialect, RdbInput input) throws RdbException {
-    boolean isForeign = dialect == Dialect.VALKEY && code > Codes.VALKEY_HASH_2;
-    return switch (isForeign ? -1 : code) {
+    return switch (code > dialect.lastType ? -1 : code) {
       case Codes.STRING -> ValueType.STRING;
       case Codes.LIST, Codes.LIST_ZIPLIST, Codes.LIST_QUICKLIST, Codes.LIST_QUICKLIST_2 ->
           ValueType.LIST;
@@ -40,7 +41,11 @@ final class ValueReader {
           Codes.HASH_METADATA_PRE_GA,
           Codes.HASH_LISTPACK_EX_PRE_GA,
           Codes.HASH_METADATA,
-          Codes.HASH_LISTPACK_EX ->
+          Codes.HASH_LISTPACK_EX,
+          Codes.HASH_TMPL_LP,
+          Codes.HASH_TMPL_LP_REF,
+          Codes.HASH_TMPL_ARRAY,
+          Codes.HASH_TMPL_ARRAY_REF ->
           ValueType.HASH;
       case Codes.STREAM_LISTPACKS,
           Codes.STREAM_LISTPACKS_2,
@@ -48,6 +53,8 @@ final class ValueReader {
           Codes.STREAM_LISTPACKS_4,
           Codes.STREAM_LISTPACKS_5 ->
           ValueType.STREAM;
+      // Its format is not known, so the reader cannot skip it.
+      case Codes.GCRA -> throw UnsupportedData.failure("a GCRA rate limiter", input.offset() - 1);
       default ->
           throw new RdbException(
               RdbException.Kind.DAMAGED, "unknown type or opcode " + code, input.offset() - 1);
@@ -162,6 +169,11 @@ final class ValueReader {
       case Codes.HASH_LISTPACK -> readFields(new Listpack(input), false);
       case Codes.HASH_LISTPACK_EX_PRE_GA, Codes.HASH_LISTPACK_EX ->
           readFields(new Listpack(input), true);
+      case Codes.HASH_TMPL_LP,
+          Codes.HASH_TMPL_LP_REF,
+          Codes.HASH_TMPL_ARRAY,
+          Codes.HASH_TMPL_ARRAY_REF ->
+          templates.readHash(code, visitor);
       default -> {
         for (long rest = input.count(); rest > 0; rest--) {
           readField(code, baseMillis);

@@ -40,6 +40,9 @@ public interface ValueVisitor {
    */
   default void entry(EntryId id, List<byte[]> parts) {}
 
+  /** A stream states another length than it has entries. Servers load such a stream. */
+  default void wrongLength(long statedLength, long entryCount) {}
+
   /** Follows the entries of a stream, and precedes its groups. */
   default void streamState(EntryId lastId, long entriesAdded, EntryId highestDeletedId) {}
 

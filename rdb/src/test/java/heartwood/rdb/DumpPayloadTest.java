@@ -41,7 +41,14 @@ class DumpPayloadTest {
       delimiter = '|',
       textBlock =
           """
-          15 | 00 00                        | unknown RDB version 15
+          16 | 00 00                        | unknown RDB version 16
+          14 | 1f 01 01 0166 0176           | unknown type or opcode 31
+          15 | 1f 02 01 0166 0176           | unknown format 2 of a template
+          15 | 1f 01 00                     | a template has no fields
+          15 | 20 00 0176                   | unknown template 0
+          15 | 1d 01 01 0166 09 09000000 0100 0701 ff           | has too few elements
+          15 | 1d 01 01 0166 0d 0d000000 0300 0701 0801 0901 ff | more values than its template
+          15 | 21 00                        | unsupported data: a GCRA rate limiter
           81 | 00 00                        | unknown RDB version 81
           10 | 08 00                        | unknown type or opcode 8 at offset 0
           80 | 18 00                        | unknown type or opcode 24 at offset 0
@@ -61,7 +68,6 @@ class DumpPayloadTest {
           10 | 10 09 09000000 0100 0101 ff  | has too few elements
           10 | 0b 08 03000000 00000000      | has integers of 3 bytes
           80 | 16 01 0166 0176 feffffffffffffff | the negative expiry -2
-          10 | 0f 00 01 0000 00             | a stream states 1 entries, but has 0
           10 | 07 8145e25238df912c03 00     | a value of the module type ReJSON-RL
           14 | 1c 01 00 00 00 0161          | unsupported data: an array
           13 | f3 01 00000000 00 00 00      | key metadata of a module
@@ -81,6 +87,14 @@ class DumpPayloadTest {
 
     assertThatThrownBy(() -> Events.ofPayload(payload))
         .hasMessage("damaged: wrong checksum at offset 5");
+  }
+
+  @Test
+  void onlyVersion15MayOmitItsChecksum() throws RdbException {
+    assertThat(Events.ofPayload(Sample.bytes("00 0161 0f00 0000000000000000")))
+        .isEqualTo("STRING; a");
+    assertThatThrownBy(() -> Events.ofPayload(Sample.bytes("00 0161 0e00 0000000000000000")))
+        .hasMessageContaining("wrong checksum");
   }
 
   @Test

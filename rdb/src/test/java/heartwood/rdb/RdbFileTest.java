@@ -55,6 +55,19 @@ class RdbFileTest {
   }
 
   @Test
+  void hashesReferToTheTemplatesOfTheirFile() throws RdbException {
+    String templates = "f2 05 02 0166 0167 f2 00 01 0168";
+    String hashes = "1e 016b" + Sample.listpack("05", "8176", "09") + "20 016c 00 0177";
+
+    assertThat(Events.ofFile(Sample.file(15, templates + hashes)))
+        .isEqualTo("key 0 k 0; HASH; f v 0; g 9 0; key 0 l 0; HASH; h w 0");
+    assertThatThrownBy(() -> Events.ofFile(Sample.file(15, templates + templates)))
+        .hasMessageStartingWith("the template 5 occurs twice");
+    assertThatThrownBy(() -> Events.ofFile(Sample.file(14, templates)))
+        .hasMessageStartingWith("unknown type or opcode 242");
+  }
+
+  @Test
   void valkeyUsesTheCodeOfKeyMetadataForSlotImports() throws RdbException {
     assertThat(Events.ofFile(Sample.file(80, "f3 016a 01 0005")))
         .isEqualTo("skipped an unfinished slot migration - 9");
@@ -83,8 +96,8 @@ class RdbFileTest {
 
   @Test
   void refusesNewerVersionsAndOtherFiles() {
-    assertThatThrownBy(() -> Events.ofFile(Sample.file(15, "")))
-        .hasMessageStartingWith("unknown RDB version 15");
+    assertThatThrownBy(() -> Events.ofFile(Sample.file(16, "")))
+        .hasMessageStartingWith("unknown RDB version 16");
     assertThatThrownBy(() -> Events.ofFile("*1\r\n$4\r\nPING\r\n".getBytes(US_ASCII)))
         .hasMessageStartingWith("not an RDB file");
   }

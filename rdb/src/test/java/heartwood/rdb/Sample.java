@@ -132,6 +132,22 @@ record Sample(String name, int version, String hex, String events) {
               "1b" + NODE + STATE + "01 0167 0500 01 01" + PENDING + "00" + OWNED + IDEMPOTENCE,
               ENTRIES + "state 7-0 3 6-0; group g 5-0 1; pending 5-0 50 2; released 5-0"),
           new Sample(
+              "template listpack",
+              15,
+              "1d 00" + listpack("8166", "8167") + listpack("07", "8176", "09"),
+              "HASH; f v 0; g 9 0"),
+          new Sample(
+              "template listpack with plain names",
+              15,
+              "1d 01 01 0166" + listpack("07", "8176"),
+              "HASH; f v 0"),
+          new Sample("template array", 15, "1f 01 02 0166 0167 0176 c009", "HASH; f v 0; g 9 0"),
+          new Sample(
+              "template array with packed names",
+              15,
+              "1f 00" + listpack("8166") + "0176",
+              "HASH; f v 0"),
+          new Sample(
               "Valkey's field expiry",
               80,
               "16 02 0166 0176" + time(9) + "0167 0177" + time(-1),

@@ -11,6 +11,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.dump.DumpCommands;
 import heartwood.server.keyspace.FunctionLibraries;
 import heartwood.server.keyspace.FunctionLibraries.Definition;
 import heartwood.server.keyspace.FunctionLibraries.Library;
@@ -129,7 +130,7 @@ final class FunctionCommands {
 
   private static List<byte[]> decode(Arguments args, Keyspace keyspace) {
     try {
-      DumpPayload payload = DumpPayload.of(args.array(), args.offset(2), args.length(2));
+      DumpPayload payload = DumpCommands.requirePayload(args, 2, keyspace);
       return FunctionPayload.decode(
           payload, bytes -> keyspace.meter().collect(bytes + BYTES_AN_ARRAY));
     } catch (RdbException e) {

@@ -14,6 +14,9 @@ import heartwood.server.keyspace.NotificationClass;
 public final class DumpCommands {
   private static final String WRONG_FOOTER = "ERR DUMP payload version or checksum are wrong";
 
+  /** The first cluster version that reads the payloads of Redis 8.10. */
+  private static final int RULES_WITH_RDB_15 = 4;
+
   private DumpCommands() {}
 
   public static void register(CommandTable table) {
@@ -44,7 +47,8 @@ public final class DumpCommands {
       throw new CommandException("BUSYKEY Target key name already exists.");
     }
     long expiry = options.expiry(args, keyspace.context().stampMillis());
-    DumpPayload payload = requirePayload(args, keyspace);
+    keyspace.budget().onSteps(args.length(3));
+    DumpPayload payload = requirePayload(args, 3, keyspace);
     boolean hasLiveElements = PayloadCheck.run(payload, keyspace);
 
     if (existed) {
@@ -63,10 +67,15 @@ public final class DumpCommands {
     reply.ok();
   }
 
-  private static DumpPayload requirePayload(Arguments args, Keyspace keyspace) {
-    keyspace.budget().onSteps(args.length(3));
+  /** The payload in an argument, if its version and its checksum are right. */
+  public static DumpPayload requirePayload(Arguments args, int position, Keyspace keyspace) {
     try {
-      return DumpPayload.of(args.array(), args.offset(3), args.length(3));
+      DumpPayload payload =
+          DumpPayload.of(args.array(), args.offset(position), args.length(position));
+      if (payload.hasVersion15() && keyspace.rules() < RULES_WITH_RDB_15) {
+        throw new CommandException(WRONG_FOOTER);
+      }
+      return payload;
     } catch (RdbException e) {
       throw new CommandException(WRONG_FOOTER);
     }

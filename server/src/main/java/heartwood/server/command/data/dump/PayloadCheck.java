@@ -29,6 +29,9 @@ final class PayloadCheck implements ValueVisitor {
   /** What an element of a set or a map costs, besides its bytes. */
   static final int NODE_BYTES = 96;
 
+  /** The first cluster version that restores a stream whose stated length is wrong. */
+  private static final int RULES_WITH_WRONG_LENGTHS = 4;
+
   private static final String BAD_FORMAT = "ERR Bad data format";
 
   private final Keyspace keyspace;
@@ -115,6 +118,11 @@ final class PayloadCheck implements ValueVisitor {
   public void entry(EntryId id, List<byte[]> parts) {
     // Entries share the arrays of their fields in the payload, but each row has its own copy.
     willAllocate(parts.stream().mapToLong(part -> part.length).sum());
+  }
+
+  @Override
+  public void wrongLength(long statedLength, long entryCount) {
+    require(keyspace.rules() >= RULES_WITH_WRONG_LENGTHS);
   }
 
   @Override
