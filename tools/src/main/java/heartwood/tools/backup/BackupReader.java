@@ -1,6 +1,7 @@
 package heartwood.tools.backup;
 
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.PackedInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -25,8 +26,8 @@ final class BackupReader {
    */
   BackupReader(String name, InputStream in) throws IOException {
     this.name = name;
-    this.in = in;
-    byte[] start = in.readNBytes(Long.BYTES);
+    this.in = PackedInput.unpack(name, in);
+    byte[] start = this.in.readNBytes(Long.BYTES);
     offset = start.length;
     if (!beginsLikeBackup(start)) {
       throw Failure.failed(name + " is not a Heartwood backup, or is damaged at offset 0.");

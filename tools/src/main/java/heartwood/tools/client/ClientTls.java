@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientTls {
   private static final String HOST_CHECK = "HTTPS";
+  private static final String CA_OPTION = "--cacert";
 
   private final TrustManager trust;
   private final @Nullable Identity identity;
   private final String serverName;
+  private final String caOption;
   private final boolean isVerifying;
   private final SSLContext context;
 
@@ -43,6 +45,19 @@ public final class ClientTls {
   public ClientTls(
       @Nullable Authorities authorities, @Nullable Identity identity, String serverName)
       throws UnusableTlsException {
+    this(authorities, identity, serverName, CA_OPTION);
+  }
+
+  /**
+   * @param caOption the option that sets the authorities, for errors
+   */
+  public ClientTls(
+      @Nullable Authorities authorities,
+      @Nullable Identity identity,
+      String serverName,
+      String caOption)
+      throws UnusableTlsException {
+    this.caOption = caOption;
     this.trust =
         authorities == null
             ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]
@@ -104,19 +119,23 @@ public final class ClientTls {
     } catch (SocketTimeoutException e) {
       throw new IOException("no answer to the TLS handshake. Is TLS on at the server?", e);
     } catch (SSLException e) {
-      throw new IOException(explain(e), e);
+      throw new IOException(explain(e, caOption), e);
     }
     return secured;
   }
 
   /** Says why a handshake failed, without the names of Java's classes. */
   public static String explain(SSLException failure) {
+    return explain(failure, CA_OPTION);
+  }
+
+  private static String explain(SSLException failure, String caOption) {
     String reason = String.valueOf(failure.getMessage());
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateExpiredException) {
         reason = "the server's certificate has expired";
       } else if (cause instanceof CertPathBuilderException) {
-        reason = "no trusted CA has signed the server's certificate. Name its CA with --cacert";
+        reason = "no trusted CA has signed the server's certificate. Name its CA with " + caOption;
       } else if (cause instanceof CertificateException) {
         reason = String.valueOf(cause.getMessage());
       }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -135,14 +134,7 @@ public final class RetryingClient implements AutoCloseable {
     if (Words.error(reply) != null) {
       throw Failure.failed(this + " refuses INFO: " + Words.error(reply));
     }
-    Map<String, String> fields = new LinkedHashMap<>();
-    for (String line : Words.text(reply).lines().toList()) {
-      int colon = line.indexOf(':');
-      if (colon > 0) {
-        fields.put(line.substring(0, colon), line.substring(colon + 1));
-      }
-    }
-    return fields;
+    return Words.infoFields(reply);
   }
 
   public List<Reply> callAll(int database, List<List<byte[]>> commands) {

@@ -6,8 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.resp.Reply;
 import heartwood.tools.console.Failure;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,18 @@ public final class Words {
       }
     }
     return Reply.Null.BULK;
+  }
+
+  /** The fields in a reply to INFO. */
+  public static Map<String, String> infoFields(Reply reply) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (String line : text(reply).lines().toList()) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        fields.put(line.substring(0, colon), line.substring(colon + 1));
+      }
+    }
+    return fields;
   }
 
   private static Failure unexpected(Reply reply) {

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** An RDB file, an append-only file, or the files of a manifest. Confined to one thread. */
 final class FileSource implements Source {
   private final Path path;
+  private final @Nullable UnpackedFile unpacked;
   private final List<SourceFile> files;
   private final RetryingClient cluster;
   private final Settings settings;
@@ -27,14 +29,20 @@ final class FileSource implements Source {
 
   FileSource(Path path, RetryingClient cluster, Settings settings) throws IOException {
     this.path = path;
-    this.files = SourceFile.allOf(path);
+    this.unpacked =
+        UnpackedFile.isNeededFor(path)
+            ? new UnpackedFile(path, new Spool(settings.spool(), "file-for-" + cluster))
+            : null;
+    this.files = unpacked == null ? SourceFile.allOf(path) : List.of(unpacked.file());
     this.cluster = cluster;
     this.settings = settings;
   }
 
   @Override
   public String name() {
-    return path.toAbsolutePath().normalize().toString();
+    return path.equals(UnpackedFile.STANDARD_INPUT)
+        ? files.get(0).name()
+        : path.toAbsolutePath().normalize().toString();
   }
 
   @Override
@@ -59,7 +67,7 @@ final class FileSource implements Source {
             progress::add);
         if (transactionOffset >= 0) {
           throw Failure.failed(
-              file.path()
+              file.name()
                   + ": truncated: the input ends inside the transaction at offset "
                   + transactionOffset
                   + ". redis-check-aof --fix removes that transaction.");
@@ -86,7 +94,7 @@ final class FileSource implements Source {
     if (writer.mark(0).equals(Mark.START)) {
       writer.setMark(0, Mark.startOf(origin, 0));
     } else if (!writer.mark(0).origin().equals(origin)) {
-      throw Failure.failed(path + " has changed since the import began. Use --restart.");
+      throw Failure.failed(name() + " has changed since the import began. Use --restart.");
     }
     try (Progress progress = Progress.begin("importing", totalBytes(writer.mark(0).part()))) {
       for (int part = writer.mark(0).part(); part < files.size(); part++) {
@@ -123,7 +131,7 @@ final class FileSource implements Source {
       done.add(RdbLoad.count(replay.commandCount(), "command", "commands"));
     }
     progress.close();
-    settings.report("Imported %s from %s.", String.join(" and ", done), file.path());
+    settings.report("Imported %s from %s.", String.join(" and ", done), file.name());
   }
 
   private void compare() throws IOException {
@@ -143,11 +151,21 @@ final class FileSource implements Source {
 
   /** Changes if a file does. */
   private String origin() throws IOException {
+    if (unpacked != null) {
+      return unpacked.origin();
+    }
     List<Long> facts = new ArrayList<>();
     for (SourceFile file : files) {
       facts.add(file.size());
       facts.add(Files.getLastModifiedTime(file.path()).toMillis());
     }
     return facts.toString();
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (unpacked != null) {
+      unpacked.close();
+    }
   }
 }

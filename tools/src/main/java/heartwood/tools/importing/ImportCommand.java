@@ -2,14 +2,12 @@ package heartwood.tools.importing;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.storage.FileFault;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,8 +36,8 @@ public final class ImportCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "SOURCE",
       description =
-          "An RDB file; an append-only file, its manifest or its directory; or"
-              + " redis://[[USER]:PASSWORD@]HOST[:PORT], with rediss:// for TLS. The password may"
+          "An RDB file or an append-only file, also gzipped; - for standard input; the manifest or"
+              + " the directory of append-only files; or redis://[[USER]:PASSWORD@]HOST[:PORT], with rediss:// for TLS. The password may"
               + " also be in the environment variable "
               + SourceUrl.PASSWORD_VARIABLE
               + ".")
@@ -91,11 +89,7 @@ public final class ImportCommand implements Callable<Integer> {
       description = "Where a server's snapshot and writes wait. Default: ${DEFAULT-VALUE}.")
   private Path spool = Path.of("heartwood-import");
 
-  @Option(
-      names = "--source-cacert",
-      paramLabel = "FILE",
-      description = "The CA certificates for a rediss:// source. Default: those of the system.")
-  private String sourceCaFile = "";
+  @Mixin private SourceOptions sourceOptions = new SourceOptions();
 
   @Option(
       names = "--batch-bytes",
@@ -106,6 +100,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     requireValidOptions();
+    Path file = SourceUrl.isUrl(source) ? null : Path.of(source);
     PrintWriter out = requireNonNull(spec).commandLine().getOut();
     Settings settings =
         new Settings(
@@ -124,14 +119,26 @@ public final class ImportCommand implements Callable<Integer> {
         abort(cluster, settings);
         return ExitCode.OK;
       }
-      try (Source opened =
-          SourceUrl.isUrl(source)
-              ? new LiveSource(SourceUrl.parse(source, sourceCaFile), cluster, settings)
-              : new FileSource(Path.of(source), cluster, settings)) {
-        run(opened, cluster, settings);
+      PrintWriter err = requireNonNull(spec).commandLine().getErr();
+      try (WayOut wayOut = new WayOut(cluster, String.join(",", addresses), err)) {
+        try (Source opened = open(file, cluster, settings)) {
+          run(opened, cluster, settings, wayOut);
+        } catch (IOException | RuntimeException | Error e) {
+          throw wayOut.explain(e);
+        }
       }
     }
     return ExitCode.OK;
+  }
+
+  private Source open(@Nullable Path file, RetryingClient cluster, Settings settings)
+      throws IOException {
+    if (file != null) {
+      return new FileSource(file, cluster, settings);
+    }
+    Shards shards =
+        Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions.masterName());
+    return new LiveSource(shards, cluster, settings);
   }
 
   private void requireValidOptions() {
@@ -153,7 +160,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Source opened, RetryingClient cluster, Settings settings) throws IOException {
+  private void run(Source opened, RetryingClient cluster, Settings settings, WayOut wayOut)
+      throws IOException {
     if (onlyChecks || opened.isCheckedFirst()) {
       SourceCheck check = new SourceCheck(settings, cluster);
       opened.check(check);
@@ -163,38 +171,28 @@ public final class ImportCommand implements Callable<Integer> {
         return;
       }
     }
-    BatchWriter writer = BatchWriter.open(cluster, settings, opened.name(), opened.shardCount());
+    BatchWriter writer = wayOut.open(opened, settings);
     Unsupported unsupported = new Unsupported(settings, writer);
     try {
       opened.copy(writer, unsupported);
       writer.end();
-    } catch (Failure e) {
-      throw stop(e, writer, opened);
-    } catch (IOException | UncheckedIOException e) {
-      throw stop(Failure.failed(FileFault.told(e)), writer, opened);
+    } catch (IOException | RuntimeException | Error e) {
+      endIfUnused(e, writer, opened);
+      throw e;
     }
+    wayOut.onEnded();
     opened.onEnded();
     unsupported.reportCount();
     settings.report("The import is complete. Clients can write now.");
   }
 
   /** Ends an import that has written nothing. Any other stays open, so that it can resume. */
-  private static Failure stop(Failure failure, BatchWriter writer, Source opened)
+  private static void endIfUnused(Throwable cause, BatchWriter writer, Source opened)
       throws IOException {
-    if (writer.isTakenOver()) {
-      return failure;
-    }
-    if (failure.exitCode() != ExitCode.UNHEALTHY && writer.tryEndUnused()) {
+    boolean isUnhealthy = WayOut.describe(cause).exitCode() == ExitCode.UNHEALTHY;
+    if (!isUnhealthy && !writer.isTakenOver() && writer.tryEndUnused()) {
       opened.onEnded();
-      return failure;
     }
-    String message =
-        failure.getMessage()
-            + "\nThe import is unfinished, so clients cannot write. Run the command again to"
-            + " resume it, or end it with heartwood import --abort.";
-    return failure.exitCode() == ExitCode.UNHEALTHY
-        ? Failure.unhealthy(message)
-        : Failure.failed(message);
   }
 
   private static void abort(RetryingClient cluster, Settings settings) {

@@ -31,6 +31,12 @@ final class LagReport {
     return System.nanoTime() - sampledNanos >= SAMPLE_NANOS;
   }
 
+  /** Reports why there is no sample. The next one waits, since asking may take seconds. */
+  void onUnknown(String cause) {
+    sampledNanos = System.nanoTime() + REPORT_NANOS - SAMPLE_NANOS;
+    settings.report("Lag: unknown, because %s", cause);
+  }
+
   /** The offsets are sums over all shards. */
   void sample(long sourceOffset, long appliedOffset, long commandCount) {
     long now = System.nanoTime();

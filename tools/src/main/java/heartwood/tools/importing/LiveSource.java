@@ -1,6 +1,5 @@
 package heartwood.tools.importing;
 
-import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
@@ -26,8 +25,8 @@ final class LiveSource implements Source {
   private final Settings settings;
   private final List<Replica> replicas = new ArrayList<>();
 
-  LiveSource(ClientOptions options, RetryingClient cluster, Settings settings) {
-    this.shards = Shards.connect(options);
+  LiveSource(Shards shards, RetryingClient cluster, Settings settings) {
+    this.shards = shards;
     this.cluster = cluster;
     this.settings = settings;
   }
@@ -50,7 +49,7 @@ final class LiveSource implements Source {
   /** It scans, because a snapshot would cost the server a fork, and this machine its size. */
   @Override
   public void check(SourceCheck check) {
-    shards.requireSameSlots();
+    requireCurrent();
     for (RetryingClient server : shards.servers()) {
       Libraries.of(server).forEach(check::function);
       long total = RemoteValues.keyCount(server);
@@ -62,7 +61,7 @@ final class LiveSource implements Source {
 
   @Override
   public void copy(BatchWriter writer, Unsupported unsupported) throws IOException {
-    shards.requireSameSlots();
+    requireCurrent();
     boolean isAtStart = isAtStart(writer);
     if (writer.mark(0).origin().equals(ScanCopy.ORIGIN) || (settings.scans() && isAtStart)) {
       scan(writer, unsupported);
@@ -84,6 +83,12 @@ final class LiveSource implements Source {
     }
   }
 
+  /** Returns when the servers have all writes of their masters, if they are replicas. */
+  private void requireCurrent() {
+    shards.requireSameSlots();
+    shards.servers().forEach(Upstream::awaitMaster);
+  }
+
   private boolean isAtStart(BatchWriter writer) {
     return IntStream.range(0, shardCount()).allMatch(i -> writer.mark(i).equals(Mark.START));
   }
@@ -98,12 +103,14 @@ final class LiveSource implements Source {
     }
     Libraries.settle(shards.servers(), cluster, writer, settings);
     compare(writer, List.of());
-    shards.requireSameSlots();
+    requireCurrent();
   }
 
   private void replicateUntilDone(BatchWriter writer, Unsupported unsupported) throws IOException {
     for (RetryingClient server : shards.servers()) {
-      replicas.add(new Replica(server, replicas.size(), settings.spool()));
+      int shard = replicas.size();
+      replicas.add(
+          new Replica(server, shard, new Spool(settings.spool(), shards.spoolName(shard))));
     }
     for (int restarts = 0; ; restarts++) {
       try {
@@ -179,6 +186,7 @@ final class LiveSource implements Source {
 
   /** Applies the commands that the source has run until now. */
   private void catchUp(BatchWriter writer, LagReport lag) throws IOException {
+    requireCurrent();
     List<Long> offsets = replicas.stream().map(Replica::serverOffset).toList();
     while (IntStream.range(0, offsets.size())
         .anyMatch(i -> writer.mark(i).offset() < offsets.get(i))) {
@@ -200,16 +208,25 @@ final class LiveSource implements Source {
     }
     if (lag.isDue()) {
       shards.requireSameSlots();
-      lag.sample(
-          replicas.stream().mapToLong(Replica::serverOffset).sum(),
-          writer.confirmed().marks().stream().mapToLong(Mark::offset).sum(),
-          replicas.stream().mapToLong(replica -> replica.replay().commandCount()).sum());
+      sample(writer, lag);
     }
     if (Thread.interrupted()) {
       throw new InterruptedIOException("interrupted");
     }
     if (!hasAdvanced) {
       LockSupport.parkNanos(Replica.POLL_NANOS);
+    }
+  }
+
+  /** A replica may find its master again, so the import keeps following it. */
+  private void sample(BatchWriter writer, LagReport lag) {
+    try {
+      lag.sample(
+          shards.servers().stream().mapToLong(Upstream::masterOffset).sum(),
+          writer.confirmed().marks().stream().mapToLong(Mark::offset).sum(),
+          replicas.stream().mapToLong(replica -> replica.replay().commandCount()).sum());
+    } catch (Failure e) {
+      lag.onUnknown(String.valueOf(e.getMessage()));
     }
   }
 

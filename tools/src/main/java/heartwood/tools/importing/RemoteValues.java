@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Reads keys from a running server into a visitor: small values with DUMP, large ones in pages. The
@@ -25,9 +28,7 @@ final class RemoteValues {
   private static final long MAX_DUMP_BYTES = 1 << 20;
   private static final long BYTES_AT_ONCE = 4 << 20;
   private static final int KEYS_A_PAGE = 1000;
-
-  /** With Redis' default of 5, a large list or stream looks small if its first elements are. */
-  private static final int SIZE_SAMPLES = 1000;
+  private static final Pattern KEY_COUNT = Pattern.compile("keys=(\\d{1,18})");
 
   private final RetryingClient server;
   private final boolean hasExpireTime;
@@ -43,17 +44,34 @@ final class RemoteValues {
     return hasExpireTime;
   }
 
-  /** The number of keys in each database that has any. */
+  /**
+   * The databases that may have keys, with their reported counts. Database 0 is always among them,
+   * because a server that reports nothing may still have keys. Kvrocks reports a stale count.
+   */
   static Map<Integer, Long> keyCounts(RetryingClient server) {
-    Map<Integer, Long> counts = new TreeMap<>();
-    server
-        .info("keyspace")
-        .forEach(
-            (name, value) ->
-                counts.put(
-                    Integer.parseInt(name.substring("db".length())),
-                    Long.parseLong(value.replaceFirst("keys=(\\d+).*", "$1"))));
+    Map<Integer, Long> counts = new TreeMap<>(Map.of(0, 0L));
+    Map<String, String> fields = server.info("keyspace");
+    if (fields.containsKey("used_db_size")) {
+      IntStream.range(0, kvrocksDatabases(server)).forEach(database -> counts.put(database, 0L));
+    }
+    fields.forEach(
+        (name, value) -> {
+          if (name.matches("db\\d{1,9}")) {
+            Matcher keys = KEY_COUNT.matcher(value);
+            counts.put(
+                Integer.parseInt(name.substring("db".length())),
+                keys.find() ? Long.parseLong(keys.group(1)) : 0);
+          }
+        });
     return counts;
+  }
+
+  /** Without this setting, Kvrocks accepts SELECT and ignores it. */
+  private static int kvrocksDatabases(RetryingClient server) {
+    return server.call("CONFIG", "GET", "redis-databases") instanceof Reply.Array setting
+            && setting.elements().size() == 2
+        ? Integer.parseInt(Words.text(setting.elements().get(1)))
+        : 0;
   }
 
   static long keyCount(RetryingClient server) {
@@ -66,7 +84,12 @@ final class RemoteValues {
         Words.list(
             server.callIn(database, "SCAN", Long.toUnsignedString(cursor), "COUNT", KEYS_A_PAGE));
     Words.list(page.get(1)).forEach(key -> keys.add(Words.bytes(key)));
-    return Long.parseUnsignedLong(Words.text(page.get(0)));
+    try {
+      return Long.parseUnsignedLong(Words.text(page.get(0)));
+    } catch (NumberFormatException e) {
+      throw Failure.failed(
+          server + " has a cursor that is no number. On Kvrocks, set redis-cursor-compatible yes.");
+    }
   }
 
   /** Reads all keys of all databases. */
@@ -83,21 +106,14 @@ final class RemoteValues {
   }
 
   void read(int database, List<byte[]> keys, FileVisitor visitor) {
-    List<Reply> sizes =
-        server.callAll(
-            database,
-            keys.stream()
-                .map(key -> Words.of("MEMORY", "USAGE", key, "SAMPLES", SIZE_SAMPLES))
-                .toList());
+    long[] sizes = KeySizes.of(server, database, keys);
     List<byte[]> small = new ArrayList<>();
     long smallBytes = 0;
     for (int i = 0; i < keys.size(); i++) {
-      // Without MEMORY USAGE, a key may have any size.
-      long bytes = sizes.get(i) instanceof Reply.IntegerReply size ? size.value() : Long.MAX_VALUE;
-      if (bytes <= MAX_DUMP_BYTES) {
+      if (sizes[i] <= MAX_DUMP_BYTES) {
         small.add(keys.get(i));
-        smallBytes += bytes;
-      } else if (!(sizes.get(i) instanceof Reply.Null)) {
+        smallBytes += sizes[i];
+      } else {
         readInPages(database, keys.get(i), visitor);
       }
       if (smallBytes >= BYTES_AT_ONCE || i == keys.size() - 1) {

@@ -7,7 +7,6 @@ import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +25,10 @@ final class Replica implements AutoCloseable {
   private @Nullable CommandStream commands;
   private @Nullable CommandReplay replay;
 
-  Replica(RetryingClient server, int shard, Path spoolRoot) throws IOException {
+  Replica(RetryingClient server, int shard, Spool spool) {
     this.server = server;
     this.shard = shard;
-    spool = new Spool(spoolRoot.resolve(server.toString().replaceAll("[^\\w.-]+", "-")));
+    this.spool = spool;
   }
 
   /**
@@ -148,7 +147,7 @@ final class Replica implements AutoCloseable {
 
   /** The offset after the last command that the server has run. */
   long serverOffset() {
-    return Long.parseLong(server.info("replication").getOrDefault("master_repl_offset", "0"));
+    return Upstream.ownOffset(server);
   }
 
   CommandReplay replay() {

@@ -53,8 +53,9 @@ final class ReplicationLink implements AutoCloseable {
     }
   }
 
+  static final int END_MARK_BYTES = 40;
+
   private static final int CHUNK_BYTES = 64 << 10;
-  private static final int END_MARK_BYTES = 40;
   private static final long ACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -129,6 +130,8 @@ final class ReplicationLink implements AutoCloseable {
         LockSupport.parkNanos(RETRY_NANOS);
       } catch (RuntimeException e) {
         failure = e;
+      } catch (Error e) {
+        failure = WayOut.describe(e); // The main thread would wait forever.
       }
     }
   }

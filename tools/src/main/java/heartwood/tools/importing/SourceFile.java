@@ -25,9 +25,10 @@ import java.util.regex.Pattern;
  * A file with RDB data, with commands, or with both: Redis begins an append-only file with a
  * snapshot. Immutable.
  *
+ * @param name what the user calls it
  * @param size the bytes that count. The file may grow meanwhile
  */
-record SourceFile(Path path, long size) {
+record SourceFile(Path path, String name, long size) {
   private static final int CHUNK_BYTES = 64 << 10;
 
   /** Redis quotes a name that has spaces. */
@@ -41,7 +42,7 @@ record SourceFile(Path path, long size) {
       throw Failure.failed(
           path + (Files.exists(path) ? " is not a regular file." : " does not exist."));
     }
-    return new SourceFile(path, Files.size(path));
+    return new SourceFile(path, path.toString(), Files.size(path));
   }
 
   /** The files that a path stands for, in their order: itself, or those of a manifest. */
@@ -97,20 +98,20 @@ record SourceFile(Path path, long size) {
       in.mark(1);
       int first = in.read();
       in.reset();
-      boolean isEmptyLog = first < 0 && path.toString().endsWith(".aof");
+      boolean isEmptyLog = first < 0 && name.matches(".*\\.aof(\\.gz)?");
       if (first == '*' || first == '#' || isEmptyLog) {
         return 0;
       }
       return RdbFile.read(reporting(in, onRead), size, this::requireFree, visitor);
     } catch (RdbException e) {
-      throw Failure.failed(path + ": " + e.getMessage() + ".");
+      throw Failure.failed(name + ": " + e.getMessage() + ".");
     }
   }
 
   private void requireFree(long bytes) {
     if (bytes > Runtime.getRuntime().maxMemory() / 4) {
       throw Failure.failed(
-          path
+          name
               + ": an element of "
               + Progress.bytesText(bytes)
               + " is damaged, or too large for this tool's heap. HEARTWOOD_OPTS=-Xmx… sets it.");
@@ -131,21 +132,35 @@ record SourceFile(Path path, long size) {
   /** Reads the commands from an offset to the end. */
   void readCommands(long offset, int database, CommandStream.Visitor visitor, LongConsumer onRead)
       throws IOException {
-    if (offset == size) {
+    if (offset == size || isEndMark(offset)) {
       return;
     }
-    CommandStream commands = new CommandStream(path.toString(), offset, database, visitor);
+    CommandStream commands = new CommandStream(name, offset, database, visitor);
     try (InputStream in = Files.newInputStream(path)) {
       in.skipNBytes(offset);
       while (commands.fedOffset() < size) {
         byte[] chunk = in.readNBytes((int) Math.min(CHUNK_BYTES, size - commands.fedOffset()));
         if (chunk.length == 0) {
-          throw Failure.failed(path + " has shrunk while it was read.");
+          throw Failure.failed(name + " has shrunk while it was read.");
         }
         commands.feed(chunk, chunk.length);
         onRead.accept(chunk.length);
       }
     }
     commands.requireWhole();
+  }
+
+  /**
+   * A server ends a snapshot of unknown size with a random mark. {@code redis-cli --rdb -} keeps
+   * it.
+   */
+  private boolean isEndMark(long offset) throws IOException {
+    if (size - offset != ReplicationLink.END_MARK_BYTES) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      in.skipNBytes(offset);
+      return new String(in.readNBytes(ReplicationLink.END_MARK_BYTES), UTF_8).matches("[0-9a-f]+");
+    }
   }
 }

@@ -2,10 +2,7 @@ package heartwood.tools.importing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.server.net.tls.Authorities;
-import heartwood.server.net.tls.UnusableTlsException;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.Failure;
 import java.net.URLDecoder;
 import java.util.Objects;
@@ -27,22 +24,22 @@ final class SourceUrl {
     return text.matches("\\w+://.*");
   }
 
-  /**
-   * @param caFile the CA certificates for {@code rediss://}; empty for those of the system
-   */
-  static ClientOptions parse(String text, String caFile) {
+  static ClientOptions parse(String text, SourceOptions given) {
     Matcher url = URL.matcher(text);
     if (!url.matches() || port(url) > ClientOptions.MAX_PORT) {
       throw Failure.usage( // The text is not shown, because it may have a password.
           "the source's URL must be redis://[[USER]:PASSWORD@]HOST[:PORT], or rediss:// for TLS."
               + " It names no database: all are imported.");
     }
+    if (url.group(1).isEmpty() && given.needsTls()) {
+      throw Failure.usage("--source-cert, --source-key and --source-sni need a rediss:// URL");
+    }
     String login = Objects.requireNonNullElse(url.group(2), "");
     String fallback = Objects.requireNonNullElse(System.getenv(PASSWORD_VARIABLE), "");
     int colon = login.indexOf(':');
     ClientOptions options =
         ClientOptions.of(Objects.requireNonNullElse(url.group(3), url.group(4)), port(url))
-            .withTls(url.group(1).isEmpty() ? null : tls(caFile));
+            .withTls(url.group(1).isEmpty() ? null : given.tls());
     if (colon >= 0) {
       return options.withLogin(
           decode(login.substring(0, colon)), decode(login.substring(colon + 1)));
@@ -55,14 +52,6 @@ final class SourceUrl {
 
   private static int port(Matcher url) {
     return url.group(5) == null ? DEFAULT_PORT : Integer.parseInt(url.group(5));
-  }
-
-  private static ClientTls tls(String caFile) {
-    try {
-      return new ClientTls(Authorities.read(caFile, ""), null, "");
-    } catch (UnusableTlsException e) {
-      throw Failure.failed(String.valueOf(e.getMessage()));
-    }
   }
 
   private static String decode(String text) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and another reads.
  *
  * <pre>
- *   snapshot.rdb    the snapshot, until it is imported
+ *   snapshot.rdb    the snapshot until it is imported, or an {@link UnpackedFile}
  *   origin          written once that is whole: its name, a space, the current replication id
  *   stream-OFFSET   the commands from this replication offset on
  * </pre>
@@ -43,8 +43,11 @@ final class Spool implements AutoCloseable {
   private String replicationId = "";
   private long endOffset;
 
-  Spool(Path directory) throws IOException {
-    this.directory = directory;
+  /**
+   * @param label names its directory below the root, such as an address
+   */
+  Spool(Path root, String label) throws IOException {
+    directory = root.resolve(label.replaceAll("[^\\w.-]+", "-"));
     PrivateFiles.createDirectories(directory);
     lock = PrivateFiles.open(directory.resolve("lock"), CREATE, WRITE);
     if (!tryLock()) {

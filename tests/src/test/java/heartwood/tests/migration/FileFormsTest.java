@@ -1,0 +1,191 @@
+package heartwood.tests.migration;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import heartwood.tools.Main;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Imports files in the forms in which people have them. */
+@Tag("slow")
+class FileFormsTest extends MigrationRig {
+  @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
+
+  private static final String INCR = "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n";
+  private static final String WRONG_TYPE = "*3\r\n$5\r\nLPUSH\r\n$1\r\nn\r\n$1\r\nx\r\n";
+
+  @Override
+  LocalCluster cluster() {
+    return CLUSTER;
+  }
+
+  @Test
+  void theEndMarkThatRedisCliLeavesIsIgnored() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      redis.client.run("SET k v");
+      Path file = directory.resolve("piped.rdb");
+      new ProcessBuilder("redis-cli", "-p", "" + redis.client.port, "--rdb", "-")
+          .redirectOutput(file.toFile())
+          .start()
+          .onExit()
+          .join();
+
+      assertThat(importing(file).expect(0)).contains("Compared 1 key");
+      assertSameAs(redis);
+    }
+  }
+
+  @Test
+  void everyMemberOfAGzipFileIsImported() throws IOException {
+    Path file = gzip(INCR, INCR);
+
+    assertThat(importing(file).expect(0)).contains("2 commands from " + file);
+
+    assertThat(Replied.text(heartwood.call("GET", "n"))).isEqualTo("2");
+    assertThat(directory.resolve("spool")).doesNotExist();
+  }
+
+  @Test
+  void aTruncatedGzipFileIsRefused() throws IOException {
+    Path file = gzip(INCR);
+    byte[] whole = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(whole, whole.length - 1));
+
+    assertThat(importing(file).expect(1)).contains(file + ": its gzip data is truncated");
+    assertThat(directory.resolve("spool")).doesNotExist();
+  }
+
+  @Test
+  void aGzipFileResumesOnlyWithTheSameContents() throws IOException {
+    importing(gzip(INCR, WRONG_TYPE), "--batch-bytes", 1).expect(1);
+
+    assertThat(importing(gzip(INCR + WRONG_TYPE)).expect(1)).contains("Resuming", "WRONGTYPE");
+    assertThat(importing(gzip(WRONG_TYPE, INCR)).expect(1)).contains("has changed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"28b52ffd, zstd", "fd377a585a00, xz", "425a6839, bzip2", "504b0304, zip"})
+  void anotherCompressionIsNamed(String start, String name) throws IOException {
+    Path file = Files.write(directory.resolve("dump"), HexFormat.of().parseHex(start + "0000"));
+
+    assertThat(importing(file).expect(1)).contains("is a " + name + " file");
+  }
+
+  @Test
+  void aTarFileInsideGzipIsNamed() throws IOException {
+    assertThat(importing(gzip("\0".repeat(257) + "ustar")).expect(1)).contains("is a tar file");
+  }
+
+  @Test
+  void aGzippedBackupIsRestored() throws IOException {
+    heartwood.run("SET k v");
+    Path backup = directory.resolve("backup");
+    new ToolRun("backup", "-p", heartwood.port, "--to", backup).expect(0);
+    Path file = gzip(Files.readString(backup, ISO_8859_1));
+
+    assertThat(new ToolRun("restore", file, "--dir", directory.resolve("new")).expect(0))
+        .contains("1 key");
+  }
+
+  @Test
+  void aFailureBeforeTheResumptionPrintsTheWayOut() throws IOException {
+    Path file = Files.writeString(directory.resolve("log"), INCR + WRONG_TYPE);
+    importing(file, "--batch-bytes", 1).expect(1);
+    Files.delete(file);
+
+    assertThat(importing(file).expect(1)).contains("does not exist", wayOut());
+  }
+
+  @Test
+  void anErrorOfTheJvmPrintsTheWayOut() throws IOException {
+    Path file = Files.writeString(directory.resolve("log"), INCR);
+    for (Error error : List.of(new OutOfMemoryError(), new StackOverflowError())) {
+      ToolRun run =
+          ToolRun.observed(
+              line -> {
+                if (line.startsWith("Imported")) {
+                  throw error;
+                }
+              },
+              "import",
+              file,
+              "-p",
+              heartwood.port,
+              "--restart");
+
+      assertThat(run.expect(1)).endsWith(wayOut() + "\n");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void standardInputCanBeTheSource() throws IOException {
+    for (String name : List.of("-", "/dev/stdin")) {
+      Process tool = tool(name, "--replace");
+      try (OutputStream in = tool.getOutputStream()) {
+        Files.copy(gzip(INCR, INCR), in);
+      }
+
+      assertThat(tool.inputReader().lines()).last().asString().contains("The import is complete");
+    }
+    assertThat(Replied.text(heartwood.call("GET", "n"))).isEqualTo("4");
+  }
+
+  @Test
+  @Tag("long")
+  void aSignalPrintsTheWayOut() throws IOException {
+    try (Redis redis = new Redis(directory)) {
+      Process tool = tool(redis.url(), "--follow");
+      List<String> lines = new ArrayList<>();
+      for (String line; (line = tool.inputReader().readLine()) != null; lines.add(line)) {
+        if (line.startsWith("Caught up")) {
+          tool.toHandle().destroy();
+        }
+      }
+
+      assertThat(lines).last().asString().contains("The import is unfinished", wayOut());
+    }
+  }
+
+  private String wayOut() {
+    return "heartwood import --abort -p " + heartwood.port;
+  }
+
+  private Process tool(String... arguments) throws IOException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of("import", "-p", "" + heartwood.port));
+    command.addAll(List.of("--spool", "" + directory.resolve("spool")));
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
+  }
+
+  private Path gzip(String... members) throws IOException {
+    Path file = directory.resolve("source.gz");
+    Files.deleteIfExists(file);
+    for (String member : members) {
+      try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file, CREATE, APPEND))) {
+        out.write(member.getBytes(ISO_8859_1));
+      }
+    }
+    return file;
+  }
+}
