@@ -59,7 +59,7 @@ public record HistoryRead(
   }
 
   private static HistoryRead parseAt(CommandTable table, CommandSpec at, Request request) {
-    Moment moment = parseWithHint(text(request, MOMENT));
+    Moment moment = Moment.parse(text(request, MOMENT));
     int from = innerAt(request);
     if (from == request.count()) {
       return new HistoryRead(moment, USUAL_WAIT, true, at, request);
@@ -152,24 +152,6 @@ public record HistoryRead(
     boolean isValid = spec.findKeys(inner, keys);
     keys.shift(from);
     return isValid;
-  }
-
-  /**
-   * Adds a hint for two common mistakes. {@link Moment#parse} must not do that: a script can store
-   * its error, so the text is part of what old log entries replay to.
-   */
-  private static Moment parseWithHint(String text) {
-    try {
-      return Moment.parse(text);
-    } catch (CommandException e) {
-      if (text.matches("(\\d+(ms|[wdhms]))+")) {
-        throw new CommandException(e.reply() + ": for a time ago write -" + text);
-      } else if (text.matches("\\d\\d?(:\\d\\d){1,2}")) {
-        throw new CommandException(
-            e.reply() + ": add the date and Z or an offset, as in 2026-11-21T13:05:00+01:00");
-      }
-      throw e;
-    }
   }
 
   private static int innerAt(Request request) {

@@ -87,8 +87,12 @@ public final class HistorySettingsText {
     if (text.equals("0")) {
       return 0;
     }
-    if (Moment.parse("-" + text) instanceof Moment.Ago ago && ago.millis() > 0) {
-      return ago.millis();
+    try {
+      if (Moment.parse("-" + text) instanceof Moment.Ago ago && ago.millis() > 0) {
+        return ago.millis();
+      }
+    } catch (CommandException e) {
+      // Its hint is about moments. The exception below has the right one.
     }
     throw new CommandException("ERR invalid duration '" + text + "': write it as 24h, or 0");
   }

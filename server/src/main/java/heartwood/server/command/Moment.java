@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import static java.util.Objects.requireNonNullElse;
+
 import heartwood.server.keyspace.Keyspace;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
@@ -26,6 +28,9 @@ public sealed interface Moment {
    * to be seconds or revisions.
    */
   long LEAST_BARE_MILLIS = 100_000_000_000L;
+
+  /** The start of 2001. An earlier time is a typing error, such as 30s for -30s. */
+  long EARLIEST_MILLIS = 978_307_200_000L;
 
   /** The characters between a revision and the incarnation of its cluster. */
   String INCARNATION_MARK = ".i";
@@ -77,7 +82,7 @@ public sealed interface Moment {
    */
   static Moment parse(String text) {
     if (text.isEmpty()) {
-      throw invalid(text, "");
+      throw invalid(text);
     }
     char first = text.charAt(0);
     if (first == '@') {
@@ -85,7 +90,7 @@ public sealed interface Moment {
     }
     if (first == '#') {
       if (text.length() == 1) {
-        throw invalid(text, "");
+        throw invalid(text);
       }
       return new Pin(text.substring(1));
     }
@@ -101,15 +106,37 @@ public sealed interface Moment {
     if (text.endsWith("s")) {
       long seconds = number(text, text.substring(0, text.length() - 1));
       if (seconds > Long.MAX_VALUE / 1000) {
-        throw invalid(text, "");
+        throw invalid(text);
       }
       return new Time(seconds * 1000);
     }
     long millis = number(text, text);
     if (millis < LEAST_BARE_MILLIS) {
-      throw invalid(text, ": for seconds write " + millis + "s, for a revision @" + millis);
+      throw invalid(text);
     }
     return new Time(millis);
+  }
+
+  /**
+   * Reads the moment of a command that changes or exports data. It refuses what {@link #parse}
+   * would misread: a time before 2001, and a date without separators. Until history is compacted,
+   * every time before the first write is a valid moment without keys.
+   *
+   * @throws CommandException that explains what is wrong
+   */
+  static Moment parsePlausible(String text) {
+    Moment moment = parse(text);
+    boolean isCompactDate = text.matches("\\d{14}") && MomentHints.ofDate(text) != null;
+    if (moment instanceof Time time && (time.millis() < EARLIEST_MILLIS || isCompactDate)) {
+      throw new CommandException(
+          "ERR invalid time '"
+              + text
+              + "': that is "
+              + Timeline.iso(time.millis())
+              + "; "
+              + requireNonNullElse(MomentHints.of(text), MomentHints.FORMS));
+    }
+    return moment;
   }
 
   private static Revision revision(String text) {
@@ -128,7 +155,7 @@ public sealed interface Moment {
     }
     throw invalid(
         text,
-        ": write a revision with its incarnation as @123.i7f30a12c; TIMELINE INFO shows the"
+        "write a revision with its incarnation as @123.i7f30a12c; TIMELINE INFO shows the"
             + " incarnation");
   }
 
@@ -142,7 +169,9 @@ public sealed interface Moment {
       return new Time(
           OffsetDateTime.parse(text.toUpperCase(Locale.ROOT)).toInstant().toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
-      throw invalid(text, ": write a date as 2026-11-21T03:15:55Z, with Z or an offset");
+      throw Character.isDigit(text.charAt(0)) && text.contains("-")
+          ? invalid(text, "write a date as 2026-11-21T03:15:55Z, with Z or an offset")
+          : invalid(text);
     }
   }
 
@@ -161,23 +190,24 @@ public sealed interface Moment {
       }
       long unit = unitMillis(text.substring(letters, at));
       if (unit == 0 || unit >= lastUnit) {
-        throw invalid(text, ": write a time ago as -1h30m, with the units w d h m s ms");
+        throw invalid(text, "write a time ago as -1h30m, with the units w d h m s ms");
       }
       lastUnit = unit;
       try {
         long part = Math.multiplyExact(number(text, text.substring(digits, letters)), unit);
         millis = Math.addExact(millis, part);
       } catch (ArithmeticException e) {
-        throw invalid(text, "");
+        throw invalid(text);
       }
     }
     if (at == 1) {
-      throw invalid(text, "");
+      throw invalid(text);
     }
     return millis;
   }
 
-  private static long unitMillis(String unit) {
+  /** The length of a unit of a time ago; 0 if there is no such unit. */
+  static long unitMillis(String unit) {
     return switch (unit) {
       case "ms" -> 1;
       case "s" -> 1000;
@@ -191,12 +221,12 @@ public sealed interface Moment {
 
   private static long number(String text, String digits) {
     if (digits.isEmpty() || !digits.chars().allMatch(each -> isDigit((char) each))) {
-      throw invalid(text, "");
+      throw invalid(text);
     }
     try {
       return Long.parseLong(digits);
     } catch (NumberFormatException e) {
-      throw invalid(text, "");
+      throw invalid(text);
     }
   }
 
@@ -204,7 +234,15 @@ public sealed interface Moment {
     return each >= '0' && each <= '9';
   }
 
-  private static CommandException invalid(String text, String hint) {
-    return new CommandException("ERR invalid time '" + text + "'" + hint);
+  private static CommandException invalid(String text) {
+    return invalid(text, MomentHints.FORMS);
+  }
+
+  /**
+   * @param usualHint for a text that resembles no moment
+   */
+  private static CommandException invalid(String text, String usualHint) {
+    return new CommandException(
+        "ERR invalid time '" + text + "': " + requireNonNullElse(MomentHints.of(text), usualHint));
   }
 }

@@ -11,6 +11,7 @@ import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.MomentCheck;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
@@ -116,7 +117,8 @@ public final class Admission {
     if (!isLocal && CommandBatch.commandBytes(request) > applied.maxCommandBytes()) {
       return transactions.refuse(client, spec, ErrorReplies.TOO_LARGE);
     }
-    return null;
+    String mistyped = spec.isWrite() ? MomentCheck.refusal(spec, request) : null;
+    return mistyped == null ? null : transactions.refuse(client, spec, mistyped);
   }
 
   /** Every user may find the master. Listing or disconnecting other clients needs the right. */

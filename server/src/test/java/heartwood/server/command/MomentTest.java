@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MomentTest {
   @Test
@@ -43,8 +46,6 @@ class MomentTest {
     assertTime("2023-10-29T02:30:00+02:00", 1_698_539_400_000L);
     assertTime("2023-10-29T02:30:00+01:00", 1_698_543_000_000L);
     assertInvalid(
-        "2023-10-29T02:30:00", ": write a date as 2026-11-21T03:15:55Z, with Z or an offset");
-    assertInvalid(
         "2023-02-30T00:00:00Z", ": write a date as 2026-11-21T03:15:55Z, with Z or an offset");
   }
 
@@ -77,20 +78,69 @@ class MomentTest {
             "-m",
             "s",
             "soon",
-            "1.5s",
             "12x",
             "@99999999999999999999",
             "9223372036854775807s",
             "99999999999999999999")) {
-      assertInvalid(text, "");
+      assertInvalid(text, ": " + MomentHints.FORMS);
     }
-    for (String text : List.of("-5", "-5x", "-5m1h", "-5m5m", "-1 h", "--5m")) {
+    for (String text : List.of("-5x", "--5m")) {
       assertInvalid(text, ": write a time ago as -1h30m, with the units w d h m s ms");
     }
-    assertInvalid("-9223372036854775807w", "");
+    assertInvalid("-9223372036854775807w", ": " + MomentHints.FORMS);
     assertInvalid(
         "-9223372036854775807ms9223372036854775807ms",
         ": write a time ago as -1h30m, with the units w d h m s ms");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          30s | -30s
+          10 | -10s
+          -10 | -10s
+          10m | -10m
+          10M | -10m
+          -10min | -10m
+          10 minutes ago | -10m
+          1 hour and 30 mins ago | -1h30m
+          an hour ago | -1h
+          last week | -7d
+          yesterday | -1d
+          1.5h | -1h30m
+          -5m1h | -1h5m
+          500ms | -500ms
+          now-10m | -10m
+          PT10M | -10m
+          2026-12-26 15:00 | 2026-12-26T15:00:00Z
+          2026-12-26T15:00 | 2026-12-26T15:00:00Z
+          2026/12/26 9:05:07.25 | 2026-12-26T09:05:07.25Z
+          2026-12-26 15:00 UTC | 2026-12-26T15:00:00Z
+          2026-12-26 15:00:00 -0500 | 2026-12-26T15:00:00-05:00
+          2026-12-26 | 2026-12-26T00:00:00Z
+          20261226 | 2026-12-26T00:00:00Z
+          2026122615 | 2026-12-26T15:00:00Z
+          202612261500 | 2026-12-26T15:00:00Z
+          20261226150000 | 2026-12-26T15:00:00Z
+          20261226T150000Z | 2026-12-26T15:00:00Z
+          1700000000 | 1700000000s
+          1700000000.1234 | 1700000000123
+          1700000000123ms | 1700000000123
+          rev 48213 | @48213
+          900000000 | @900000000
+          900000000s | -30s
+          0 | -30s
+          0s | -30s
+          1970-01-01T00:00:00Z | -30s
+          3 months ago | -30s
+          Dec 26 15:00 | -30s
+          """)
+  void mistypedMomentGetsItsRightForm(String typed, String meant) {
+    assertThatThrownBy(() -> Moment.parsePlausible(typed))
+        .hasMessageMatching(".* write (a time ago as )?" + Pattern.quote(meant) + "([ ,].*)?");
+    assertThat(Moment.parsePlausible(meant)).isNotNull();
   }
 
   private static void assertAgo(String text, long millis) {

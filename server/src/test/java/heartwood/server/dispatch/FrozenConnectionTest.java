@@ -155,7 +155,7 @@ class FrozenConnectionTest {
     assertThat(call("CLIENT ASOF @1000")).startsWith("-FUTURE @1000 does not exist yet");
     assertThat(call("CLIENT ASOF " + (rig.clockMillis + SECOND))).startsWith("-FUTURE ");
     assertThat(call("CLIENT ASOF #nowhere")).isEqualTo("-ERR no such pin 'nowhere'");
-    assertThat(call("CLIENT ASOF soon")).isEqualTo("-ERR invalid time 'soon'");
+    assertThat(call("CLIENT ASOF soon")).startsWith("-ERR invalid time 'soon'");
     assertThat(call("CLIENT ASOF @1 SLIDE")).isEqualTo("-ERR SLIDE needs a time ago, such as -5m");
     assertThat(call("CLIENT ASOF -5m SIDE")).isEqualTo("-ERR syntax error");
     assertThat(call("CLIENT ASOF")).isEqualTo("$-1");
@@ -277,7 +277,7 @@ class FrozenConnectionTest {
     rig.state.store().raiseHorizon(before);
     client = rig.unknownClient();
 
-    assertThat(call("AUTH default~soon " + PASSWORD)).isEqualTo("-ERR invalid time 'soon'");
+    assertThat(call("AUTH default~soon " + PASSWORD)).startsWith("-ERR invalid time 'soon'");
     assertThat(call("AUTH default~@1 " + PASSWORD)).startsWith("-COMPACTED @1");
     assertThat(call("HELLO 3 AUTH default~@1 " + PASSWORD)).startsWith("-COMPACTED @1");
     assertThat(client.state().version()).isEqualTo(RespVersion.RESP2);

@@ -251,7 +251,7 @@ class HistoryReadsTest {
     assertThat(call("AT -1s GETRANGE k x 1"))
         .isEqualTo("-ERR value is not an integer or out of range");
     assertThat(call("AT -1s")).isEqualTo("-ERR wrong number of arguments for 'at' command");
-    assertThat(call("AT soon GET k")).isEqualTo("-ERR invalid time 'soon'");
+    assertThat(call("AT soon GET k")).startsWith("-ERR invalid time 'soon'");
     assertThat(call("AT 10m GET k"))
         .isEqualTo("-ERR invalid time '10m': for a time ago write -10m");
     assertThat(call("AT 13:05 GET k")).startsWith("-ERR invalid time '13:05': add the date");

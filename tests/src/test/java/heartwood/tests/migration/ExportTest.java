@@ -182,6 +182,17 @@ class ExportTest extends MigrationRig {
   }
 
   @Test
+  void aMistypedMomentGivesNoEmptyFile() throws IOException {
+    heartwood.run("SET k v");
+
+    assertThat(heartwood.tryCall("EXPORT", "AT", "30s").toString()).contains("write -30s");
+    assertThat(exporting("--at", "30s").expect(1)).contains("write -30s");
+    assertThat(exporting("--at", "-2h").expect(1)).contains("held no key at -2h");
+    assertThat(directory).isEmptyDirectory();
+    assertThat(exporting("--at", "@0").expect(0)).contains("0 keys");
+  }
+
+  @Test
   void aFailedExportLeavesNoFileAndReplacesNone() throws IOException {
     assertThat(exporting("--at", "#absent").expect(1)).contains("no such pin");
     assertThat(exporting("--at", "yesterday").expect(1)).contains("yesterday");

@@ -7,6 +7,7 @@ import heartwood.rdb.RdbChecksum;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RespConnection;
@@ -98,6 +99,7 @@ public final class ExportCommand implements Callable<Integer> {
     if (!server.matches("|redis|redis8\\.8|valkey|heartwood")) {
       throw Failure.usage("--for " + server + " (expected: redis, redis8.8, valkey or heartwood)");
     }
+    MomentOption.requirePlausible("--at", moment);
     boolean isStandard = target.equals("-");
     long bytes;
     try (Output output =
@@ -107,6 +109,9 @@ public final class ExportCommand implements Callable<Integer> {
       connection.send(request());
       InputStream in = new BufferedInputStream(connection.rawInput());
       bytes = awaitFile(in);
+      if (keyCount == 0 && !moment.equalsIgnoreCase("now")) {
+        MomentOption.requireRevision("--at", moment);
+      }
       copy(in, bytes, output.stream());
       output.commit();
     }

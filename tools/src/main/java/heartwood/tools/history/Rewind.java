@@ -46,7 +46,7 @@ record Rewind(
     }
   }
 
-  private static boolean isEmpty(RetryingClient cluster, int database, long revision) {
+  static boolean isEmpty(RetryingClient cluster, int database, long revision) {
     return cluster.callIn(database, "AT", "@" + revision, "DBSIZE")
             instanceof Reply.IntegerReply size
         && size.value() == 0;

@@ -8,6 +8,7 @@ import heartwood.resp.Reply;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
@@ -93,6 +94,8 @@ public final class RewindCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     List<Integer> databases = databases();
+    MomentOption.requirePlausible("--to", to);
+    MomentOption.requirePlausible("--until", until);
     try (RetryingClient cluster =
         RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
@@ -100,6 +103,9 @@ public final class RewindCommand implements Callable<Integer> {
       long last = resolve(cluster, "--until", until);
       if (first > last) {
         throw Failure.usage("--to is later than --until");
+      }
+      if (allDatabases().stream().allMatch(each -> Rewind.isEmpty(cluster, each, first))) {
+        MomentOption.requireRevision("--to", to);
       }
       Rewind rewind =
           new Rewind(first, last, databases, pattern == null ? "*" : pattern, isOnlyRewound);
@@ -115,11 +121,15 @@ public final class RewindCommand implements Callable<Integer> {
     if (isAll && database != null) {
       throw Failure.usage("give either --db or --all");
     } else if (isAll) {
-      return IntStream.range(0, Keyspace.DEFAULT_DATABASES).boxed().toList();
+      return allDatabases();
     } else if (database == null && pattern == null) {
       throw Failure.usage("say which keys to rewind: --match PATTERN, --db N or --all");
     }
     return List.of(database == null ? 0 : database);
+  }
+
+  private static List<Integer> allDatabases() {
+    return IntStream.range(0, Keyspace.DEFAULT_DATABASES).boxed().toList();
   }
 
   private long resolve(RetryingClient cluster, String option, String moment) {

@@ -139,7 +139,7 @@ final class SaveCommands {
         } else if (args.is(i, "nofunctions")) {
           hasFunctions = false;
         } else if (args.is(i, "at") && hasValue) {
-          moment = Moment.parse(args.text(++i));
+          moment = Moment.parsePlausible(args.text(++i));
         } else if (args.is(i, "for") && hasValue) {
           format = formatFor(args.text(++i));
         } else {

@@ -1,0 +1,30 @@
+package heartwood.tools.client;
+
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Moment;
+import heartwood.tools.console.Failure;
+
+/** Refuses an option's moment that is probably mistyped. Stateless. */
+public final class MomentOption {
+  private MomentOption() {}
+
+  /** The tool checks this itself, because it may send only the moment's revision. */
+  public static void requirePlausible(String option, String moment) {
+    try {
+      Moment.parsePlausible(moment);
+    } catch (CommandException e) {
+      throw Failure.failed(option + ": " + e.reply().replaceFirst("^ERR ", ""));
+    }
+  }
+
+  /** Called for a moment at which the cluster held no key. Only a revision can name it. */
+  public static void requireRevision(String option, String moment) {
+    if (!(Moment.parse(moment) instanceof Moment.Revision)) {
+      throw Failure.failed(
+          option
+              + ": the cluster held no key at "
+              + moment
+              + ". If you do mean an empty cluster, give that moment as a revision.");
+    }
+  }
+}
