@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import heartwood.server.keyspace.ExpirySweep;
+
 /**
  * Says what created a revision. The store keeps this number for HISTORY: the command's id, or one
  * of the numbers below if it was not a command. Command ids are below {@link #FIRST_RESERVED}.
@@ -9,7 +11,7 @@ public final class RevisionCauses {
   static final int FIRST_RESERVED = 65_000;
 
   /** Expired keys and fields were removed. */
-  public static final int EXPIRED = 65_001;
+  public static final int EXPIRED = ExpirySweep.OPERATION;
 
   private static final int UNKNOWN = 0;
 

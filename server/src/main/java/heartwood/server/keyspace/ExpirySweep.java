@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Deletes expired keys and fields, in the present revision. Confined to the keyspace's thread. */
 public final class ExpirySweep {
+  /** The operation of a sweep's revision in the list of changes. No command has this id. */
+  public static final int OPERATION = 65_001;
+
   private static final long MAX_BYTES = 4 << 20;
 
   private final Keyspace keyspace;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   bit 61: 1 │ bits 60..38: changes of the revision to skip │ bits 37..0: revisions since the first
  * </pre>
+ *
+ * <p>Keys without history at one of the moments are left out; {@link MissingKeys} can name them.
+ * Some are only in the changes, such as an excluded key that was deleted before a flush. So pages
+ * of the first way, which visit only such keys, then come before those of the second.
  */
 public final class KeyDiff {
   /** The most changes that {@link #firstChange} reads. */
@@ -67,6 +72,7 @@ public final class KeyDiff {
     boolean key(byte[] key, Change change, KeyType type, long firstRevision, long secondRevision);
   }
 
+  private final Keyspace present;
   private final Keyspace first;
   private final Keyspace second;
   private final Past past;
@@ -84,6 +90,7 @@ public final class KeyDiff {
   private final boolean endsInsideRevisions;
 
   private Visitor visitor = (key, change, type, from, to) -> true;
+  private @Nullable MissingKeys missing;
   private boolean hasRoom;
   private long visitedRows;
 
@@ -99,6 +106,7 @@ public final class KeyDiff {
       Keyspace second,
       long secondRevision,
       boolean skipsUntouched) {
+    this.present = present;
     this.first = first;
     this.second = second;
     this.past = present.past();
@@ -133,12 +141,29 @@ public final class KeyDiff {
     return 0;
   }
 
+  /** Makes the next page also visit the keys that it leaves out. For a comparison of REWIND. */
+  public void visitMissing(MissingKeys.Visitor missingVisitor) {
+    missing = new MissingKeys(present, first, second, missingVisitor);
+  }
+
+  /** Whether the database has no key at either moment, not even one without history. */
+  public boolean isEmpty() {
+    return Stream.of(first.databases(), second.databases())
+        .allMatch(then -> !then.mayHideKeys() && then.size() == 0);
+  }
+
   /**
    * Whether a cursor is valid for this comparison. A cursor from the other of the two search
    * methods is not.
    */
   public boolean accepts(long cursor) {
-    return cursor == 0 || (cursor > 0 && (cursor & 1) == (isOneNamespace ? 0 : 1));
+    return cursor == 0 || (cursor > 0 && (cursor & 1) == (readsChanges(cursor) ? 0 : 1));
+  }
+
+  /** Whether the page at a cursor takes the first way. */
+  private boolean readsChanges(long cursor) {
+    return isOneNamespace
+        || (missing != null && (cursor & 1) == 0 && (cursor != 0 || missing.mayExist()));
   }
 
   /**
@@ -150,8 +175,11 @@ public final class KeyDiff {
     hasRoom = true;
     visitedRows = 0;
     long position = cursor >>> 1;
-    if (!isOneNamespace) {
-      long next = mergedPage(position, count);
+    if (!readsChanges(cursor)) {
+      long next =
+          missing == null || !missing.mayExist()
+              ? mergedPage(position, count, Long.MAX_VALUE)
+              : mergedPage(position, count, missing);
       return next < 0 ? 0 : next << 1 | 1;
     }
     long next = position;
@@ -166,7 +194,7 @@ public final class KeyDiff {
       return next << 1;
     }
     if (next > secondRevision && skipsUntouched) {
-      return 0;
+      return isOneNamespace ? 0 : 1;
     }
     if (next > secondRevision && next < firstHashPosition) {
       next = goneKeysPage(next, count);
@@ -179,6 +207,10 @@ public final class KeyDiff {
 
   private void visit(byte[] key, Change change, KeyType type, long bornFirst, long bornSecond) {
     hasRoom &= visitor.key(key, change, type, bornFirst, bornSecond);
+  }
+
+  private void offerMissing(byte[] rawKey, long revision) {
+    hasRoom &= missing == null || missing.offer(rawKey, revision);
   }
 
   private boolean isFull(long count) {
@@ -212,9 +244,10 @@ public final class KeyDiff {
           return INSIDE_REVISION | ofLast << REVISION_BITS | gaps.distance(firstRevision, last);
         }
         visitedRows++;
-        if (isOf(namespaceOf(second), changes.key())) {
+        if (isOf(namespaceOf(second), changes.key()) || isOf(namespaceOf(first), changes.key())) {
           byte[] rawKey = KeyLayout.bytes(changes.key());
-          if (!isHidden(rawKey) && isLastChange(rawKey, last)) {
+          offerMissing(rawKey, last);
+          if (isOneNamespace && !isHidden(rawKey) && isLastChange(rawKey, last)) {
             compare(rawKey, last);
           }
         }
@@ -250,7 +283,7 @@ public final class KeyDiff {
     return row == null ? null : MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
   }
 
-  private static int namespaceOf(Keyspace keyspace) {
+  static int namespaceOf(Keyspace keyspace) {
     return keyspace.databases().counts().namespace;
   }
 
@@ -327,8 +360,16 @@ public final class KeyDiff {
         .hasExpiring(first.context().stampMillis(), second.context().stampMillis());
   }
 
-  /** Returns the position of the next page in the order of keys, or -1. */
-  private long mergedPage(long position, long count) {
+  private long mergedPage(long position, long count, MissingKeys missingKeys) {
+    long end = missingKeys.scan(position, count);
+    long next = mergedPage(position, count, end);
+    end = next < 0 ? end : Math.min(next, end);
+    missingKeys.visitScanned(end);
+    return end == Long.MAX_VALUE ? -1 : end;
+  }
+
+  /** Returns the position of the next key, or -1. Visits no key from {@code end} on. */
+  private long mergedPage(long position, long count, long end) {
     long flushed = lastNamespaceChange();
     long last = -1;
     try (MomentRows left = new MomentRows(first, position);
@@ -336,7 +377,7 @@ public final class KeyDiff {
       while (left.isOnRow() || right.isOnRow()) {
         int order = left.compareTo(right);
         long here = order <= 0 ? left.position() : right.position();
-        if (here != last && isFull(count)) {
+        if (here >= end || (here != last && isFull(count))) {
           return here;
         }
         last = here;

@@ -512,6 +512,12 @@ final class KeyLayout {
     return rawLength - head > MAX_WHOLE_BYTES + END_BYTES;
   }
 
+  /** The beginning of a name that a directory key holds only as a prefix and a hash. */
+  static byte[] keyPrefix(byte[] directoryKey) {
+    return tail(
+        ByteBuffer.wrap(directoryKey, 0, directoryKey.length - DIGEST_BYTES), DIRECTORY_HEAD);
+  }
+
   /** The client's bytes at the end of a raw key that holds them whole. */
   static byte[] tail(ByteBuffer raw, int head) {
     int from = raw.position() + head;

@@ -21,7 +21,13 @@ public final class KeyRewinder {
     /** The old value has expired since, so nothing was changed. */
     EXPIRED,
     /** The key was written after the interval to undo, so it keeps its value. */
-    SKIPPED
+    SKIPPED,
+    /** The old value is unknown: see {@link FloorReason#TRIMMED}. Nothing was changed. */
+    TRIMMED,
+    /** Likewise, see {@link FloorReason#PURGED}. */
+    PURGED,
+    /** Likewise, see {@link FloorReason#EXCLUDED}. */
+    EXCLUDED
   }
 
   /**
@@ -129,7 +135,12 @@ public final class KeyRewinder {
 
   /** About the most bytes that rewinding a key writes, not counting its elements. */
   public static long keyBytes(KeyEntry was) {
-    return KEY_BYTES + (long) NAME_ROWS * was.key.length + was.payloadLength();
+    return keyBytes(was.key) + was.payloadLength();
+  }
+
+  /** The same, without a value. */
+  public static long keyBytes(byte[] key) {
+    return KEY_BYTES + (long) NAME_ROWS * key.length;
   }
 
   /** Whether the old value has expired since. */

@@ -73,13 +73,18 @@ public final class KeyScan {
 
   /** Like {@link #rows(Keyspace, long)}, but for the given namespace. */
   static Cursor rows(Keyspace keyspace, int namespace, long cursorValue) {
-    int slot = (int) Math.min(cursorValue >>> HASH_BITS, Slots.COUNT);
-    long hash = slot == Slots.COUNT ? 0 : (cursorValue & HASH_MASK) << UNUSED_BITS;
     return keyspace
         .reads()
         .scan(
-            KeyLayout.directoryPosition(namespace, slot, hash),
+            rawPosition(namespace, cursorValue),
             KeyLayout.directoryPosition(namespace, Slots.COUNT, 0));
+  }
+
+  /** The raw key at which a cursor begins. */
+  static byte[] rawPosition(int namespace, long cursorValue) {
+    int slot = (int) Math.min(cursorValue >>> HASH_BITS, Slots.COUNT);
+    long hash = slot == Slots.COUNT ? 0 : (cursorValue & HASH_MASK) << UNUSED_BITS;
+    return KeyLayout.directoryPosition(namespace, slot, hash);
   }
 
   /** The position of a directory row, as a cursor. */

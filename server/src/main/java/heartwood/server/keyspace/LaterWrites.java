@@ -4,17 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds out whether clients have written a key after a revision. Stateless. */
-final class LaterWrites {
+public final class LaterWrites {
+  /** The first cluster version in which no housekeeping counts as a write. */
+  private static final int CLIENTS_ONLY_VERSION = 4;
+
   private LaterWrites() {}
 
   /**
    * Whether a key of the selected database was written or deleted after a revision. The removal of
-   * an expired key does not count, because no client has asked for it.
+   * an expired key or field does not count, because no client has asked for it.
    */
   static boolean exist(Keyspace keyspace, byte[] key, long revision) {
     KeyHistory history = new KeyHistory(keyspace, key);
     if (history.horizon() > revision) {
-      return true; // Its history is unknown.
+      // Its history is unknown.
+      return keyspace.rules() < CLIENTS_ONLY_VERSION || !isUntouched(keyspace, key, revision);
     }
     List<HistoryEvent> events = new ArrayList<>();
     boolean isWhole =
@@ -22,6 +26,9 @@ final class LaterWrites {
             revision + 1,
             keyspace.lastRevision(),
             event -> {
+              if (isSweep(keyspace, event)) {
+                return true;
+              }
               events.add(event);
               return event.type() == null && events.size() == 1;
             });
@@ -32,5 +39,37 @@ final class LaterWrites {
     return events.size() > 1
         || last.type() != null
         || keyspace.at(revision, keyspace.stampOf(last.revision())).find(key).exists();
+  }
+
+  /**
+   * The last revision in {@code after < r <= to} in which a client wrote or deleted a key. It is 0
+   * if none is known, as always before cluster version 4.
+   */
+  public static long last(Keyspace keyspace, byte[] key, long after, long to) {
+    long[] last = {0};
+    if (keyspace.rules() >= CLIENTS_ONLY_VERSION) {
+      new KeyHistory(keyspace, key)
+          .walk(
+              after + 1,
+              to,
+              event -> {
+                last[0] = isSweep(keyspace, event) ? 0 : event.revision();
+                return last[0] == 0;
+              });
+    }
+    return last[0];
+  }
+
+  private static boolean isSweep(Keyspace keyspace, HistoryEvent event) {
+    return keyspace.rules() >= CLIENTS_ONLY_VERSION
+        && KeyHistory.firstOperationOf(keyspace, event.revision()) == ExpirySweep.OPERATION;
+  }
+
+  /** Whether a key still has the row that it had at a revision. */
+  private static boolean isUntouched(Keyspace keyspace, byte[] key, long revision) {
+    KeyEntry entry = keyspace.find(key);
+    return entry.exists()
+        && entry.version() <= revision
+        && KeyDiff.namespaceOf(keyspace) == KeyDiff.namespaceOf(keyspace.at(revision, 0));
   }
 }

@@ -47,6 +47,24 @@ final class MomentGuard {
     return floorAbove(rawKey, key, row == null ? null : row.value()) != null;
   }
 
+  /**
+   * Why the moment must hide a key; null if it need not. Reads the key's row only if all nodes have
+   * the same.
+   *
+   * @param key null if it is not known. Then any exclusion counts
+   */
+  @Nullable FloorReason reasonToHide(ReadTxn view, byte[] rawKey, byte @Nullable [] key) {
+    Floor floor = floorAbove(rawKey, key, null);
+    if (floor == null
+        && key == null
+        && present.history().exclusions().hideSome(revision, lastRevision)) {
+      return FloorReason.EXCLUDED;
+    }
+    Row row = floor == null ? view.get(rawKey) : null;
+    floor = row == null ? floor : floorAbove(rawKey, null, row.value());
+    return floor == null ? null : floor.reason();
+  }
+
   /** Throws {@link BelowFloorException} if a key must not be shown. */
   void requireAskable(byte[] rawKey, byte[] key, @Nullable Row row) {
     Floor floor = floorAbove(rawKey, key, row == null ? null : row.value());

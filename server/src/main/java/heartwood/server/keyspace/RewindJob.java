@@ -34,10 +34,15 @@ public final class RewindJob {
    * What a command asks for.
    *
    * @param moments for each key, from {@link Keyspace#at}
+   * @param missing further keys, which the reply only names
    * @param confirmedRevision the database must not change after it; or {@link #NONE}
    */
   public record Plan(
-      List<byte[]> keys, List<Keyspace> moments, Mode mode, long confirmedRevision) {}
+      List<byte[]> keys,
+      List<Keyspace> moments,
+      List<MissingKeys.Key> missing,
+      Mode mode,
+      long confirmedRevision) {}
 
   /**
    * What stays the same throughout a job.
@@ -96,7 +101,7 @@ public final class RewindJob {
             plan.mode(),
             plan.confirmedRevision(),
             keyspace.context().stampMillis(),
-            plan.keys().size());
+            plan.keys().size() + plan.missing().size());
     Set<ByteBuffer> named = new HashSet<>();
     for (int i = 0; i < plan.keys().size(); i++) {
       byte[] key = plan.keys().get(i);
@@ -104,6 +109,9 @@ public final class RewindJob {
       Phase phase =
           plan.mode().isDryRun() || named.add(ByteBuffer.wrap(key)) ? Phase.NEW : Phase.REPEATED;
       begun.targets[i] = new RewindTarget(key, then.revision(), then.stampMillis(), phase);
+    }
+    for (int i = 0; i < plan.missing().size(); i++) {
+      begun.targets[plan.keys().size() + i] = RewindTarget.of(plan.missing().get(i));
     }
     return begun;
   }
@@ -165,6 +173,9 @@ public final class RewindJob {
   }
 
   private boolean prepare(RewindTarget target, Slice slice) {
+    if (target.isMissing()) {
+      return true;
+    }
     Keyspace then = momentOf(target);
     KeyEntry was = then.find(target.key);
     if (!was.hasElementRows() || rewinding.isOver(target.key, then)) {
@@ -184,6 +195,7 @@ public final class RewindJob {
   /** Once true, this stays true in later slices. */
   private boolean isKept(RewindTarget target) {
     return mode.untilRevision() != NONE
+        && !target.isMissing()
         && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
   }
 
@@ -206,6 +218,9 @@ public final class RewindJob {
   }
 
   private KeyRewinder.Result rewind(RewindTarget target, boolean isKept) {
+    if (target.isMissing()) {
+      return new KeyRewinder.Result(KeyRewinder.Outcome.valueOf(target.phase().name()), 0);
+    }
     Keyspace then = momentOf(target);
     if (target.phase() == Phase.NEW) {
       return rewinding.rewind(

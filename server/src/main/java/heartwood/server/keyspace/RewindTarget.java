@@ -35,7 +35,11 @@ final class RewindTarget {
     DIFFERENT,
     COPIED,
     /** The command has named the key before, so it has its old value when its turn comes. */
-    REPEATED
+    REPEATED,
+    /** From here on: the key lacks history, so the job only reports it. */
+    TRIMMED,
+    PURGED,
+    EXCLUDED
   }
 
   private static final Phase[] PHASES = Phase.values();
@@ -68,6 +72,10 @@ final class RewindTarget {
     this.revision = revision;
     this.stampMillis = stampMillis;
     this.phase = phase;
+  }
+
+  static RewindTarget of(MissingKeys.Key missing) {
+    return new RewindTarget(missing.name(), 0, 0, Phase.valueOf(missing.reason().name()));
   }
 
   static RewindTarget decode(Job.Part part) {
@@ -106,6 +114,11 @@ final class RewindTarget {
 
   Phase phase() {
     return phase;
+  }
+
+  /** Whether the key lacks history. Its phase then has the name of its outcome. */
+  boolean isMissing() {
+    return phase.compareTo(Phase.TRIMMED) >= 0;
   }
 
   /** The copy that the job still owns, or {@link KeyEntry#NO_OBJECT}. */

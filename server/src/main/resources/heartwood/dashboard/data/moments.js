@@ -37,6 +37,8 @@ export class Moments {
   now = this.first;
   /** The oldest moment that can be read; null if history cannot be read. */
   horizon = null;
+  /** Whether the user has typed the first moment as a revision. */
+  isFirstTypedRevision = false;
 
   #onChange;
   #wanted = { first: null, second: null };
@@ -55,7 +57,8 @@ export class Moments {
       slider.addEventListener('input', () => this.#drag(which, Number(slider.value) / STEPS));
       byId(`${which}-form`).addEventListener('submit', event => {
         event.preventDefault();
-        this.move({ [which]: wordOf(byId(`${which}-text`).value) });
+        const word = wordOf(byId(`${which}-text`).value);
+        this.move({ [which]: word }, word?.startsWith('@'));
       });
     }
     byId('span').addEventListener('change', () => this.#draw());
@@ -78,8 +81,9 @@ export class Moments {
    * Moves one moment or both. Without an argument, it only finds out what "now" is.
    *
    * @param {{first?: string | null, second?: string | null}} words
+   * @param {boolean} isTypedRevision
    */
-  async move(words = {}) {
+  async move(words = {}, isTypedRevision = false) {
     const load = ++this.#loadCount;
     const wanted = Object.assign(this.#wanted, words);
     const found = await findMoments(wanted.first, wanted.second).catch(error => ({ error }));
@@ -88,7 +92,7 @@ export class Moments {
     }
     say(byId('moment-error'), 'error' in found ? found.error.message : '');
     if (!('error' in found)) {
-      Object.assign(this, found);
+      Object.assign(this, found, 'first' in words ? { isFirstTypedRevision: isTypedRevision } : {});
       if (isLater(this.first, this.second)) {
         this.second = 'first' in words ? this.now : this.first;
       }

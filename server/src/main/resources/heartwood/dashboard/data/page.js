@@ -135,7 +135,8 @@ function undoRevision(revision) {
 /** Undoes only what the list shows. Keys that were written since are kept. */
 function restoreChanges() {
   const { first, second } = moments;
-  restore.open({ to: first.revision, until: second.revision, database: selectedDatabase(), pattern: searchOf(byId('find').value).pattern });
+  restore.open({ to: first.revision, until: second.revision, database: selectedDatabase(), pattern: searchOf(byId('find').value).pattern,
+    needsKeys: !moments.isFirstTypedRevision });
 }
 
 /** Keeps the view in the address, for a reload and for links. */
@@ -207,7 +208,7 @@ for (const id of ['show-keys', 'show-changes']) {
 byId('refresh').addEventListener('click', refresh);
 byId('restore-changes').addEventListener('click', restoreChanges);
 byId('restore-key').addEventListener('click', () =>
-  restore.open({ to: moments.first.revision, until: null, database: selectedDatabase(), key: openKey }));
+  restore.open({ to: moments.first.revision, until: null, database: selectedDatabase(), key: openKey, needsKeys: !moments.isFirstTypedRevision }));
 byId('token').addEventListener('submit', event => {
   event.preventDefault();
   sessionStorage.setItem(TOKEN, byId('token-text').value);

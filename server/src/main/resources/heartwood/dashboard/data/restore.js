@@ -5,12 +5,14 @@ import { call, selectedDatabase } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
 import { byId, counted, timeOf } from './elements.js';
-import { Tally, commandOf, lastRevision, pages, pin, undoOf, unpin } from './rewind.js';
+import { Tally, commandOf, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { searchedBytes } from './scan.js';
 
 /** The pin of a preview whose tab is closed, and that of a run that can be resumed. */
 const PREVIEW_PIN_SECONDS = 3600;
 const RUN_PIN_SECONDS = 86_400;
+
+const EXAMPLES = 3;
 
 /** The words for each outcome of REWIND: in a preview, and afterwards. */
 const OUTCOMES = {
@@ -18,8 +20,14 @@ const OUTCOMES = {
   deleted: ['to delete (they did not exist)', 'deleted'],
   skipped: ['kept (written after the interval)'],
   expired: ['not restored (the old value has expired)'],
+  trimmed: ['not restored (history trimmed by history-max-versions-per-key)'],
+  purged: ['not restored (history purged)'],
+  excluded: ['not restored (no history, by history-exclude-pattern)'],
   unchanged: ['already have the old value']
 };
+
+/** The outcomes of keys that do not get their old value. */
+const LEFT_OUT = ['skipped', 'expired', 'trimmed', 'purged', 'excluded'];
 
 /** @typedef {import('./rewind.js').Plan} Plan */
 
@@ -64,7 +72,7 @@ export class RestoreDialog {
     }
     const old = this.#job;
     const job = this.#job = { plan, state: 'comparing', tally: new Tally(), pinned: null, undo: null, isStopped: false };
-    this.#listener.onPlan(plan);
+    this.#listener.onPlan(plan.needsKeys ? null : plan); // A reload must not get around the check.
     this.#drawPlan(plan);
     this.#draw(job, 'Comparing…');
     if (!byId('restore').open) {
@@ -73,15 +81,21 @@ export class RestoreDialog {
     try {
       job.pinned = this.#release(old).then(() => pin(plan, this.#unfinished.has(idOf(plan)) ? RUN_PIN_SECONDS : PREVIEW_PIN_SECONDS));
       await job.pinned;
+      if (plan.needsKeys) {
+        await requireKeys(plan.to);
+        job.plan = { ...plan, needsKeys: false };
+      }
       const interval = await intervalText(plan);
       if (job === this.#job) {
+        this.#listener.onPlan(job.plan);
         say(byId('restore-interval'), interval);
       }
       for (const run = pages(plan, true, job.tally); job === this.#job && !(await run.next()).done;) {
         this.#draw(job, `Comparing: ${counted(job.tally.total, 'key')} so far…`);
       }
       job.state = 'previewed';
-      this.#draw(job, job.tally.changed ? `This would change ${counted(job.tally.changed, 'key')}. No key was changed yet.` : 'Nothing to undo.');
+      this.#draw(job, job.tally.changed ? `This would change ${counted(job.tally.changed, 'key')}. No key was changed yet.`
+        : leftOutOf(job.tally).length ? 'No key can be changed.' : 'Nothing to undo.');
     } catch (error) {
       job.state = 'failed';
       this.#draw(job, `No key was changed. ${error.message}`);
@@ -163,6 +177,7 @@ export class RestoreDialog {
     const hasRun = ['running', 'done', 'interrupted'].includes(state);
     set(byId('restore'), { 'data-state': state });
     say(byId('restore-status'), text);
+    byId('restore-left-out').replaceChildren(...leftOutOf(tally).map(line => html('li', {}, line)));
     set(byId('restore-progress'), { value: null });
     byId('restore-progress').hidden = state !== 'comparing' && state !== 'running';
     byId('restore-scope').disabled = hasRun;
@@ -200,5 +215,18 @@ function linesOf(tally, hasRun) {
   return tally.lines.toSorted((one, other) => one.database - other.database || rank(one) - rank(other))
     .map(({ database, outcome, keyCount, examples }) => html('tr', {},
       html('td', {}, String(database)), html('td', {}, count(keyCount)), html('td', {}, OUTCOMES[outcome].at(hasRun ? -1 : 0)),
-      html('td', {}, html('code', {}, examples.map(quoted).join(' ')))));
+      html('td', {}, html('code', {}, examples.slice(0, EXAMPLES).map(quoted).join(' ')))));
+}
+
+/**
+ * The lines that name the keys which do not get their old value.
+ *
+ * @param {Tally} tally
+ */
+function leftOutOf(tally) {
+  const lines = tally.lines.filter(({ outcome }) => LEFT_OUT.includes(outcome)).map(({ database, outcome, keyCount, examples }) =>
+    `${counted(keyCount, 'key')} of database ${database} ${OUTCOMES[outcome][0]}: ${examples.map(quoted).join(' ')}`
+    + (keyCount > examples.length ? ' and more' : ''));
+  return tally.listsMissing ? lines
+    : [...lines, 'Keys whose history was trimmed, purged or excluded are not restored. To name them, this needs cluster version 4.'];
 }

@@ -5,7 +5,12 @@ import { hexOf, quoted } from '../bytes.js';
 import { DATABASE_COUNT, PageSize, call, keptUser, replyOf, send } from '../commands.js';
 
 const PAGE_KEYS = 10_000;
-const EXAMPLES = 3;
+
+/** The most names that are kept for each database and outcome. */
+const NAMED = 10;
+
+/** The outcomes of keys without history. Several pages may report such a key. */
+const MISSING = ['trimmed', 'purged', 'excluded'];
 
 /** How many of a key's newest versions are searched for the one that a restore has written. */
 const SEARCHED_VERSIONS = 1000;
@@ -21,20 +26,28 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} [key] the only key; otherwise there is a pattern
  * @property {string} [pattern]
  * @property {boolean} [isOnlyRewound] whether to take only the keys that a REWIND wrote last
+ * @property {boolean} [needsKeys] whether `to` is refused if the cluster held no key then
  */
 
 /** Counts the results by database and outcome, and keeps a few examples. */
 export class Tally {
   /** @type {{database: number, outcome: string, keyCount: number, examples: string[]}[]} */
   lines = [];
+  /** False if the cluster is too old to name the keys without history. */
+  listsMissing = true;
+  #missing = new Set();
 
   add(database, key, outcome) {
+    const id = `${database} ${key}`;
+    if (MISSING.includes(outcome) && this.#missing.size === this.#missing.add(id).size) {
+      return;
+    }
     let line = this.lines.find(each => each.database === database && each.outcome === outcome);
     if (!line) {
       line = { database, outcome, keyCount: 0, examples: [] };
       this.lines.push(line);
     }
-    if (line.keyCount++ < EXAMPLES) {
+    if (line.keyCount++ < NAMED) {
       line.examples.push(key);
     }
   }
@@ -70,10 +83,11 @@ export async function* pages(plan, isDryRun, tally) {
     return;
   }
   const pageSize = new PageSize(PAGE_KEYS);
-  const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, 'WITHKEYS',
-    ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
+  tally.listsMissing = await canListMissing();
+  const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`,
+    tally.listsMissing ? 'WITHMISSING' : 'WITHKEYS', ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
   for (const database of plan.database === null ? Array(DATABASE_COUNT).keys() : [plan.database]) {
-    if (await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
+    if (!tally.listsMissing && await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
       continue; // Its pages would read the changes of all other databases.
     }
     let cursor = '0';
@@ -89,6 +103,20 @@ export async function* pages(plan, isDryRun, tally) {
 const callOnce = async (words, options) => replyOf((await send([words], options))[0]);
 
 const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
+
+/** Asks with an empty interval. The option is a syntax error before cluster version 4. */
+const canListMissing = () => call(['REWIND', 'DB', 'TO', 'now', 'WITHMISSING', 'DRYRUN'])
+  .then(() => true, error => error.message !== 'ERR syntax error');
+
+/** Refuses a moment at which the cluster held no key: it is probably mistyped, and would delete every key. */
+export async function requireKeys(revision) {
+  for (let database = 0; database < DATABASE_COUNT; database++) {
+    if (!await isEmpty(database, revision)) {
+      return;
+    }
+  }
+  throw new Error('The cluster held no key at that moment. Write a time ago as -30s. If you do mean an empty cluster, type that moment as a revision.');
+}
 
 /**
  * REWIND DB TO means a whole database, so a key of that name is given twice.

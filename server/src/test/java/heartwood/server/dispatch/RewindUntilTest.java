@@ -3,13 +3,16 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.JobLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** REWIND … UNTIL undoes an interval, and keeps what clients have written since. */
 class RewindUntilTest {
-  private final DispatchRig rig = new DispatchRig().lead().upgrade();
+  private DispatchRig rig = new DispatchRig().lead().upgrade();
 
   @ParameterizedTest
   @ValueSource(strings = {"DB", "MATCH *", "bad corrected removed made taken"})
@@ -43,14 +46,113 @@ class RewindUntilTest {
   void expiryAfterTheIntervalIsNoWrite() {
     call("SET k good");
     String interval = interval("PEXPIRE k 100");
-    rig.clockMillis += 60_000;
-    rig.monotonicNanos += 60_000_000_000L;
-    for (int i = 0; i < 30; i++) {
-      rig.tick();
-    }
-    assertThat(call("HISTORY k COUNT 1")).contains("expired");
+    awaitSweep();
 
     assertThat(call("REWIND k " + interval)).contains("restored");
+  }
+
+  @Test
+  void expiredFieldIsNoWrite() {
+    call("HSET k f good short lived|HPEXPIRE k 1000 FIELDS 1 short");
+    String interval = interval("HSET k f bad");
+    awaitSweep();
+
+    assertThat(call("REWIND k " + interval)).contains("restored");
+    assertThat(call("HGETALL k")).isEqualTo("*2 $1 f $4 good");
+  }
+
+  @Test
+  void writeBeforeAnExpiredFieldIsStillKept() {
+    call("HSET k f good short lived|HPEXPIRE k 1000 FIELDS 1 short");
+    String interval = interval("HSET k f bad");
+    call("HSET k f better");
+    awaitSweep();
+
+    assertThat(call("REWIND k " + interval)).contains("skipped");
+  }
+
+  @Test
+  void expiredFieldDoesNotHideARewindFromItsUndo() {
+    call("HSET k f good short lived|HPEXPIRE k 1000 FIELDS 1 short");
+    String interval = interval("HSET k f bad");
+    String before = now();
+    call("REWIND k " + interval);
+    awaitSweep();
+
+    call("REWIND DB TO " + before + " UNTIL " + now() + " ONLYREWOUND");
+
+    assertThat(call("HGET k f")).isEqualTo("$3 bad");
+  }
+
+  @Test
+  void exclusionAfterTheIntervalIsNoWrite() {
+    call("MSET k good written good");
+    String interval = interval("MSET k bad written bad");
+    call("TIMELINE SET history-exclude-pattern *|SET written better");
+
+    assertThat(call("REWIND k written " + interval)).contains("k $8 restored", "n $7 skipped");
+  }
+
+  @Test
+  void clusterVersion3TakesAnExpiredFieldForAWriteAndListsNoMissingKeys() {
+    rig = new DispatchRig().lead();
+    rig.engine.onGossip(DispatchRig.PEER, rig.clockMillis, 3, rig.budgetBytes);
+    rig.engine.onGossip(DispatchRig.RIVAL, rig.clockMillis, 3, rig.budgetBytes);
+    rig.tick();
+    call("HSET k f good short lived|HPEXPIRE k 1000 FIELDS 1 short");
+    String interval = interval("HSET k f bad");
+    awaitSweep();
+
+    assertThat(call("REWIND k " + interval)).contains("skipped");
+    assertThat(call("REWIND DB " + interval + " WITHMISSING")).isEqualTo("-ERR syntax error");
+  }
+
+  /** The damage is followed by a command that may give the database another namespace. */
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "FLUSHALL", "SWAPDB 0 1"})
+  void keysWithoutHistoryAreNamedOnRequest(String last) {
+    rig.engine.limitJobs(new JobLimits(1000, 5000));
+    call("TIMELINE SET history-max-versions-per-key 10|TIMELINE SET history-exclude-pattern s:*");
+    String longName = "s:" + "x".repeat(500);
+    call("MSET counter 0 secret old s:1 old s:gone old " + longName + " old");
+    IntStream.range(0, 130).forEach(i -> call("SADD large m" + i));
+    String interval =
+        interval(
+            "INCR counter|".repeat(30)
+                + ("MSET secret bad s:1 bad|DEL large s:gone " + longName + "|" + last));
+    call("TIMELINE PURGE secret");
+
+    assertThat(results("MATCH * " + interval + " WITHKEYS DRYRUN")).containsOnly("large restored");
+    assertThat(results("MATCH s:? " + interval + " WITHMISSING DRYRUN"))
+        .contains("s:1 excluded")
+        .doesNotContain("counter trimmed");
+    assertThat(results("MATCH * " + interval + " WITHMISSING"))
+        .containsOnly(
+            "large restored",
+            "counter trimmed",
+            "secret purged",
+            "s:1 excluded",
+            "s:gone excluded",
+            longName.substring(0, 400) + " excluded");
+    assertThat(call("SCARD large")).isEqualTo(":130");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHALL", "SWAPDB 0 1"})
+  void flushedKeysWithoutHistoryAreNamedOverManyPages(String flush) {
+    call("TIMELINE SET history-max-versions-per-key 2|TIMELINE SET history-exclude-pattern s:*");
+    List<String> expected = new ArrayList<>(List.of("secret purged", "hot trimmed"));
+    for (int i = 0; i < 20; i++) {
+      call("MSET secret old hot 0 s:" + i + " old k" + i + " old");
+      expected.addAll(List.of("s:" + i + " excluded", "k" + i + " restored"));
+    }
+    String interval = interval(flush);
+    call("TIMELINE PURGE secret" + "|INCR hot|INCR new".repeat(5));
+    if (flush.startsWith("SWAPDB")) {
+      expected.add("new trimmed"); // Nothing shows that it was not in the other database.
+    }
+
+    assertThat(results("DB " + interval + " COUNT 3 WITHMISSING")).hasSameElementsAs(expected);
   }
 
   @Test
@@ -100,6 +202,32 @@ class RewindUntilTest {
 
     assertThat(call("REWIND DB TO " + now() + " UNTIL " + earlier)).startsWith("-ERR the time");
     assertThat(call("REWIND k TO " + now() + " UNTIL " + earlier)).startsWith("-ERR the time");
+  }
+
+  /** Lets time pass until the sweep has removed something of the key {@code k}. */
+  private void awaitSweep() {
+    rig.clockMillis += 60_000;
+    rig.monotonicNanos += 60_000_000_000L;
+    for (int i = 0; i < 30; i++) {
+      rig.tick();
+    }
+    assertThat(call("HISTORY k COUNT 1")).contains("expired");
+  }
+
+  /** Runs all pages of a REWIND, and returns each key with its result. */
+  private List<String> results(String arguments) {
+    List<String> results = new ArrayList<>();
+    String cursor = "0";
+    do {
+      String page = call("REWIND " + arguments + " CURSOR " + cursor);
+      assertThat(page).startsWith("*4 ");
+      String[] words = page.split(" ", -1);
+      cursor = words[3];
+      for (int i = 8; i < words.length; i += 6) {
+        results.add(words[i] + " " + words[i + 2]);
+      }
+    } while (!cursor.equals("0"));
+    return results;
   }
 
   /** Runs commands, and returns the options that undo them. */

@@ -347,6 +347,45 @@ class DataBrowserTest {
   }
 
   @Test
+  void undoRefusesAMomentWithoutKeysUnlessItIsTypedAsARevision() {
+    run("SET k v");
+    load("");
+    browser.enter("#first-text", "30s");
+    page.awaitTexts("#first-revision", "@0");
+    browser.enter("#find", "k*");
+    page.click("#show-changes");
+
+    page.click("#restore-changes");
+    browser.awaitText("#restore-status", "No key was changed. The cluster held no key");
+
+    page.click("#restore-close");
+    browser.enter("#first-text", "@1");
+    page.awaitTexts("#first-revision", "@1");
+    page.click("#restore-changes");
+    browser.awaitText("#restore-status", "This would change 1 key.");
+    page.click("#restore-close");
+    Await.until("the pin is removed", BOUND, () -> pins().isEmpty());
+  }
+
+  @Test
+  void undoNamesTheKeysThatItLeavesOut() {
+    run("MSET secret old ledger old price old");
+    String before = now().substring(1);
+    run("MSET secret bad ledger bad price bad");
+    String after = now().substring(1);
+    run("TIMELINE PURGE secret", "SET ledger later");
+    load("to=" + before + "&until=" + after + "&in=0");
+
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    assertThat(page.texts("#restore-left-out li"))
+        .contains(
+            "1 key of database 0 not restored (history purged): secret",
+            "1 key of database 0 kept (written after the interval): ledger");
+  }
+
+  @Test
   void flushIsUndoneWithLaterWritesKeptAlthoughTheLeaderIsKilled() {
     List<Integer> databases = List.of(3, 1, 0);
     long startBytes = writtenBytes();

@@ -13,14 +13,17 @@ import java.util.Locale;
  * the same keys, and a page may be sent twice. Immutable.
  *
  * @param isOnlyRewound whether to take only the keys that a REWIND wrote last
+ * @param listsMissing whether the cluster can name the keys without history
  */
 record Rewind(
     long toRevision,
     long untilRevision,
     List<Integer> databases,
     String pattern,
-    boolean isOnlyRewound) {
+    boolean isOnlyRewound,
+    boolean listsMissing) {
   private static final String FIRST_CURSOR = "0";
+  private static final String SYNTAX_ERROR = "ERR syntax error";
 
   /** Receives the result of each key. */
   @FunctionalInterface
@@ -28,9 +31,17 @@ record Rewind(
     void onKey(int database, Outcome outcome, byte[] key);
   }
 
+  /** Asks with an empty interval. The option is a syntax error before cluster version 4. */
+  static boolean canListMissing(RetryingClient cluster) {
+    Reply reply = cluster.call("REWIND", "DB", "TO", "now", "WITHMISSING", "DRYRUN");
+    return !SYNTAX_ERROR.equals(Words.error(reply));
+  }
+
   void run(RetryingClient cluster, boolean isDryRun, Listener listener) {
     for (int database : databases) {
-      if (isEmpty(cluster, database, toRevision) && isEmpty(cluster, database, untilRevision)) {
+      if (!listsMissing
+          && isEmpty(cluster, database, toRevision)
+          && isEmpty(cluster, database, untilRevision)) {
         continue; // Its pages would read the changes of all other databases.
       }
       String cursor = FIRST_CURSOR;
@@ -54,7 +65,8 @@ record Rewind(
 
   private List<Reply> page(RetryingClient cluster, int database, String cursor, boolean isDryRun) {
     List<byte[]> command = Words.of("REWIND", "MATCH", pattern, "TO", "@" + toRevision);
-    command.addAll(Words.of("UNTIL", "@" + untilRevision, "CURSOR", cursor, "WITHKEYS"));
+    command.addAll(Words.of("UNTIL", "@" + untilRevision, "CURSOR", cursor));
+    command.add(Words.word(listsMissing ? "WITHMISSING" : "WITHKEYS"));
     if (isOnlyRewound) {
       command.add(Words.word("ONLYREWOUND"));
     }
@@ -63,7 +75,7 @@ record Rewind(
     }
     Reply reply = cluster.callAll(database, List.of(command)).get(0);
     String error = Words.error(reply);
-    if ("ERR syntax error".equals(error)) {
+    if (SYNTAX_ERROR.equals(error)) {
       throw Failure.failed("this needs cluster version 3: finish the upgrade of all nodes first");
     } else if (error != null) {
       throw Failure.failed("REWIND failed in database " + database + ": " + error);

@@ -108,7 +108,13 @@ public final class RewindCommand implements Callable<Integer> {
         MomentOption.requireRevision("--to", to);
       }
       Rewind rewind =
-          new Rewind(first, last, databases, pattern == null ? "*" : pattern, isOnlyRewound);
+          new Rewind(
+              first,
+              last,
+              databases,
+              pattern == null ? "*" : pattern,
+              isOnlyRewound,
+              Rewind.canListMissing(cluster));
       String pin = "rewind-" + first + "-" + last;
       require(cluster.call("TIMELINE", "PIN", pin, "@" + first, "EX", PIN_SECONDS), "TIMELINE PIN");
       int exitCode = run(cluster, rewind);
@@ -150,13 +156,16 @@ public final class RewindCommand implements Callable<Integer> {
   private int run(RetryingClient cluster, Rewind rewind) throws IOException {
     Tally preview = pass(cluster, rewind, true, Progress.UNKNOWN);
     if (preview.changed() == 0) {
-      say("Nothing to undo.");
+      say(preview.leftOut().isEmpty() ? "Nothing to undo." : "No key can be changed.");
+      sayLeftOut(preview, rewind);
       return ExitCode.OK;
     }
     if (isDryRun) {
       say("This would change %,d keys. No key was changed.", preview.changed());
+      sayLeftOut(preview, rewind);
       return ExitCode.OK;
     }
+    sayLeftOut(preview, rewind);
     if (!isConfirmed && !ask(preview)) {
       say("No key was changed. Without a terminal, add --yes.");
       return ExitCode.FAILED;
@@ -168,7 +177,16 @@ public final class RewindCommand implements Callable<Integer> {
         Words.number(Words.list(require(cluster.call("TIMELINE", "NOW"), "TIMELINE")).get(0));
     say("Changed %,d keys. To undo this rewind:", done.changed());
     say("  %s", commandLine(rewind.untilRevision(), end, true));
+    sayLeftOut(done, rewind);
     return ExitCode.OK;
+  }
+
+  private void sayLeftOut(Tally tally, Rewind rewind) {
+    tally.leftOut().forEach(line -> say("%s", line));
+    if (!rewind.listsMissing()) {
+      say(
+          "Keys whose history was trimmed, purged or excluded are not restored. To name them, this needs cluster version 4.");
+    }
   }
 
   /** Goes over all keys once, and prints the totals. */
@@ -180,7 +198,9 @@ public final class RewindCommand implements Callable<Integer> {
           cluster,
           isPreview,
           (in, outcome, key) -> {
-            tally.add(in, outcome, key);
+            if (!tally.add(in, outcome, key)) {
+              return;
+            }
             progress.add(1);
             if (isListed) {
               say("%d %s %s", in, outcome.name().toLowerCase(Locale.ROOT), KeyText.quoteWhole(key));

@@ -1,18 +1,33 @@
 package heartwood.tools.history;
 
+import static java.util.stream.Collectors.joining;
+
 import heartwood.rdb.KeyText;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
+import heartwood.storage.Hash64;
 import heartwood.tools.console.TextTable;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Counts the results of a rewind by database, and keeps a few examples. Confined to one thread. */
 final class Tally {
   private static final int EXAMPLES = 3;
+
+  /** The closing lines name this many keys of each database and result. */
+  private static final int NAMED = 10;
+
+  private static final Set<Outcome> MISSING =
+      EnumSet.of(Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED);
+
+  /** Hashes of the keys without history, which several pages may report. */
+  private final Set<Long> missing = new HashSet<>();
 
   private final Map<Integer, Map<Outcome, Row>> rows = new TreeMap<>();
 
@@ -21,13 +36,18 @@ final class Tally {
     private long count;
   }
 
-  void add(int database, Outcome outcome, byte[] key) {
+  /** Returns false if the key was counted before. */
+  boolean add(int database, Outcome outcome, byte[] key) {
+    if (MISSING.contains(outcome) && !missing.add(Hash64.hash(database, key))) {
+      return false;
+    }
     Row row =
         rows.computeIfAbsent(database, each -> new EnumMap<>(Outcome.class))
             .computeIfAbsent(outcome, each -> new Row());
-    if (row.count++ < EXAMPLES) {
+    if (row.count++ < NAMED) {
       row.examples.add(KeyText.quote(key));
     }
+    return true;
   }
 
   long count(Outcome... outcomes) {
@@ -57,8 +77,37 @@ final class Tally {
                         database.toString(),
                         String.format(Locale.ROOT, "%,d", row.count),
                         describe(outcome, isPreview),
-                        String.join(" ", row.examples))));
+                        row.examples.stream().limit(EXAMPLES).collect(joining(" ")))));
     return rows.isEmpty() ? "" : table.toString();
+  }
+
+  /** The lines that name the keys which do not get their old value; empty if there are none. */
+  List<String> leftOut() {
+    List<String> lines = new ArrayList<>();
+    for (Outcome outcome : EnumSet.range(Outcome.EXPIRED, Outcome.EXCLUDED)) {
+      rows.forEach(
+          (database, ofDatabase) -> {
+            Row row = ofDatabase.get(outcome);
+            if (row != null) {
+              lines.add(
+                  String.format(
+                      Locale.ROOT,
+                      "WARNING: %,d %s of database %d %s: %s%s",
+                      row.count,
+                      row.count == 1 ? "key" : "keys",
+                      database,
+                      describe(outcome, false),
+                      String.join(" ", row.examples),
+                      row.count > NAMED ? " and more, which --list prints" : ""));
+            }
+          });
+    }
+    if (count(Outcome.SKIPPED) > 0) {
+      lines.add(
+          "Kept keys may still hold damage. AT reads their old values, and REWIND key TO moment"
+              + " restores one in place of its later writes.");
+    }
+    return lines;
   }
 
   private static String describe(Outcome outcome, boolean isPreview) {
@@ -68,6 +117,9 @@ final class Tally {
       case UNCHANGED -> "already have the old value";
       case EXPIRED -> "not restored (the old value has expired)";
       case SKIPPED -> "kept (written after the interval)";
+      case TRIMMED -> "not restored (history trimmed by history-max-versions-per-key)";
+      case PURGED -> "not restored (history purged)";
+      case EXCLUDED -> "not restored (no history, by history-exclude-pattern)";
     };
   }
 }

@@ -38,6 +38,7 @@ final class HelpCommands {
               + " that.",
           "    WITHKEYS adds the result of each key. ONLYREWOUND takes only keys that a REWIND wrote"
               + " last.",
+          "    WITHMISSING also adds the keys whose history was trimmed, purged or excluded.",
           "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
 
   private HelpCommands() {}

@@ -18,15 +18,20 @@ import heartwood.server.keyspace.KeyHistory;
 import heartwood.server.keyspace.KeyRewinder;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.LaterWrites;
+import heartwood.server.keyspace.MissingKeys;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.RewindJob;
 import heartwood.server.keyspace.RewindJob.Mode;
 import heartwood.server.keyspace.RewindJob.Plan;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
@@ -143,7 +148,8 @@ public final class RewindCommand {
     if (hasUntil) {
       moments.forEach(then -> requireOrder(then.context().revision(), until));
     }
-    return new Plan(keys, moments, new Mode(isDryRun, true, RewindJob.NONE, until), RewindJob.NONE);
+    return new Plan(
+        keys, moments, List.of(), new Mode(isDryRun, true, RewindJob.NONE, until), RewindJob.NONE);
   }
 
   private static void requireOrder(long toRevision, long untilRevision) {
@@ -275,6 +281,7 @@ public final class RewindCommand {
     private final Keyspace keyspace;
     private final Moments moments;
     private final RewindOptions options;
+    private final Map<ByteBuffer, MissingKeys.Key> missing = new LinkedHashMap<>();
     private long pageRows;
 
     /** What the revision that switches the page's keys writes, without their elements. */
@@ -283,42 +290,72 @@ public final class RewindCommand {
     PageRequest(Arguments args, int time, Keyspace keyspace, boolean isSliced) {
       this.keyspace = keyspace;
       this.moments = new Moments(keyspace);
-      this.options = new RewindOptions(args, time, isSliced);
+      this.options = new RewindOptions(args, time, isSliced, keyspace.rules());
     }
 
     Plan plan(long confirmedRevision) {
       Timeline.Point point = moments.find(options.moment);
       Keyspace then = keyspace.at(point.revision(), point.stampMillis());
       Keyspace end = keyspace;
-      long endRevision = keyspace.lastRevision();
       if (options.until != null) {
         Timeline.Point until = moments.find(options.until);
         requireOrder(point.revision(), until.revision());
-        endRevision = until.revision();
-        end = keyspace.at(endRevision, Math.max(point.stampMillis(), until.stampMillis()));
+        end = keyspace.at(until.revision(), Math.max(point.stampMillis(), until.stampMillis()));
       }
+      long endRevision = options.until == null ? keyspace.lastRevision() : end.context().revision();
       KeyDiff diff = new KeyDiff(keyspace, then, point.revision(), end, endRevision, true);
+      if (options.listsMissing) {
+        diff.visitMissing(this::addMissing);
+      }
       TimelineCommands.requireCursor(diff, options.page.cursor);
       List<byte[]> keys = new ArrayList<>();
-      RevisionMeter meter = keyspace.meter();
-      long maxBytes = meter.isOn() ? meter.budgetBytes() / PAGES_IN_BUDGET : Long.MAX_VALUE;
+      // Pages would read the changes of all other databases. A client cannot skip this one itself,
+      // because DBSIZE leaves out the missing keys.
+      boolean isEmpty = options.listsMissing && options.page.cursor == 0 && diff.isEmpty();
       long next =
-          diff.page(
-              options.page.cursor,
-              options.page.count,
-              (key, change, type, revision, laterRevision) -> {
-                if (options.page.pattern.matches(key, keyspace.budget())
-                    && (!options.isOnlyRewound || isRewind(laterRevision))) {
-                  keys.add(key);
-                  KeyEntry was = then.find(key);
-                  pageRows += rowsOf(was);
-                  pageBytes += KeyRewinder.keyBytes(was);
-                }
-                return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
-              });
+          isEmpty
+              ? 0
+              : diff.page(
+                  options.page.cursor,
+                  options.page.count,
+                  (key, change, type, revision, laterRevision) -> {
+                    if (options.page.pattern.matches(key, keyspace.budget())
+                        && (!options.isOnlyRewound
+                            || isRewind(laterRevision)
+                            || isRewind(
+                                LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
+                      keys.add(key);
+                      KeyEntry was = then.find(key);
+                      pageRows += rowsOf(was);
+                      pageBytes += KeyRewinder.keyBytes(was);
+                    }
+                    return hasRoom();
+                  });
       long until = options.until == null ? RewindJob.NONE : endRevision;
       Mode mode = new Mode(options.isDryRun, options.listsKeys, next, until);
-      return new Plan(keys, Collections.nCopies(keys.size(), then), mode, confirmedRevision);
+      return new Plan(
+          keys,
+          Collections.nCopies(keys.size(), then),
+          List.copyOf(missing.values()),
+          mode,
+          confirmedRevision);
+    }
+
+    /** A name that is not whole may match the pattern. */
+    private boolean addMissing(MissingKeys.Key key, long revision) {
+      if ((!key.isWhole() || options.page.pattern.matches(key.name(), keyspace.budget()))
+          && (!options.isOnlyRewound || isRewind(revision))
+          && missing.putIfAbsent(ByteBuffer.wrap(key.name()), key) == null) {
+        pageRows++;
+        pageBytes += KeyRewinder.keyBytes(key.name());
+      }
+      return hasRoom();
+    }
+
+    private boolean hasRoom() {
+      RevisionMeter meter = keyspace.meter();
+      long maxBytes = meter.isOn() ? meter.budgetBytes() / PAGES_IN_BUDGET : Long.MAX_VALUE;
+      return pageRows < MAX_PAGE_ROWS && pageBytes < maxBytes;
     }
 
     /** REWIND is never part of a transaction, so the first change speaks for its revision. */

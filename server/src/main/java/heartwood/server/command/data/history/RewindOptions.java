@@ -3,6 +3,7 @@ package heartwood.server.command.data.history;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
+import heartwood.server.keyspace.MissingKeys;
 import org.jspecify.annotations.Nullable;
 
 /** The options of REWIND MATCH and REWIND DB. Confined to one command. */
@@ -13,13 +14,14 @@ final class RewindOptions {
   Moment.@Nullable Revision confirmed;
   boolean isDryRun;
   boolean listsKeys;
+  boolean listsMissing;
   boolean isOnlyRewound;
 
   /**
    * @param time the position of the moment, which the options follow
    * @param isSliced false in entries from before cluster version 3, which know fewer options
    */
-  RewindOptions(Arguments args, int time, boolean isSliced) {
+  RewindOptions(Arguments args, int time, boolean isSliced, int rules) {
     moment = Moment.parse(args.text(time));
     page.count = TimelineCommands.MAX_COUNT;
     for (int i = time + 1; i < args.count(); i++) {
@@ -32,6 +34,9 @@ final class RewindOptions {
         until = Moment.parse(args.text(++i));
       } else if (isSliced && args.is(i, "withkeys")) {
         listsKeys = true;
+      } else if (isSliced && rules >= MissingKeys.CLUSTER_VERSION && args.is(i, "withmissing")) {
+        listsKeys = true;
+        listsMissing = true;
       } else if (isSliced && args.is(i, "onlyrewound")) {
         isOnlyRewound = true;
       } else {
