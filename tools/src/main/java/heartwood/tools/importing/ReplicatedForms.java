@@ -59,11 +59,15 @@ final class ReplicatedForms {
     if (!DryRun.isKnown(name) && !isIgnored(name)) {
       return describe(command);
     }
-    if (command.stream().anyMatch(Unsupported::isReserved)
-        && DryRun.keysOf(command).stream().anyMatch(Unsupported::isReserved)) {
+    if (namesReservedKey(command)) {
       return Unsupported.describe(Unsupported.RESERVED, Unsupported.PARTIAL_KEY);
     }
     return name.startsWith("restore") ? unsupportedPayload(command) : null;
+  }
+
+  private static boolean namesReservedKey(List<byte[]> command) {
+    return command.stream().anyMatch(Unsupported::isReserved)
+        && DryRun.keysOf(command).stream().anyMatch(Unsupported::isReserved);
   }
 
   /** The name and the first argument, which is the key of most commands. */
@@ -91,7 +95,9 @@ final class ReplicatedForms {
    */
   static List<Step> steps(int database, List<byte[]> command, boolean hasSkipped) {
     String name = Words.name(command);
-    if (isIgnored(name) || !DryRun.isKnown(name)) {
+    boolean isSkipped =
+        !DryRun.isKnown(name) || (namesReservedKey(command) && DryRun.keysOf(command).size() == 1);
+    if (isSkipped || isIgnored(name)) {
       return List.of();
     }
     if (hasSkipped && name.equals("copy") && command.size() > 2) {

@@ -7,6 +7,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.data.CollectionTemplates.Round;
+import heartwood.testsupport.commands.RandomCommands;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

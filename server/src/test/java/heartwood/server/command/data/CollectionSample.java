@@ -11,6 +11,7 @@ import heartwood.storage.Cursor;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.commands.RandomCommands;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

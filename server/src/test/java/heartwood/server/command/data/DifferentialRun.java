@@ -4,6 +4,9 @@ import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
 import heartwood.server.command.RespChannel;
 import heartwood.server.command.RespTree;
+import heartwood.testsupport.commands.CommandFamily;
+import heartwood.testsupport.commands.RandomCommands;
+import heartwood.testsupport.commands.RandomMistakes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -14,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,42 +44,7 @@ final class DifferentialRun {
   private static final int SHOWN_COMMANDS = 8;
   private static final int SHOWN_CHARS = 400;
 
-  private interface Family {
-    Supplier<byte[][]> of(RandomCommands commands, long seed, Predicate<String> features);
-  }
-
-  /** The replies of this family are not sorted before they are compared. */
-  private static final Family ORDERED =
-      (commands, seed, features) -> new RandomOrderedCollections(commands, features)::next;
-
-  /**
-   * This family makes its own mistakes. Others would break its setup, and ids would show a clock.
-   */
-  private static final Family QUEUES =
-      (commands, seed, features) -> new RandomQueueCommands(commands, features)::next;
-
-  private static final List<Family> FAMILIES =
-      List.of(
-          ORDERED,
-          (commands, seed, features) -> new RandomCallers(commands, features)::next,
-          (commands, seed, features) -> commands::timeless,
-          (commands, seed, features) -> new RandomLists(seed)::next,
-          (commands, seed, features) ->
-              amongOthers(commands, new RandomSetCommands(commands)::next),
-          (commands, seed, features) ->
-              amongOthers(commands, new RandomSortedSetCommands(commands)::next),
-          (commands, seed, features) -> new RandomSorts(seed)::next,
-          (commands, seed, features) -> new RandomGeoCommands(seed)::next,
-          (commands, seed, features) -> new RandomHyperLogLogs(seed)::next,
-          (commands, seed, features) ->
-              amongOthers(commands, new RandomStreamCommands(commands)::next),
-          (commands, seed, features) ->
-              amongOthers(commands, new RandomBits(commands, features)::next),
-          (commands, seed, features) ->
-              amongOthers(commands, new RandomConditionalWrites(commands, features)::next),
-          (commands, seed, features) ->
-              amongOthers(commands, new RandomNewerOptions(commands, features)::next),
-          QUEUES);
+  private static final List<CommandFamily> FAMILIES = List.of(CommandFamily.values());
 
   private final RealRedis theirs;
 
@@ -108,9 +75,11 @@ final class DifferentialRun {
       for (int round = 0; run.comparedCount < count; round++) {
         int pass = round / FAMILIES.size();
         int port = ports.get(pass / 2 % ports.size());
-        Family family = FAMILIES.get(round % FAMILIES.size());
+        CommandFamily family = FAMILIES.get(round % FAMILIES.size());
         boolean withMistakes =
-            (pass + 1) % MISTAKES_EVERY == 0 && family != ORDERED && family != QUEUES;
+            (pass + 1) % MISTAKES_EVERY == 0
+                && family != CommandFamily.ORDERED
+                && family != CommandFamily.QUEUES;
         run.round(family, seed + round, port, 2 + pass % 2, withMistakes);
         theirs.send("DISCARD"); // A round may end inside a transaction.
         if ((round + 1) % FAMILIES.size() == 0) {
@@ -122,12 +91,6 @@ final class DifferentialRun {
         "compared=%d errorReplies=%d framesInPushRounds=%d differences=%d%n",
         run.comparedCount, run.errorCount, run.pushFrameCount, run.differenceCount);
     System.exit(run.differenceCount == 0 ? 0 : 1);
-  }
-
-  /** One command of five is of another family. */
-  private static Supplier<byte[][]> amongOthers(
-      RandomCommands commands, Supplier<byte[][]> family) {
-    return () -> commands.random.nextInt(5) == 0 ? commands.timeless() : family.get();
   }
 
   /** Some families make mistakes of their own. This adds some to the commands of any family. */
@@ -150,12 +113,12 @@ final class DifferentialRun {
 
   private record Exchange(byte[][] command, String theirReply) {}
 
-  private void round(Family family, long seed, int port, int protocol, boolean withMistakes)
+  private void round(CommandFamily family, long seed, int port, int protocol, boolean withMistakes)
       throws IOException {
     RandomCommands random = new RandomCommands(seed);
-    Supplier<byte[][]> right = family.of(random, seed, theirs::has);
+    Supplier<byte[][]> right = family.commands(random, seed, theirs::has);
     Supplier<byte[][]> commands = withMistakes ? withMistakes(random, right) : right;
-    isOrdered = family == ORDERED;
+    isOrdered = family == CommandFamily.ORDERED;
     try (SocketChannel channel =
         SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
       RespChannel ours = new RespChannel(channel);

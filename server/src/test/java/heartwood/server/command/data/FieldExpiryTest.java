@@ -14,6 +14,7 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceSizes;
 import heartwood.server.keyspace.MapStore;
+import heartwood.testsupport.commands.RandomCommands;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

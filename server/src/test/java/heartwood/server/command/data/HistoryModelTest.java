@@ -12,6 +12,7 @@ import heartwood.server.keyspace.MapStore;
 import heartwood.storage.Store;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.commands.RandomCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

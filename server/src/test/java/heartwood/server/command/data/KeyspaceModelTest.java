@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
+import heartwood.testsupport.commands.RandomCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

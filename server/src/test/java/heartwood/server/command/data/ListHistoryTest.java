@@ -7,6 +7,7 @@ import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.commands.RandomLists;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;

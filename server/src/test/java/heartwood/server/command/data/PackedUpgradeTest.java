@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.Replies;
 import heartwood.server.keyspace.MapStore;
+import heartwood.testsupport.commands.RandomCommands;
+import heartwood.testsupport.commands.RandomSmallCollections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

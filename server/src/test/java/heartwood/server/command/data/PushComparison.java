@@ -3,6 +3,7 @@ package heartwood.server.command.data;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.RespChannel;
 import heartwood.server.command.RespTree;
+import heartwood.testsupport.commands.RandomCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -12,7 +12,7 @@ final class RandomOrderedCollections {
   private final String[] types;
 
   /**
-   * @param features see {@link RealRedis#has}. Redis 7.0 keeps no order in a set of words
+   * @param features see {@link CommandFamily#commands}. Redis 7.0 keeps no order in a set of words
    */
   RandomOrderedCollections(RandomCommands commands, Predicate<String> features) {
     this.commands = commands;

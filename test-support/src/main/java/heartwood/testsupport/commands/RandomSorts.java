@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,14 +7,14 @@ import java.util.List;
  * SORT over a few lists, sets and sorted sets, and writes to these and to the keys that BY and GET
  * name. Leaves out what Redis replies in the order of its hash tables.
  */
-final class RandomSorts {
+public final class RandomSorts {
   private final RandomCommands commands;
 
-  RandomSorts(long seed) {
+  public RandomSorts(long seed) {
     commands = new RandomCommands(seed);
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(20)) {
           case 0, 1 -> line("RPUSH", list(), element(), element());
@@ -73,7 +73,7 @@ final class RandomSorts {
     return commands.oneOf(choices);
   }
 
-  String list() {
+  public String list() {
     return "list" + commands.random.nextInt(4);
   }
 

@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,18 +7,18 @@ import java.util.List;
  * Commands on sorted sets, drawn from a seed, whose reply depends neither on a clock nor on chance.
  * One key grows to some hundred members; in one, all have the same score.
  */
-final class RandomSortedSetCommands {
+public final class RandomSortedSetCommands {
   private static final String ALL = "10000"; // more than a sorted set has
   private static final String LARGE = "large";
   private static final String EVEN = "even";
 
   private final RandomCommands commands;
 
-  RandomSortedSetCommands(RandomCommands commands) {
+  public RandomSortedSetCommands(RandomCommands commands) {
     this.commands = commands;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(40)) {
           case 0, 1, 2 -> line("ZADD", key(), score(), member(), score(), member());
@@ -83,7 +83,7 @@ final class RandomSortedSetCommands {
     return oneOf("ZUNIONSTORE", "ZINTERSTORE");
   }
 
-  String key() {
+  public String key() {
     return commands.random.nextInt(3) == 0 ? LARGE : commands.key();
   }
 

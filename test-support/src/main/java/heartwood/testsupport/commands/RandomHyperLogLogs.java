@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,14 +7,14 @@ import java.util.List;
  * Commands on HyperLogLogs, drawn from a seed: some stay sparse, others become dense. Does not read
  * the bytes from 8 on with the last estimate, which only Redis stores when it is asked for.
  */
-final class RandomHyperLogLogs {
+public final class RandomHyperLogLogs {
   private final RandomCommands commands;
 
-  RandomHyperLogLogs(long seed) {
+  public RandomHyperLogLogs(long seed) {
     commands = new RandomCommands(seed);
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(16)) {
           case 0, 1, 2, 3 -> add(1 + commands.random.nextInt(4));
@@ -42,7 +42,7 @@ final class RandomHyperLogLogs {
     return words;
   }
 
-  String key() {
+  public String key() {
     return "log" + commands.random.nextInt(6);
   }
 }

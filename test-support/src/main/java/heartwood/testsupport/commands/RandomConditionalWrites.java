@@ -1,11 +1,11 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Writes of strings that depend on a value, a digest or a bound, drawn from a seed. */
-final class RandomConditionalWrites {
+public final class RandomConditionalWrites {
   private static final String LONG_VALUE = "x".repeat(70_000);
 
   /** The digests of "v", of "12" and of the empty string, and what is no digest. */
@@ -18,15 +18,15 @@ final class RandomConditionalWrites {
   private final Predicate<String> features;
 
   /**
-   * @param features see {@link RealRedis#has}
+   * @param features see {@link CommandFamily#commands}
    */
-  RandomConditionalWrites(RandomCommands commands, Predicate<String> features) {
+  public RandomConditionalWrites(RandomCommands commands, Predicate<String> features) {
     this.commands = commands;
     this.mistakes = new RandomMistakes(commands);
     this.features = features;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     String[] words = line().split(" ", -1);
     if (!features.test(words[0])) {
       return next();
@@ -101,7 +101,7 @@ final class RandomConditionalWrites {
         : oneOf("v", "12", "", integer());
   }
 
-  String key() {
+  public String key() {
     return commands.random.nextInt(6) == 0 ? commands.key() : "lock" + commands.random.nextInt(3);
   }
 

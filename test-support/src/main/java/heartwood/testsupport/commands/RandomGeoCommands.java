@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,14 +8,14 @@ import java.util.Locale;
  * Commands on places, drawn from a seed. Half of the places are in one town, the others anywhere on
  * the map. Distances that are stored are not read: their last digits may differ.
  */
-final class RandomGeoCommands {
+public final class RandomGeoCommands {
   private final RandomCommands commands;
 
-  RandomGeoCommands(long seed) {
+  public RandomGeoCommands(long seed) {
     commands = new RandomCommands(seed);
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(20)) {
           case 0, 1, 2 -> addMany();
@@ -110,7 +110,7 @@ final class RandomGeoCommands {
     return commands.oneOf(choices);
   }
 
-  String key() {
+  public String key() {
     return "map" + commands.random.nextInt(3);
   }
 

@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Random;
 
 /** Damages commands as a careless client would: a word is missing, repeated, moved or wrong. */
-final class RandomMistakes {
+public final class RandomMistakes {
   private static final String[] WRONG_WORDS = {"", "0", "-1", "2", "1.5", "wrong", "+", "1-x"};
 
   private final RandomCommands commands;
 
-  RandomMistakes(RandomCommands commands) {
+  public RandomMistakes(RandomCommands commands) {
     this.commands = commands;
   }
 
   /** Returns one command of six with a mistake, and the others as they are. */
-  String[] sometimes(String[] command) {
+  public String[] sometimes(String[] command) {
     Random random = commands.random;
     if (command.length < 2 || random.nextInt(6) != 0) {
       return command;

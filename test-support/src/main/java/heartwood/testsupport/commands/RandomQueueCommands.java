@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * Streams as work queues, drawn from a seed: releasing, claiming and deleting entries, and
  * idempotent producers. Idle times are 0 or longer than any run, so no reply depends on a clock.
  */
-final class RandomQueueCommands {
+public final class RandomQueueCommands {
   private static final String FAR_MILLIS = "33177117420000";
 
   private final RandomCommands commands;
@@ -19,15 +19,15 @@ final class RandomQueueCommands {
   private int lastId;
 
   /**
-   * @param features see {@link RealRedis#has}
+   * @param features see {@link CommandFamily#commands}
    */
-  RandomQueueCommands(RandomCommands commands, Predicate<String> features) {
+  public RandomQueueCommands(RandomCommands commands, Predicate<String> features) {
     this.commands = commands;
     this.mistakes = new RandomMistakes(commands);
     this.features = features;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     if (!features.test("XNACK")) {
       return commands.timeless();
     }
@@ -125,7 +125,7 @@ final class RandomQueueCommands {
         + Math.max(1, lastId + 1 - commands.random.nextInt(commands.random.nextBoolean() ? 8 : 60));
   }
 
-  String key() {
+  public String key() {
     return commands.random.nextInt(12) == 0 ? commands.key() : "jobs";
   }
 

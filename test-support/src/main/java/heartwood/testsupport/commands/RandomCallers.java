@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -14,7 +14,7 @@ final class RandomCallers {
   private final Deque<byte[][]> planned = new ArrayDeque<>();
 
   /**
-   * @param features see {@link RealRedis#has}
+   * @param features see {@link CommandFamily#commands}
    */
   RandomCallers(RandomCommands commands, Predicate<String> features) {
     this.commands = commands;

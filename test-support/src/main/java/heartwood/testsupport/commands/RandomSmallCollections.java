@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.Random;
 import java.util.function.Supplier;
@@ -9,15 +9,15 @@ import java.util.stream.Stream;
  * Commands on hashes, sets and sorted sets, drawn from a seed. The collections grow and shrink
  * around the limits of packed values, in elements and in bytes.
  */
-final class RandomSmallCollections {
+public final class RandomSmallCollections {
   private final Random random;
 
-  RandomSmallCollections(long seed) {
+  public RandomSmallCollections(long seed) {
     random = new Random(seed);
   }
 
   /** A write. Its first argument is the key that it changes. */
-  byte[][] next() {
+  public byte[][] next() {
     String type = oneOf("h", "i", "s", "z");
     String key = key(type);
     String line =
@@ -61,7 +61,7 @@ final class RandomSmallCollections {
   }
 
   /** A key, whose first letter is its type: hash, set of integers, set or sorted set. */
-  String key() {
+  public String key() {
     return key(oneOf("h", "i", "s", "z"));
   }
 
@@ -70,7 +70,7 @@ final class RandomSmallCollections {
   }
 
   /** A field or member for a key. */
-  String name(String key) {
+  public String name(String key) {
     int number = random.nextInt(random.nextBoolean() ? 10 : 400);
     if (key.startsWith("i") || number % 3 == 0) {
       return Integer.toString(number * 7 - 300);

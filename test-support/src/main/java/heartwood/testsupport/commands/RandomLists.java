@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,19 +9,19 @@ import java.util.Random;
  * Commands on a few lists, drawn from a seed. For a while the lists grow, then they shrink, so that
  * they have several levels of rows and lose them again.
  */
-final class RandomLists {
-  static final List<String> KEYS = List.of("l0", "l1", "l2", "l3");
+public final class RandomLists {
+  public static final List<String> KEYS = List.of("l0", "l1", "l2", "l3");
 
   private static final int PHASE_COMMANDS = 400;
 
-  final Random random;
+  public final Random random;
   private int commands;
 
-  RandomLists(long seed) {
+  public RandomLists(long seed) {
     random = new Random(seed);
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     boolean isGrowing = commands++ / PHASE_COMMANDS % 2 == 0;
     List<String> words =
         switch (random.nextInt(isGrowing ? 20 : 24)) {
@@ -61,7 +61,7 @@ final class RandomLists {
     return choices[random.nextInt(choices.length)];
   }
 
-  String key() {
+  public String key() {
     return KEYS.get(random.nextInt(KEYS.size()));
   }
 

@@ -1,16 +1,16 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 /** Commands on sets, drawn from a seed, whose reply depends neither on a clock nor on chance. */
-final class RandomSetCommands {
+public final class RandomSetCommands {
   private static final String ALL = "1000"; // more than a set has
 
   private final RandomCommands commands;
 
-  RandomSetCommands(RandomCommands commands) {
+  public RandomSetCommands(RandomCommands commands) {
     this.commands = commands;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(24)) {
           case 0, 1, 2, 3 -> line("SADD", key(), member(), member(), member());

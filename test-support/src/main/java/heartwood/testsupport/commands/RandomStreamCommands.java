@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,18 +8,18 @@ import java.util.List;
  * clock nor on chance. One key grows to some hundred entries. From another nothing is deleted, so
  * that all versions of Redis count alike what its groups have read.
  */
-final class RandomStreamCommands {
+public final class RandomStreamCommands {
   private static final String LARGE = "long";
   private static final String STEADY = "steady";
 
   private final RandomCommands commands;
   private int nextMillis = 1;
 
-  RandomStreamCommands(RandomCommands commands) {
+  public RandomStreamCommands(RandomCommands commands) {
     this.commands = commands;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(46)) {
           case 0, 1, 2, 3, 4, 5, 6 -> line("XADD", key(), newId(), "f", value());
@@ -94,7 +94,7 @@ final class RandomStreamCommands {
     return commands.oneOf(choices);
   }
 
-  String key() {
+  public String key() {
     return switch (commands.random.nextInt(5)) {
       case 0 -> commands.key();
       case 1 -> "stream";

@@ -1,23 +1,23 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.function.Predicate;
 
 /** Commands on bits, drawn from a seed. The strings are inline, in chunks, and sparse. */
-final class RandomBits {
+public final class RandomBits {
   private final RandomCommands commands;
   private final RandomMistakes mistakes;
   private final Predicate<String> features;
 
   /**
-   * @param features see {@link RealRedis#has}
+   * @param features see {@link CommandFamily#commands}
    */
-  RandomBits(RandomCommands commands, Predicate<String> features) {
+  public RandomBits(RandomCommands commands, Predicate<String> features) {
     this.commands = commands;
     this.mistakes = new RandomMistakes(commands);
     this.features = features;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     String[] words = line().split(" ", -1);
     // Redis 7.0 looks at the key before it checks the range of BITCOUNT and BITPOS.
     // Valkey takes BITCOUNT without an end.
@@ -103,7 +103,7 @@ final class RandomBits {
     return oneOf(" BIT", " BYTE");
   }
 
-  String key() {
+  public String key() {
     return commands.random.nextInt(6) == 0 ? commands.key() : "bits" + commands.random.nextInt(5);
   }
 

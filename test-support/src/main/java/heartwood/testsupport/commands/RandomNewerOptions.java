@@ -1,4 +1,4 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -6,21 +6,21 @@ import java.util.function.Predicate;
 /**
  * Options of sorted sets, hashes and geo searches that only some servers have, drawn from a seed.
  */
-final class RandomNewerOptions {
+public final class RandomNewerOptions {
   private final RandomCommands commands;
   private final RandomMistakes mistakes;
   private final Predicate<String> features;
 
   /**
-   * @param features see {@link RealRedis#has}
+   * @param features see {@link CommandFamily#commands}
    */
-  RandomNewerOptions(RandomCommands commands, Predicate<String> features) {
+  public RandomNewerOptions(RandomCommands commands, Predicate<String> features) {
     this.commands = commands;
     this.mistakes = new RandomMistakes(commands);
     this.features = features;
   }
 
-  byte[][] next() {
+  public byte[][] next() {
     return RandomCommands.bytes(
         switch (commands.random.nextInt(12)) {
           case 0, 1 -> ifHas("ZUNION COUNT", combination(), true);

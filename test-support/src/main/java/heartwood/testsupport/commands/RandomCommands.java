@@ -1,23 +1,23 @@
-package heartwood.server.command.data;
+package heartwood.testsupport.commands;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 
 /** Commands drawn from a seed, over few keys, fields and values, so that they meet each other. */
-final class RandomCommands {
+public final class RandomCommands {
   private static final String[] EDGES = {
     "", "0", "-1", "5", "10", "3.5", "abc", "9223372036854775807", "-9223372036854775808", " 1",
   };
 
-  final Random random;
+  public final Random random;
 
-  RandomCommands(long seed) {
+  public RandomCommands(long seed) {
     random = new Random(seed);
   }
 
   /** Commands whose reply does not depend on a clock or on chance. */
-  byte[][] timeless() {
+  public byte[][] timeless() {
     return bytes(
         switch (random.nextInt(52)) {
           case 0, 1, 2 -> line("SET", key(), value());
@@ -69,7 +69,7 @@ final class RandomCommands {
   }
 
   /** Commands whose reply depends on the stamp. */
-  byte[][] timed() {
+  public byte[][] timed() {
     return bytes(
         switch (random.nextInt(14)) {
           case 0 -> line("SET", key(), value(), "PX", soon());
@@ -94,17 +94,17 @@ final class RandomCommands {
     return words;
   }
 
-  static byte[][] bytes(String[] words) {
+  public static byte[][] bytes(String[] words) {
     return Arrays.stream(words)
         .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
         .toArray(byte[][]::new);
   }
 
-  String oneOf(String... choices) {
+  public String oneOf(String... choices) {
     return choices[random.nextInt(choices.length)];
   }
 
-  String key() {
+  public String key() {
     int number = random.nextInt(9);
     return number == 8 ? "long\0" + "k".repeat(500 + random.nextInt(2)) : "k" + number;
   }
