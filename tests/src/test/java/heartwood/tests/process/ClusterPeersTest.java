@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
+import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
@@ -69,7 +70,7 @@ class ClusterPeersTest {
       awaitReady(peer);
     }
     awaitReply(1, "OK", "SET", "key", "kept");
-    awaitReply(1, "raft_cluster_version:3", "INFO", "raft");
+    awaitReply(1, "raft_cluster_version:" + ClusterVersion.LATEST, "INFO", "raft");
     assertThat(directoryOf(0).resolve("FOUNDING")).doesNotExist();
 
     wipe(0);
