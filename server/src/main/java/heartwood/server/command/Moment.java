@@ -81,40 +81,15 @@ public sealed interface Moment {
    * @throws CommandException that explains what is wrong
    */
   static Moment parse(String text) {
-    if (text.isEmpty()) {
-      throw invalid(text);
-    }
-    char first = text.charAt(0);
-    if (first == '@') {
-      return revision(text);
-    }
-    if (first == '#') {
-      if (text.length() == 1) {
-        throw invalid(text);
+    try {
+      return parseWithoutHints(text);
+    } catch (CommandException e) {
+      String hint = MomentHints.of(text);
+      if (hint == null && text.matches("[-@].*|\\d+-.*") && !e.reply().endsWith("'")) {
+        throw e; // It explains the form that the text begins with.
       }
-      return new Pin(text.substring(1));
+      throw invalid(text, ": " + requireNonNullElse(hint, MomentHints.FORMS));
     }
-    if (first == '-') {
-      return new Ago(duration(text));
-    }
-    if (text.equalsIgnoreCase("now")) {
-      return new Now();
-    }
-    if (text.indexOf('T') > 0 || text.indexOf('t') > 0) {
-      return rfc3339(text);
-    }
-    if (text.endsWith("s")) {
-      long seconds = number(text, text.substring(0, text.length() - 1));
-      if (seconds > Long.MAX_VALUE / 1000) {
-        throw invalid(text);
-      }
-      return new Time(seconds * 1000);
-    }
-    long millis = number(text, text);
-    if (millis < LEAST_BARE_MILLIS) {
-      throw invalid(text);
-    }
-    return new Time(millis);
   }
 
   /**
@@ -139,6 +114,44 @@ public sealed interface Moment {
     return moment;
   }
 
+  /** Its errors must not change: a script in an old log entry may have stored one. */
+  static Moment parseWithoutHints(String text) {
+    if (text.isEmpty()) {
+      throw invalid(text, "");
+    }
+    char first = text.charAt(0);
+    if (first == '@') {
+      return revision(text);
+    }
+    if (first == '#') {
+      if (text.length() == 1) {
+        throw invalid(text, "");
+      }
+      return new Pin(text.substring(1));
+    }
+    if (first == '-') {
+      return new Ago(duration(text));
+    }
+    if (text.equalsIgnoreCase("now")) {
+      return new Now();
+    }
+    if (text.indexOf('T') > 0 || text.indexOf('t') > 0) {
+      return rfc3339(text);
+    }
+    if (text.endsWith("s")) {
+      long seconds = number(text, text.substring(0, text.length() - 1));
+      if (seconds > Long.MAX_VALUE / 1000) {
+        throw invalid(text, "");
+      }
+      return new Time(seconds * 1000);
+    }
+    long millis = number(text, text);
+    if (millis < LEAST_BARE_MILLIS) {
+      throw invalid(text, ": for seconds write " + millis + "s, for a revision @" + millis);
+    }
+    return new Time(millis);
+  }
+
   private static Revision revision(String text) {
     int mark = text.indexOf(INCARNATION_MARK);
     if (mark < 0) {
@@ -155,7 +168,7 @@ public sealed interface Moment {
     }
     throw invalid(
         text,
-        "write a revision with its incarnation as @123.i7f30a12c; TIMELINE INFO shows the"
+        ": write a revision with its incarnation as @123.i7f30a12c; TIMELINE INFO shows the"
             + " incarnation");
   }
 
@@ -169,9 +182,7 @@ public sealed interface Moment {
       return new Time(
           OffsetDateTime.parse(text.toUpperCase(Locale.ROOT)).toInstant().toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
-      throw Character.isDigit(text.charAt(0)) && text.contains("-")
-          ? invalid(text, "write a date as 2026-11-21T03:15:55Z, with Z or an offset")
-          : invalid(text);
+      throw invalid(text, ": write a date as 2026-11-21T03:15:55Z, with Z or an offset");
     }
   }
 
@@ -190,18 +201,18 @@ public sealed interface Moment {
       }
       long unit = unitMillis(text.substring(letters, at));
       if (unit == 0 || unit >= lastUnit) {
-        throw invalid(text, "write a time ago as -1h30m, with the units w d h m s ms");
+        throw invalid(text, ": write a time ago as -1h30m, with the units w d h m s ms");
       }
       lastUnit = unit;
       try {
         long part = Math.multiplyExact(number(text, text.substring(digits, letters)), unit);
         millis = Math.addExact(millis, part);
       } catch (ArithmeticException e) {
-        throw invalid(text);
+        throw invalid(text, "");
       }
     }
     if (at == 1) {
-      throw invalid(text);
+      throw invalid(text, "");
     }
     return millis;
   }
@@ -221,12 +232,12 @@ public sealed interface Moment {
 
   private static long number(String text, String digits) {
     if (digits.isEmpty() || !digits.chars().allMatch(each -> isDigit((char) each))) {
-      throw invalid(text);
+      throw invalid(text, "");
     }
     try {
       return Long.parseLong(digits);
     } catch (NumberFormatException e) {
-      throw invalid(text);
+      throw invalid(text, "");
     }
   }
 
@@ -234,15 +245,7 @@ public sealed interface Moment {
     return each >= '0' && each <= '9';
   }
 
-  private static CommandException invalid(String text) {
-    return invalid(text, MomentHints.FORMS);
-  }
-
-  /**
-   * @param usualHint for a text that resembles no moment
-   */
-  private static CommandException invalid(String text, String usualHint) {
-    return new CommandException(
-        "ERR invalid time '" + text + "': " + requireNonNullElse(MomentHints.of(text), usualHint));
+  private static CommandException invalid(String text, String hint) {
+    return new CommandException("ERR invalid time '" + text + "'" + hint);
   }
 }

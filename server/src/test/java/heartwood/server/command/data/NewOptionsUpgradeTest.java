@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of older releases apply the same entries, so a new option of an old command fails as it
@@ -36,5 +37,15 @@ class NewOptionsUpgradeTest extends SteppedServer {
 
     store.takeRules(3);
     assertThat(call(command)).doesNotStartWith("-");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HISTORY k FROM 10m", "TIMELINE RESOLVE 10m", "TIMELINE DIFF 10m now"})
+  void errorThatAScriptCanStoreGetsItsHintFromVersionFourOn(String command) {
+    store.takeRules(3);
+    assertThat(call(command)).isEqualTo("-ERR invalid time '10m'");
+
+    store.takeRules(4);
+    assertThat(call(command)).endsWith("for a time ago write -10m");
   }
 }

@@ -11,6 +11,9 @@ import heartwood.server.keyspace.Keyspace;
  * command's entry. Confined to the thread of its keyspace, valid within one command.
  */
 final class Moments {
+  /** The first cluster version in which the error for a moment suggests the right form. */
+  private static final int HINTS_VERSION = 4;
+
   private final Keyspace keyspace;
   private final Timeline timeline;
 
@@ -38,13 +41,18 @@ final class Moments {
     return timeline.find(moment, nowMillis);
   }
 
+  /** A script can store the error, so entries of earlier versions must get their old one. */
+  Moment parse(String text) {
+    return keyspace.rules() < HINTS_VERSION ? Moment.parseWithoutHints(text) : Moment.parse(text);
+  }
+
   Timeline.Point find(Arguments args, int argument) {
-    return find(Moment.parse(args.text(argument)));
+    return find(parse(args.text(argument)));
   }
 
   /** Finds the first revision that is not before a moment. */
   long findFirst(Arguments args, int argument) {
-    Moment moment = Moment.parse(args.text(argument));
+    Moment moment = parse(args.text(argument));
     if (moment instanceof Moment.Ago ago) {
       moment = new Moment.Time(keyspace.clock().nowMillis() - ago.millis());
     }

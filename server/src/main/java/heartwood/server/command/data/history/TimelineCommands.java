@@ -137,8 +137,8 @@ public final class TimelineCommands {
       }
     }
     Moments moments = new Moments(keyspace);
-    Moment first = Moment.parse(args.text(2));
-    Moment second = Moment.parse(args.text(3));
+    Moment first = moments.parse(args.text(2));
+    Moment second = moments.parse(args.text(3));
     Moments.requireFixed(first, options.cursor);
     Moments.requireFixed(second, options.cursor);
     Timeline.Point from = moments.find(first);
