@@ -73,6 +73,16 @@ class FileFormsTest extends MigrationRig {
   }
 
   @Test
+  void aGzipFileWhoseSecondMemberHasNoHeaderIsRefused() throws IOException {
+    int firstBytes = (int) Files.size(gzip(INCR));
+    Path file = gzip(INCR, INCR);
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[firstBytes]++;
+
+    assertThat(importing(Files.write(file, bytes)).expect(1)).contains("other bytes follow");
+  }
+
+  @Test
   void aGzipFileResumesOnlyWithTheSameContents() throws IOException {
     importing(gzip(INCR, WRONG_TYPE), "--batch-bytes", 1).expect(1);
 
@@ -85,12 +95,13 @@ class FileFormsTest extends MigrationRig {
   void anotherCompressionIsNamed(String start, String name) throws IOException {
     Path file = Files.write(directory.resolve("dump"), HexFormat.of().parseHex(start + "0000"));
 
-    assertThat(importing(file).expect(1)).contains("is a " + name + " file");
+    assertThat(importing(file).expect(1)).contains("has the format " + name);
   }
 
   @Test
   void aTarFileInsideGzipIsNamed() throws IOException {
-    assertThat(importing(gzip("\0".repeat(257) + "ustar")).expect(1)).contains("is a tar file");
+    assertThat(importing(gzip("\0".repeat(257) + "ustar")).expect(1))
+        .contains("has the format tar");
   }
 
   @Test
@@ -102,6 +113,28 @@ class FileFormsTest extends MigrationRig {
 
     assertThat(new ToolRun("restore", file, "--dir", directory.resolve("new")).expect(0))
         .contains("1 key");
+  }
+
+  @Test
+  void aStreamWithAWrongCountIsImportedWithAWarning() throws IOException {
+    // Version 9, without a checksum. The stream s has no entries, and states 2.
+    Path file = gzip("REDIS0009" + latin1("0f0173" + "0002050000" + "ff0000000000000000"));
+
+    assertThat(importing(file).expect(0))
+        .containsOnlyOnce("Warning: the stream \"s\" states 2 entries, but has 0");
+    assertThat(heartwood.contents()).containsOnlyKeys("0/s");
+  }
+
+  @Test
+  void templateHashesArriveFromASnapshotAndFromACommand() throws IOException {
+    String snapshot = "REDIS0015" + latin1("f200010166" + "200161000176" + "ff0000000000000000");
+    String payload = latin1("1f0101016701770f000000000000000000");
+    String restore = "*4\r\n$7\r\nRESTORE\r\n$1\r\nb\r\n$1\r\n0\r\n$17\r\n" + payload + "\r\n";
+
+    importing(gzip(snapshot + restore)).expect(0);
+
+    assertThat(Replied.texts(heartwood.call("HGETALL", "a"))).containsExactly("f", "v");
+    assertThat(Replied.texts(heartwood.call("HGETALL", "b"))).containsExactly("g", "w");
   }
 
   @Test
@@ -162,6 +195,10 @@ class FileFormsTest extends MigrationRig {
 
       assertThat(lines).last().asString().contains("The import is unfinished", wayOut());
     }
+  }
+
+  private static String latin1(String hex) {
+    return new String(HexFormat.of().parseHex(hex), ISO_8859_1);
   }
 
   private String wayOut() {

@@ -81,6 +81,20 @@ class ServerSourcesTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
+  void theLagIsUnknownWhileTheReplicaHasNoLink() throws IOException {
+    try (Redis master = new Redis(folder());
+        Redis replica = replicaOf(master);
+        ToolRun follower = importing(replica.url(), "--follow")) {
+      follower.awaitOutput("Caught up");
+
+      master.client.run("ACL SETUSER default -psync -sync", "CLIENT KILL TYPE replica");
+
+      follower.awaitOutput("Lag: unknown, because the replica");
+    }
+  }
+
+  @Test
   void aSentinelLeadsToItsMaster() throws IOException {
     try (Redis master = new Redis(folder(), "--requirepass", "secret");
         OtherServer sentinel = OtherServer.sentinel(folder())) {

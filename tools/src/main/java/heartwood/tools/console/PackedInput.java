@@ -60,7 +60,10 @@ public final class PackedInput {
         (pattern, format) -> {
           if (start.matches(pattern)) {
             throw Failure.failed(
-                name + " is a " + format + " file. Unpack it first: only gzip is read directly.");
+                name
+                    + " has the format "
+                    + format
+                    + ". Unpack it first: only gzip is read directly.");
           }
         });
     return in;
@@ -78,6 +81,8 @@ public final class PackedInput {
   }
 
   private static final class Gzip extends GZIPInputStream {
+    private static final int TRAILER_BYTES = 8;
+
     private final String name;
 
     Gzip(String name, InputStream packed) throws IOException {
@@ -96,7 +101,11 @@ public final class PackedInput {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       try {
-        return super.read(target, offset, length);
+        int count = super.read(target, offset, length);
+        if (count < 0 && (inf.getRemaining() > TRAILER_BYTES || in.read() >= 0)) {
+          throw new ZipException("other bytes follow its end"); // The JDK would ignore them.
+        }
+        return count;
       } catch (EOFException | ZipException e) {
         throw damaged(name, e);
       }

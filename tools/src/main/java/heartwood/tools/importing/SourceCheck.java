@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.rdb.EntryId;
 import heartwood.rdb.FileVisitor;
+import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
@@ -95,6 +96,13 @@ final class SourceCheck implements FileVisitor {
       @Override
       public void entry(EntryId id, List<byte[]> parts) {
         check(byteCount(parts));
+      }
+
+      @Override
+      public void wrongLength(long statedLength, long entryCount) {
+        settings.report(
+            "Warning: the stream %s states %s entries, but has %d. The copy gets those that it has.",
+            KeyText.quote(key), Long.toUnsignedString(statedLength), entryCount);
       }
 
       private void check(long bytes) {

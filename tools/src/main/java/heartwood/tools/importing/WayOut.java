@@ -1,5 +1,6 @@
 package heartwood.tools.importing;
 
+import heartwood.resp.Reply;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.ExitCode;
@@ -30,7 +31,7 @@ final class WayOut implements AutoCloseable {
   WayOut(RetryingClient cluster, String ports, PrintWriter err) {
     this.cluster = cluster;
     abortCommand = "heartwood import --abort -p " + ports;
-    mayBeUnfinished = BatchWriter.storedPosition(cluster) != null;
+    mayBeUnfinished = cluster.call("IMPORT", "STATUS") instanceof Reply.BulkString;
     onSignal = new Thread(() -> printIfUnfinished(err), "import-way-out");
     Runtime.getRuntime().addShutdownHook(onSignal);
   }
