@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves backups, and keeps the entries that they still need in the log. Thread-safe. */
 public final class BackupService implements Backups, LogHold {
+  /** How many archived entries stay in the log. With them the archiver proves continuity. */
+  public static final int PROOF_ENTRIES = 16;
+
   /** Limits the reply when entries are empty, because only payloads count towards its bytes. */
   private static final int MAX_ENTRIES = 16_384;
 
@@ -222,7 +225,8 @@ public final class BackupService implements Backups, LogHold {
         archived > 0
             && archived >= baseIndex
             && excessBytes <= config.get(Directives.ARCHIVE_HOLD_BYTES);
-    return Math.min(copies.keepAfterIndex(), holdsForArchive ? archived : Long.MAX_VALUE);
+    return Math.min(
+        copies.keepAfterIndex(), holdsForArchive ? archived - PROOF_ENTRIES : Long.MAX_VALUE);
   }
 
   /** Removes the copies of closed connections, and saves the status. Raft loop, once a tick. */

@@ -126,6 +126,14 @@ final class Exclusions {
     return all.stream().anyMatch(each -> each.hides(revision, lastRevision));
   }
 
+  /** The patterns of the exclusions that hide keys at the given revision. */
+  List<byte[]> patternsHiding(long revision, long lastRevision) {
+    return all.stream()
+        .filter(each -> each.hides(revision, lastRevision))
+        .map(Exclusion::pattern)
+        .toList();
+  }
+
   /**
    * The last revision at which an exclusion of a key ends, or the last revision of all if one is
    * active; 0 if there is none.

@@ -1,6 +1,7 @@
 package heartwood.server.keyspace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
@@ -77,6 +78,15 @@ public final class FunctionLibraries {
   /** The names of all libraries, in ascending order. */
   public List<String> libraryNames() {
     return names(KeyLayout.FUNCTION_LIBRARY);
+  }
+
+  /** The names of the libraries that were loaded or replaced after a revision. */
+  public List<String> loadedAfter(long revision) {
+    return libraryNames().stream()
+        .filter(
+            name ->
+                requireNonNull(rows().get(key(KeyLayout.FUNCTION_LIBRARY, name))).born() > revision)
+        .toList();
   }
 
   public int functionCount() {

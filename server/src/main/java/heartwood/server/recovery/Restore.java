@@ -51,9 +51,15 @@ public final class Restore implements AutoCloseable {
    * @param expiredKeys how many of the keys have expired since
    * @param isRewound whether only the keys are of that moment, and the rest is of a later backup
    * @param isPinned false if the cluster keeps no history, or has too many pins
+   * @param omissions what the history lacks of that moment, in lines for the user
    */
   public record Result(
-      Timeline.Point moment, long keys, long expiredKeys, boolean isRewound, boolean isPinned) {}
+      Timeline.Point moment,
+      long keys,
+      long expiredKeys,
+      boolean isRewound,
+      boolean isPinned,
+      List<String> omissions) {}
 
   private final ServerConfig config;
   private final RestoredCluster cluster;
@@ -125,9 +131,10 @@ public final class Restore implements AutoCloseable {
    */
   public Result found(long nowMillis, boolean mayMissKeys) {
     RestoredState restored = Objects.requireNonNull(state);
-    Timeline.Point moment = restored.settle(mayMissKeys, () -> beginCluster(restored));
+    RestoredState.Settled settled = restored.settle(mayMissKeys, () -> beginCluster(restored));
+    Timeline.Point moment = settled.moment();
     boolean isPinned = tryPin(restored.store(), moment, nowMillis);
-    Result result = result(restored, moment, nowMillis, isPinned);
+    Result result = result(restored, settled, nowMillis, isPinned);
     restored.store().checkpoint();
     MeteredMark.update(files.work(), restored.store());
     writeLog(restored.applied());
@@ -156,11 +163,17 @@ public final class Restore implements AutoCloseable {
   }
 
   private static Result result(
-      RestoredState restored, Timeline.Point moment, long nowMillis, boolean isPinned) {
+      RestoredState restored, RestoredState.Settled settled, long nowMillis, boolean isPinned) {
     long stampMillis = restored.applied().stamp();
-    long keys = keyCount(restored.store(), stampMillis);
+    long keys = keyCount(restored.store(), stampMillis) + settled.expiredKeys();
     long liveKeys = keyCount(restored.store(), Math.max(stampMillis, nowMillis));
-    return new Result(moment, keys, keys - liveKeys, restored.beginsTooLate(), isPinned);
+    return new Result(
+        settled.moment(),
+        keys,
+        keys - liveKeys,
+        restored.beginsTooLate(),
+        isPinned,
+        settled.omissions());
   }
 
   private static long keyCount(VersionedStore store, long millis) {

@@ -3,7 +3,6 @@ package heartwood.server.recovery;
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.StartException;
-import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.config.LiveConfig;
@@ -19,13 +18,22 @@ import heartwood.storage.Applied;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
 import java.time.Clock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a backup, while the log is replayed on it up to a moment. Confined to one thread.
  */
 public final class RestoredState {
+  /**
+   * The moment that the state has.
+   *
+   * @param expiredKeys keys of that moment that a rewind has found expired, and left out
+   * @param omissions what else it has left out, in lines for the user
+   */
+  record Settled(Timeline.Point moment, long expiredKeys, List<String> omissions) {}
+
   private final VersionedStore store;
-  private final CommandTable table = ReplayCommands.table();
   private final Replay replay;
   private final Moment moment;
   private final long lastRevision;
@@ -49,7 +57,7 @@ public final class RestoredState {
       throw e;
     }
     SlowLog unused = new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
-    replay = new Replay(store, table, new CommandObserver(unused));
+    replay = new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
     this.moment = moment;
     lastRevision = moment instanceof Moment.Revision asked ? asked.revision() : Long.MAX_VALUE;
     lastMillis = moment instanceof Moment.Time time ? time.millis() : Long.MAX_VALUE;
@@ -90,24 +98,22 @@ public final class RestoredState {
   }
 
   /**
-   * Compares the state with what the node had after an entry. Does nothing if the replay has ended
-   * earlier, or began later.
-   *
-   * @throws StartException if they differ
+   * Says how the state differs from what the node had after an entry. Null if it does not, or if
+   * the replay has ended earlier or began later.
    */
-  public void requireDigest(long index, long revision, long digest) {
+  public @Nullable String differenceFrom(long index, long revision, long digest) {
     Applied applied = applied();
     if (applied.index() > index
         || (hasReachedMoment() && applied.index() < index)
-        || revision > lastRevision) {
-      return;
+        || revision > lastRevision
+        || (applied.index() == index
+            && applied.revision() == revision
+            && applied.digest() == digest)) {
+      return null;
     }
-    if (applied.index() != index || applied.revision() != revision || applied.digest() != digest) {
-      throw new StartException(
-          String.format(
-              "the replay gave entry %d, revision %d, digest %016x (expected: %d, %d, %016x)",
-              applied.index(), applied.revision(), applied.digest(), index, revision, digest));
-    }
+    return String.format(
+        "the replay gave entry %d, revision %d, digest %016x (expected: %d, %d, %016x)",
+        applied.index(), applied.revision(), applied.digest(), index, revision, digest);
   }
 
   boolean beginsTooLate() {
@@ -115,25 +121,23 @@ public final class RestoredState {
   }
 
   /**
-   * Ends the replay, or rewinds the keys if the backup begins after the moment. Returns the moment
-   * that is restored.
+   * Ends the replay, or rewinds the keys if the backup begins after the moment.
    *
    * @param beginCluster runs before a rewind, whose writes must not take the revisions of lost ones
    */
-  Timeline.Point settle(boolean mayMissKeys, Runnable beginCluster) {
+  Settled settle(boolean mayMissKeys, Runnable beginCluster) {
     if (!beginsTooLate) {
       requireOutsideGaps();
       long revision = Math.min(applied().revision(), lastRevision);
       Timeline.Point end = new Timeline.Point(revision, applied().stamp());
       beginCluster.run();
-      return end;
+      return new Settled(end, 0, List.of());
     }
-    StateRewind rewind = new StateRewind(store, table);
-    Timeline.Point point = rewind.find(moment, mayMissKeys);
+    StateRewind rewind = new StateRewind(store, moment, mayMissKeys);
     beginCluster.run();
-    rewind.rewindTo(point);
+    long expiredKeys = rewind.run();
     replay.reload();
-    return point;
+    return new Settled(rewind.point(), expiredKeys, rewind.omissions().lines());
   }
 
   /** Refuses a revision that a recovery has skipped. The replay would stop at a later one. */

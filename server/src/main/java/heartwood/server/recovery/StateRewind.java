@@ -1,64 +1,39 @@
 package heartwood.server.recovery;
 
 import heartwood.server.StartException;
-import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
-import heartwood.server.command.CommandExecutor;
-import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
-import heartwood.server.command.SilentSink;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.JobLimits;
-import heartwood.server.keyspace.Jobs;
+import heartwood.server.keyspace.ExactRewind;
+import heartwood.server.keyspace.FunctionLibraries;
+import heartwood.server.keyspace.ImportRunningException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
 
 /**
- * Takes the keys of a state back to a moment in its history, as REWIND DB does for each database. A
- * restore needs it if no backup begins before the moment. Confined to one thread.
+ * Takes a state back to a moment in its history. A restore needs it if no backup begins before the
+ * moment. Confined to one thread.
  */
 final class StateRewind {
   private final VersionedStore store;
-  private final CommandTable table;
   private final Keyspace keyspace = new Keyspace();
-  private final CommandExecutor executor = new CommandExecutor(keyspace);
-
-  /** Takes the cursor from the reply of a page. */
-  private static final class PageReply extends SilentSink {
-    String cursor = "0";
-    String error = "";
-
-    @Override
-    public void bulk(String value) {
-      cursor = value;
-    }
-
-    @Override
-    public void error(String message) {
-      error = message;
-    }
-  }
-
-  StateRewind(VersionedStore store, CommandTable table) {
-    this.store = store;
-    this.table = table;
-    keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
-    keyspace.load(store);
-  }
+  private final Timeline.Point point;
+  private final Omissions omissions = new Omissions();
 
   /**
    * Finds a moment in the state's history.
    *
-   * @param mayMissKeys whether to go on if the history may lack keys
+   * @param mayMissKeys whether to go on if the history lacks something
    * @throws StartException if the history does not have the moment
    */
-  Timeline.Point find(Moment moment, boolean mayMissKeys) {
+  StateRewind(VersionedStore store, Moment moment, boolean mayMissKeys) {
+    this.store = store;
     Applied base = store.applied();
+    keyspace.load(store);
     keyspace.begin(store.read(), new CommandContext(base.stamp(), 0, base.revision()));
     String tooEarly =
         "the moment is before @"
@@ -66,7 +41,6 @@ final class StateRewind {
             + " ("
             + Timeline.iso(base.stamp())
             + "), where the backup begins";
-    Timeline.Point point;
     try {
       point = new Timeline(keyspace).find(moment, base.stamp());
     } catch (CommandException e) {
@@ -75,68 +49,69 @@ final class StateRewind {
     if (point.revision() == 0) {
       throw new StartException("the moment is before the cluster's first write");
     }
-    if (!mayMissKeys && keyspace.at(point.revision(), point.stampMillis()).mayHideKeys()) {
+    ExactRewind keys = new ExactRewind(keyspace, point.revision(), point.stampMillis());
+    keys.visitUnknownKeys(omissions::addKey);
+    keys.excludedPatterns().forEach(omissions::addPattern);
+    new FunctionLibraries(keyspace).loadedAfter(point.revision()).forEach(omissions::addLibrary);
+    if (!mayMissKeys && !omissions.lines().isEmpty()) {
       throw new StartException(
           tooEarly
-              + ". Its history has the moment, but may lack keys that were excluded, trimmed or purged."
-              + " To restore all others, use --allow-missing.");
+              + ". Its history has the moment, except for:\n  "
+              + String.join("\n  ", omissions.lines())
+              + "\nTo restore it without these, use --allow-missing.");
     }
+  }
+
+  Timeline.Point point() {
     return point;
   }
 
-  void rewindTo(Timeline.Point point) {
+  Omissions omissions() {
+    return omissions;
+  }
+
+  /** Rewinds the state. Returns how many keys of the moment had expired when the backup began. */
+  long run() {
     keyspace.load(store); // Entries may have been applied since the moment was found.
-    for (int database = 0; database < keyspace.databases().count(); database++) {
-      String cursor = "0";
-      do {
-        cursor = rewindPage(database, point.revision(), cursor);
-      } while (!cursor.equals("0"));
+    beginEntry();
+    FunctionLibraries libraries = new FunctionLibraries(keyspace);
+    libraries.loadedAfter(point.revision()).forEach(libraries::remove);
+    try {
+      long expiredKeyCount =
+          new ExactRewind(keyspace, point.revision(), point.stampMillis())
+              .run(
+                  () -> {
+                    endEntry();
+                    beginEntry();
+                  });
+      endEntry();
+      return expiredKeyCount;
+    } catch (ImportRunningException e) {
+      keyspace.discard();
+      throw new StartException("the backup was made during an import, so it cannot be rewound");
     }
   }
 
-  private String rewindPage(int database, long revision, String cursor) {
-    long seen = store.applied().revision();
-    long job = seen + 1;
-    Arguments rewind =
-        Arguments.of("REWIND", "DB", "TO", "@" + revision, "CONFIRM", "@" + seen, "CURSOR", cursor);
-    PageReply reply =
-        step(SlicedRewind.BEGIN, SlicedRewind.begin(rewind, JobLimits.DEFAULT), database);
-    while (Jobs.isRunning(store.read(), job, store.applied().stamp())) {
-      reply = step(SlicedRewind.SLICE, SlicedRewind.slice(job), database);
-    }
-    return reply.cursor;
+  private void beginEntry() {
+    long revision = store.applied().revision() + 1;
+    keyspace.begin(
+        store.write(revision, SlicedRewind.REWIND),
+        new CommandContext(store.applied().stamp(), 0, revision));
   }
 
-  /** Applies a command as an entry of its own. */
-  private PageReply step(int commandId, Arguments arguments, int database) {
+  private void endEntry() {
+    keyspace.commit();
     Applied at = store.applied();
-    long revision = at.revision() + 1;
-    PageReply reply = new PageReply();
-    executor.write(
-        table.requireId(commandId).keyspaceCommand(),
-        arguments,
-        database,
-        store.write(revision, commandId),
-        new CommandContext(at.stamp(), 0, revision),
-        reply);
-    if (!reply.error.isEmpty()) {
-      throw new StartException("cannot rewind database " + database + ": " + reply.error);
-    }
-    try (WriteTxn counts = store.write(revision + 1)) {
+    long revision = at.revision() + 2;
+    try (WriteTxn counts = store.write(revision)) {
       keyspace.endEntry(counts, 0, store.horizon() + 1);
       counts.commit();
     }
     store.applied(
         new Applied(
-            at.index() + 1,
-            at.term(),
-            revision + 1,
-            at.stamp(),
-            store.digest(),
-            at.configuration()));
+            at.index() + 1, at.term(), revision, at.stamp(), store.digest(), at.configuration()));
     if (store.isFull()) {
       store.checkpoint();
     }
-    return reply;
   }
 }

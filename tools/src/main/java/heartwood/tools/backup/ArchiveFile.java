@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * <pre>
- *   ORIGIN/base-AFTER-INDEX-rREVISION-TIME.backup     a backup
- *   ORIGIN/log-AFTER-INDEX-rREVISION-TIME.segment     the entries after AFTER, up to INDEX
+ *   FOLDER/base-AFTER-INDEX-rREVISION-TIME.backup     a backup
+ *   FOLDER/log-AFTER-INDEX-rREVISION-TIME.segment     the entries after AFTER, up to INDEX
  * </pre>
  *
- * @param folder the origin and a slash; empty if the location is that folder itself
+ * A folder has one history. Its name is the origin, followed by {@code -fork1} and so on for the
+ * histories that began when the cluster was rolled back.
+ *
+ * @param folder ends with a slash; empty if the location is that folder itself
  * @param completeMillis the file and those before it have all writes up to this time
  */
 record ArchiveFile(
@@ -31,6 +34,9 @@ record ArchiveFile(
     long revision,
     long completeMillis,
     long bytes) {
+  static final String FORK = "-fork";
+  static final String FOLDER = Manifest.ORIGIN + "(?:" + FORK + "\\d+)?";
+
   static final Comparator<ArchiveFile> ORDER =
       Comparator.comparingLong(ArchiveFile::index)
           .thenComparingLong(ArchiveFile::completeMillis)
@@ -42,13 +48,13 @@ record ArchiveFile(
   private static final Pattern NAME =
       Pattern.compile(
           "("
-              + Manifest.ORIGIN
+              + FOLDER
               + "/|)(base|log)-(\\d{1,18})-(\\d{1,18})-r(\\d{1,18})-(\\w+\\.\\d+Z)\\.\\w+");
 
-  static ArchiveFile of(Manifest manifest, long bytes) {
+  static ArchiveFile of(String folder, Manifest manifest, long bytes) {
     Point end = manifest.end();
     return new ArchiveFile(
-        end.origin() + "/",
+        folder,
         manifest.stateBytes() > 0,
         manifest.afterIndex(),
         end.index(),
@@ -77,6 +83,11 @@ record ArchiveFile(
     } catch (DateTimeException e) {
       return null;
     }
+  }
+
+  /** The origin in the name of a folder. */
+  static String originOf(String folder) {
+    return folder.replaceFirst("(" + FORK + "\\d+)?/$", "");
   }
 
   String name() {

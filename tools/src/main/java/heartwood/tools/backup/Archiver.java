@@ -1,23 +1,34 @@
 package heartwood.tools.backup;
 
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
+import heartwood.server.backup.BackupService;
+import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.node.Backups.Point;
+import heartwood.tools.backup.ArchiveEnd.Continuity;
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an archive up to date. The log and the base backups are independent, so the log goes on
- * during a long backup. All its state is in the archive, so another process can continue. Its times
- * come from the cluster. Confined to one thread, except {@link #saveBase}.
+ * Keeps an archive up to date. The log goes on during a long base backup. All its state is in the
+ * archive, so another process can continue. Its times come from the cluster. Confined to one
+ * thread, except {@link #saveBase}.
+ *
+ * <p>Each round first proves that the cluster continues the archive: see {@link ArchiveEnd}. If it
+ * does not, its history gets another folder.
  */
 final class Archiver implements AutoCloseable {
   /** How often an idle cluster gets a segment without entries, to show that nothing is missing. */
@@ -30,18 +41,31 @@ final class Archiver implements AutoCloseable {
    */
   record Settings(Duration baseInterval, Duration retention, long bytesPerSecond) {}
 
-  /** The cluster that is archived, and its files. */
-  private record Origin(String name, Catalog catalog) {}
+  /** The history that is archived: the name of its folder, with a slash, and its files. */
+  private record Folder(String name, Catalog catalog) {}
+
+  /** A request that a node cannot serve if it lacks entries. It then returns null. */
+  private interface Attempt<T> {
+    @Nullable T on(NodeSource node) throws IOException;
+  }
 
   private final Nodes nodes;
   private final Storage storage;
   private final Settings settings;
   private final Consumer<String> events;
   private @Nullable NodeSource node;
-  private volatile @Nullable Origin origin;
 
-  /** The next segment begins after this entry. */
-  private long index;
+  // The lock of this object guards the other fields, and keeps the rounds of both threads apart.
+
+  private @Nullable Folder folder;
+
+  /** Null while the folder is empty. */
+  private @Nullable ArchiveEnd end;
+
+  /**
+   * The log is not proved to be continuous before this entry, so a base must begin here or later.
+   */
+  private long unprovedIndex;
 
   /** The cluster's time at the last round. */
   private long nowMillis;
@@ -74,82 +98,180 @@ final class Archiver implements AutoCloseable {
     saveLog(fresh);
   }
 
-  private void saveLog(NodeSource source) throws IOException {
-    Point end = source.point(false);
-    Catalog catalog = catalogOf(end);
-    nowMillis = end.completeMillis();
-    ArchiveFile last = catalog.lastSegment();
-    if (end.index() < index) {
-      throw new IOException(
-          "the archive has entry "
-              + index
-              + ", but the cluster ends at "
-              + end.index()
-              + ". Its nodes may run on old copies of their directories: archive it to another place");
+  /** Returns the folder that has the node's history. */
+  private synchronized Folder saveLog(NodeSource source) throws IOException {
+    Point present = source.point(false);
+    nowMillis = present.completeMillis();
+    Continuity continuity = chooseFolder(source, present);
+    Folder chosen = Objects.requireNonNull(folder);
+    if (end == null) {
+      beginLog(source, present);
+    } else {
+      continueLog(source, present, end, continuity);
     }
-    if (end.index() > index || last == null || nowMillis - last.completeMillis() >= IDLE_MILLIS) {
-      ArchiveFile segment = trySaveFromAnyNode(source, new Manifest(index, 0, end));
-      if (segment == null) {
-        events.accept(
-            "gap in the archive: no reachable node has all of entries "
-                + (index + 1)
-                + " to "
-                + end.index()
-                + ". A new base backup follows. See archive-hold-bytes");
-        segment = save(source, new Manifest(end.index(), 0, end), new Throttle(0));
+    source.reportArchived(present.index());
+    return chosen;
+  }
+
+  /** Lists the archive at the start, and when the cluster has left the history of its folder. */
+  private Continuity chooseFolder(NodeSource source, Point present) throws IOException {
+    String origin = present.origin();
+    if (folder != null && end != null && ArchiveFile.originOf(folder.name()).equals(origin)) {
+      Continuity continuity = compare(end, source, present);
+      if (continuity != Continuity.FORKED) {
+        return continuity;
       }
-      catalog.add(segment);
-      index = end.index();
     }
-    source.reportArchived(index);
+    List<Folder> known = foldersOf(origin);
+    for (Folder each : known) {
+      ArchiveEnd its = ArchiveEnd.read(storage, each.catalog(), events);
+      Continuity continuity = compare(its, source, present);
+      // Without a proof, only the folder that was written last may go on.
+      if (continuity == Continuity.PROVED
+          || (continuity == Continuity.UNKNOWN && each.equals(known.get(0)))) {
+        enter(each, its, its.index());
+        return continuity;
+      }
+    }
+    if (!known.isEmpty()) {
+      events.accept(
+          "the history has forked: the cluster does not continue "
+              + storage.describe(known.get(0).name())
+              + ". Its nodes may run on old copies of their directories."
+              + " That folder stays as it is, and a new base backup follows in another");
+    }
+    enter(new Folder(unusedName(origin, known), new Catalog()), null, present.index());
+    return Continuity.UNKNOWN;
+  }
+
+  /** The folder that was written last comes first. */
+  private List<Folder> foldersOf(String origin) throws IOException {
+    return Catalog.of(storage).entrySet().stream()
+        .filter(each -> ArchiveFile.originOf(each.getKey()).equals(origin))
+        .map(each -> new Folder(each.getKey(), each.getValue()))
+        .sorted(Comparator.comparingLong(each -> -each.catalog().last().completeMillis()))
+        .toList();
+  }
+
+  private static String unusedName(String origin, List<Folder> known) {
+    List<String> used = known.stream().map(Folder::name).toList();
+    for (int number = used.size(); ; number++) {
+      String name = origin + (number == 0 ? "" : ArchiveFile.FORK + number) + "/";
+      if (!used.contains(name)) {
+        return name;
+      }
+    }
+  }
+
+  private void enter(Folder chosen, @Nullable ArchiveEnd its, long index) {
+    folder = chosen;
+    end = its;
+    unprovedIndex = its == null || its.isProved() ? 0 : index;
+    events.accept("archiving to " + storage.describe(chosen.name()) + " from entry " + (index + 1));
+  }
+
+  private Continuity compare(ArchiveEnd archived, NodeSource source, Point present)
+      throws IOException {
+    Continuity known =
+        onAnyNode(
+            source,
+            present,
+            each -> {
+              Continuity continuity = archived.compare(each, present);
+              return continuity == Continuity.UNKNOWN ? null : continuity;
+            });
+    return known == null ? Continuity.UNKNOWN : known;
+  }
+
+  private void continueLog(
+      NodeSource source, Point present, ArchiveEnd archived, Continuity continuity)
+      throws IOException {
+    ArchiveFile last = Objects.requireNonNull(folder).catalog().lastSegment();
+    long index = last == null ? archived.index() : last.index();
+    if (last != null
+        && present.index() == index
+        && nowMillis - last.completeMillis() < IDLE_MILLIS) {
+      return;
+    }
+    // Release 0.2.0 may have left a base that is ahead of the log. The proof is then of that base.
+    boolean isProved = continuity == Continuity.PROVED && index == archived.index();
+    Manifest manifest =
+        new Manifest(index, 0, present, isProved ? archived.digest() : OptionalLong.empty());
+    if (onAnyNode(source, present, each -> trySaveSegment(each, manifest, archived)) == null) {
+      events.accept(
+          "gap in the archive: no reachable node has all of entries "
+              + (index + 1)
+              + " to "
+              + present.index()
+              + ". A new base backup follows. See archive-hold-bytes");
+      beginLog(source, present);
+    } else if (continuity == Continuity.UNKNOWN) {
+      events.accept(
+          "cannot prove that the cluster continues the archive after entry "
+              + index
+              + ". A new base backup follows");
+    }
+  }
+
+  /** Saves a first segment. It reaches back to an entry with commands, for the next proof. */
+  private void beginLog(NodeSource source, Point present) throws IOException {
+    long index = present.index();
+    List<LogEntry> entries = new ArrayList<>();
+    while (index > Math.max(0, present.index() - BackupService.PROOF_ENTRIES)
+        && entries.stream().noneMatch(entry -> entry.kind() == EntryKind.COMMANDS)
+        && source.tryReadLog(
+            present.origin(),
+            index - 1,
+            index,
+            block -> entries.addAll(EntryBlock.decode(block)))) {
+      index--;
+    }
+    saveSegment(source, new Manifest(index, 0, present), ArchiveEnd.at(present));
   }
 
   /** A node that has received a snapshot lacks entries that the others still keep. */
-  private @Nullable ArchiveFile trySaveFromAnyNode(NodeSource first, Manifest manifest)
+  private <T> @Nullable T onAnyNode(NodeSource first, Point present, Attempt<T> attempt)
       throws IOException {
-    ArchiveFile segment = trySaveSegment(first, manifest);
+    T result = attempt.on(first);
     for (Iterator<ClientOptions> members = nodes.all().iterator();
-        segment == null && members.hasNext(); ) {
-      try (NodeSource other = nodes.tryConnect(members.next(), manifest.end().origin())) {
-        segment = other == null ? null : trySaveSegment(other, manifest);
+        result == null && members.hasNext(); ) {
+      try (NodeSource other = nodes.tryConnect(members.next(), present.origin())) {
+        result = other == null ? null : attempt.on(other);
       }
     }
-    return segment;
+    return result;
   }
 
   /** Null if the node no longer has the entries. */
-  private @Nullable ArchiveFile trySaveSegment(NodeSource source, Manifest manifest)
-      throws IOException {
+  private @Nullable ArchiveFile trySaveSegment(
+      NodeSource source, Manifest manifest, ArchiveEnd archived) throws IOException {
     try {
-      return save(source, manifest, new Throttle(0));
+      return saveSegment(source, manifest, archived.movedTo(manifest.end()));
     } catch (Refusal e) {
-      if (!e.code().equals("COMPACTED")) {
+      if (!e.isCompacted()) {
         throw e;
       }
       return null;
     }
   }
 
-  /** Lists the archive at the start, and when another cluster has replaced the old one. */
-  private Catalog catalogOf(Point present) throws IOException {
-    Origin known = origin;
-    if (known != null && known.name().equals(present.origin())) {
-      return known.catalog();
+  private ArchiveFile saveSegment(NodeSource source, Manifest manifest, ArchiveEnd next)
+      throws IOException {
+    ArchiveFile segment =
+        save(source, Objects.requireNonNull(folder), manifest, new Throttle(0), next::add);
+    end = next;
+    if (manifest.afterDigest().isEmpty()) {
+      unprovedIndex = segment.index();
     }
-    String folder = present.origin() + "/";
-    Catalog catalog = Catalog.of(storage).getOrDefault(folder, new Catalog());
-    ArchiveFile last = catalog.lastSegment();
-    index = last == null ? present.index() : last.index();
-    origin = new Origin(present.origin(), catalog);
-    events.accept("archiving to " + storage.describe(folder) + " from entry " + (index + 1));
-    return catalog;
+    return segment;
   }
 
-  /** Whether the newest base is old, or the log does not continue it. Call it after a round. */
-  boolean isBaseDue() {
-    Catalog.Chain chain = Objects.requireNonNull(origin).catalog().lastChain();
+  /** Whether the newest base is old, or the log may not continue it. Call it after a round. */
+  synchronized boolean isBaseDue() {
+    Catalog.Chain chain = Objects.requireNonNull(folder).catalog().lastChain();
     return chain == null
-        || chain.end().index() < index
+        || chain.base().index() < unprovedIndex
+        || (end != null && chain.end().index() < end.index())
         || nowMillis - chain.base().completeMillis() >= settings.baseInterval().toMillis();
   }
 
@@ -157,20 +279,22 @@ final class Archiver implements AutoCloseable {
    * Makes a base backup, and deletes the files that are too old. One call at a time, any thread.
    */
   void saveBase() throws IOException {
-    Origin known = Objects.requireNonNull(origin);
+    Folder target;
     ArchiveFile base;
     try (NodeSource source = nodes.connect(false)) {
       Manifest manifest = source.prepareBackup(false);
-      if (!manifest.end().origin().equals(known.name())) {
+      // This round proves that the copy belongs to the folder. It also keeps the log ahead of the
+      // bases, so that a proof of the log covers them.
+      target = saveLog(source);
+      if (!manifest.end().origin().equals(ArchiveFile.originOf(target.name()))) {
         throw new IOException("node " + source.options().address() + " belongs to another cluster");
       }
-      base = save(source, manifest, new Throttle(settings.bytesPerSecond()));
-      known.catalog().add(base);
+      base = save(source, target, manifest, new Throttle(settings.bytesPerSecond()), block -> {});
       events.accept(
           "saved " + storage.describe(base.name()) + ": " + Progress.bytesText(base.bytes()));
       source.reportBackup();
     }
-    prune(known.catalog(), base.completeMillis() - settings.retention().toMillis());
+    prune(target.catalog(), base.completeMillis() - settings.retention().toMillis());
   }
 
   private void prune(Catalog catalog, long beforeMillis) throws IOException {
@@ -184,10 +308,18 @@ final class Archiver implements AutoCloseable {
     }
   }
 
-  private ArchiveFile save(NodeSource source, Manifest manifest, Throttle throttle)
+  private ArchiveFile save(
+      NodeSource source,
+      Folder target,
+      Manifest manifest,
+      Throttle throttle,
+      Consumer<byte[]> onEntries)
       throws IOException {
-    try (Output output = storage.create(ArchiveFile.of(manifest, 0).name(), false)) {
-      return ArchiveFile.of(manifest, source.save(manifest, output, throttle));
+    try (Output output = storage.create(ArchiveFile.of(target.name(), manifest, 0).name(), false)) {
+      long bytes = source.save(manifest, output, throttle, onEntries);
+      ArchiveFile file = ArchiveFile.of(target.name(), manifest, bytes);
+      target.catalog().add(file);
+      return file;
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,13 +117,27 @@ public final class BackupCheck implements Callable<Integer> {
       String folder = storage.describe(each.getKey());
       Catalog catalog = each.getValue();
       out().println(folder + ": " + catalog.files().size() + " files");
-      catalog.ranges().forEach(range -> out().println("restorable: " + range));
+      Consumer<Restorer.Seam> onSeam =
+          seam -> {
+            catalog.addSeam(seam.segment);
+            faults.add(String.valueOf(seam.getMessage()));
+          };
       try {
         readAll(storage, catalog.files());
+        for (Catalog.Chain chain : catalog.earlierChains()) {
+          try {
+            restorer.requireContinuous(chain);
+          } catch (Restorer.Seam e) {
+            onSeam.accept(e);
+          }
+        }
         print(restorer.fromCatalog(catalog));
+      } catch (Restorer.Seam e) {
+        onSeam.accept(e);
       } catch (Failure e) {
         faults.add(folder + ": " + e.getMessage());
       }
+      catalog.ranges().forEach(range -> out().println("restorable: " + range));
     }
     if (!faults.isEmpty()) {
       throw Failure.failed(String.join("\n", faults));

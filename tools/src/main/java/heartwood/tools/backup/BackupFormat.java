@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   file    0  magic     8   89 "HWBACK" 0A
- *           8  format    4   1
+ *           8  format    4   1, or 2 for a segment whose {@link Manifest} has an afterDigest
  *          12  block…        MANIFEST, ENTRIES…, STATE…, END
  *
  *   block   0  kind      1
@@ -23,7 +23,8 @@ import java.util.zip.CRC32C;
  */
 final class BackupFormat {
   static final long MAGIC = 0x89_48_57_42_41_43_4B_0AL;
-  static final int VERSION = 1;
+  static final int FIRST_VERSION = 1;
+  static final int VERSION = 2;
   static final int FILE_HEADER_BYTES = 12;
   static final int BLOCK_HEADER_BYTES = 13;
 

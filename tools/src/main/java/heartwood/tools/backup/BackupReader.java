@@ -33,12 +33,12 @@ final class BackupReader {
       throw Failure.failed(name + " is not a Heartwood backup, or is damaged at offset 0.");
     }
     int version = ByteBuffer.wrap(read(Integer.BYTES)).getInt();
-    if (version != BackupFormat.VERSION) {
+    if (version < BackupFormat.FIRST_VERSION || version > BackupFormat.VERSION) {
       throw Failure.failed(
           name
               + " has format "
               + Integer.toUnsignedString(version)
-              + " at offset 8 (expected: "
+              + " at offset 8 (expected: at most "
               + BackupFormat.VERSION
               + "). A newer release has written it, or it is damaged.");
     }
@@ -46,7 +46,7 @@ final class BackupReader {
     if (first == null || first.kind() != BackupFormat.MANIFEST) {
       throw damaged(BackupFormat.FILE_HEADER_BYTES, "the manifest is missing");
     }
-    manifest = Manifest.decode(first.payload());
+    manifest = Manifest.decode(version, first.payload());
   }
 
   /** Whether up to eight bytes are the beginning of the magic number. */

@@ -13,7 +13,7 @@ final class BackupWriter {
   BackupWriter(OutputStream stream, Manifest manifest) throws IOException {
     out = new DataOutputStream(stream);
     out.writeLong(BackupFormat.MAGIC);
-    out.writeInt(BackupFormat.VERSION);
+    out.writeInt(manifest.format());
     write(BackupFormat.MANIFEST, manifest.encode());
   }
 

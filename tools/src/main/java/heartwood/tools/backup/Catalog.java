@@ -5,15 +5,19 @@ import heartwood.server.command.Timeline;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The files that an archive has of one origin. Thread-safe. */
+/** The files that an archive has of one history. Thread-safe. */
 final class Catalog {
   /**
    * A base backup and the segments that continue it without a gap.
@@ -35,6 +39,9 @@ final class Catalog {
   private final NavigableSet<ArchiveFile> bases = new TreeSet<>(ArchiveFile.ORDER);
   private final NavigableSet<ArchiveFile> segments = new TreeSet<>(ArchiveFile.ORDER);
 
+  /** Segments that a replay has found not to continue the log before them. */
+  private final Set<ArchiveFile> seams = new HashSet<>();
+
   /** Lists an archive. Returns a catalog for each folder; other files are ignored. */
   static SortedMap<String, Catalog> of(Storage storage) throws IOException {
     SortedMap<String, Catalog> catalogs = new TreeMap<>();
@@ -55,6 +62,10 @@ final class Catalog {
     (file.isBase() ? bases : segments).remove(file);
   }
 
+  synchronized void addSeam(ArchiveFile segment) {
+    seams.add(segment);
+  }
+
   synchronized List<ArchiveFile> files() {
     List<ArchiveFile> all = new ArrayList<>(bases);
     all.addAll(segments);
@@ -63,6 +74,11 @@ final class Catalog {
 
   synchronized @Nullable ArchiveFile lastSegment() {
     return segments.isEmpty() ? null : segments.last();
+  }
+
+  /** The file that reaches furthest. The catalog must not be empty. */
+  ArchiveFile last() {
+    return Collections.max(files(), ArchiveFile.ORDER);
   }
 
   List<ArchiveFile> newestFirst() {
@@ -74,12 +90,28 @@ final class Catalog {
     return bases.isEmpty() ? null : chainOf(bases.last(), new Moment.Now());
   }
 
+  /** The chains of all bases but the newest, each as far as the next base. */
+  synchronized List<Chain> earlierChains() {
+    List<Chain> chains = new ArrayList<>();
+    for (ArchiveFile base : bases) {
+      ArchiveFile next = bases.higher(base);
+      if (next != null) {
+        chains.add(chainUntil(base, file -> file.index() >= next.index()));
+      }
+    }
+    return chains;
+  }
+
   /** The chain of a base, up to the first file that has the moment. */
   private Chain chainOf(ArchiveFile base, Moment moment) {
+    return chainUntil(base, file -> reaches(file, moment));
+  }
+
+  private Chain chainUntil(ArchiveFile base, Predicate<ArchiveFile> isLast) {
     List<ArchiveFile> needed = new ArrayList<>();
     ArchiveFile end = base;
     for (ArchiveFile segment : segments.tailSet(base, false)) {
-      if (reaches(end, moment)) {
+      if (isLast.test(end) || (seams.contains(segment) && segment.afterIndex() >= base.index())) {
         break;
       }
       if (segment.afterIndex() <= end.index()) {
@@ -101,6 +133,23 @@ final class Catalog {
       }
     }
     return ranges;
+  }
+
+  /** Whether the history goes on until a moment. Every history has an end. */
+  boolean mayHave(Moment moment) {
+    return moment instanceof Moment.Now || reaches(last(), moment);
+  }
+
+  /** The first segment with entries after those of a file; null if there is none. */
+  synchronized @Nullable ArchiveFile segmentAfter(ArchiveFile file) {
+    return segments.stream().filter(each -> each.index() > file.index()).findFirst().orElse(null);
+  }
+
+  /** Whether a gap follows a chain, or a file before it has a revision that is in the chain. */
+  synchronized boolean mayRepeat(Chain chain, Moment.Revision revision) {
+    return chainOf(chain.base(), new Moment.Now()).end().index() < last().index()
+        || (!reaches(chain.base(), revision)
+            && segments.headSet(chain.base()).stream().anyMatch(each -> reaches(each, revision)));
   }
 
   /**

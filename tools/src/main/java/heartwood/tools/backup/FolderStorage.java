@@ -35,7 +35,7 @@ record FolderStorage(Path root) implements Storage {
       try {
         if (!Files.isDirectory(child)) {
           sizes.put(name, Files.size(child));
-        } else if (name.matches(Manifest.ORIGIN)) {
+        } else if (name.matches(ArchiveFile.FOLDER)) {
           addFiles(name + "/", sizes);
         }
       } catch (NoSuchFileException e) {

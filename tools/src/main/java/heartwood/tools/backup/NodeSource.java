@@ -2,12 +2,14 @@ package heartwood.tools.backup;
 
 import heartwood.resp.Reply;
 import heartwood.server.backup.EntryBlock;
+import heartwood.server.command.node.BackupCommands;
 import heartwood.server.command.node.Backups.Copy;
 import heartwood.server.command.node.Backups.Point;
 import heartwood.server.config.PasswordChange;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RespConnection;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Waiting;
@@ -19,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A connection to the node from which a backup or the log is read. Confined to one thread. */
 final class NodeSource implements AutoCloseable {
@@ -46,6 +50,11 @@ final class NodeSource implements AutoCloseable {
       return code;
     }
 
+    /** Whether the node no longer has the entries that were requested. */
+    boolean isCompacted() {
+      return code.equals("COMPACTED");
+    }
+
     /** Whether the cluster is unhealthy, and the request itself is fine. */
     boolean isTemporary() {
       return List.of(UNREACHABLE, "CLUSTERDOWN", "LOADING").contains(code);
@@ -57,6 +66,11 @@ final class NodeSource implements AutoCloseable {
 
   /** Why the login has failed; empty if it has not. */
   private String loginFailure = "";
+
+  /** The connections of the last call and of the last {@link #point}. The client reconnects. */
+  private @Nullable RespConnection connection;
+
+  private @Nullable RespConnection pointConnection;
 
   NodeSource(ClientOptions options, Duration timeout) {
     this.options = options;
@@ -87,6 +101,7 @@ final class NodeSource implements AutoCloseable {
   Point point(boolean mayBeStale) throws Refusal {
     List<Reply> point =
         elements(mayBeStale ? call("RAFT", "APPLIED", "STALE") : call("RAFT", "APPLIED"));
+    pointConnection = connection;
     String origin = text(point.get(0));
     if (!origin.matches(Manifest.ORIGIN)) { // It becomes the name of a folder.
       throw unexpected();
@@ -115,28 +130,54 @@ final class NodeSource implements AutoCloseable {
     }
   }
 
-  /** Writes and commits the file that a manifest describes. Returns its size. */
-  long save(Manifest manifest, Output output, Throttle throttle) throws IOException {
+  /**
+   * Writes and commits the file that a manifest describes. Returns its size.
+   *
+   * @param onEntries sees each {@link EntryBlock} of the file
+   */
+  long save(Manifest manifest, Output output, Throttle throttle, Consumer<byte[]> onEntries)
+      throws IOException {
     BackupWriter writer = new BackupWriter(output.stream(), manifest);
-    transferLog(manifest, writer, throttle);
+    transferLog(manifest, writer, throttle, onEntries);
     transferState(manifest.stateBytes(), writer, throttle);
     long bytes = writer.finish();
     output.commit();
     return bytes;
   }
 
-  private void transferLog(Manifest manifest, BackupWriter writer, Throttle throttle)
+  private void transferLog(
+      Manifest manifest, BackupWriter writer, Throttle throttle, Consumer<byte[]> onEntries)
       throws IOException {
-    long entryCount = manifest.end().index() - manifest.afterIndex();
+    Point end = manifest.end();
+    long entryCount = end.index() - manifest.afterIndex();
     try (Progress progress = Progress.beginCount("saving the log", entryCount, "entries")) {
-      for (long index = manifest.afterIndex(); index < manifest.end().index(); ) {
-        byte[] block = entries(index + 1, manifest.end(), String.valueOf(throttle.chunkBytes()));
+      for (long index = manifest.afterIndex(); index < end.index(); ) {
+        byte[] block = entries(end.origin(), index + 1, end.index(), throttle.chunkBytes());
         writer.write(BackupFormat.ENTRIES, block);
+        onEntries.accept(block);
         long lastIndex = EntryBlock.lastIndex(block);
         throttle.pace(block.length);
         progress.add(lastIndex - index);
         index = lastIndex;
       }
+    }
+  }
+
+  /** Reads entries as {@link EntryBlock}s. Returns false if the node no longer has them. */
+  boolean tryReadLog(String origin, long afterIndex, long toIndex, Consumer<byte[]> onEntries)
+      throws Refusal {
+    try {
+      for (long index = afterIndex; index < toIndex; ) {
+        byte[] block = entries(origin, index + 1, toIndex, BackupCommands.MAX_CHUNK_BYTES);
+        onEntries.accept(block);
+        index = EntryBlock.lastIndex(block);
+      }
+      return true;
+    } catch (Refusal e) {
+      if (!e.isCompacted()) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -153,7 +194,7 @@ final class NodeSource implements AutoCloseable {
     }
   }
 
-  private byte[] entries(long from, Point end, String maxBytes) throws Refusal {
+  private byte[] entries(String origin, long from, long to, long maxBytes) throws Refusal {
     long began = System.nanoTime();
     while (System.nanoTime() - began < LOG_WAIT_NANOS) {
       byte[] block =
@@ -161,10 +202,13 @@ final class NodeSource implements AutoCloseable {
               call(
                   "RAFT",
                   "READLOG",
-                  end.origin(),
+                  origin,
                   String.valueOf(from),
-                  String.valueOf(end.index()),
-                  maxBytes));
+                  String.valueOf(to),
+                  String.valueOf(maxBytes)));
+      if (connection != pointConnection) { // The node may have restarted with another history.
+        throw refusal(Refusal.UNREACHABLE, "the connection was lost");
+      }
       if (block.length > 0) {
         return block;
       }
@@ -184,6 +228,7 @@ final class NodeSource implements AutoCloseable {
   private Reply call(String... words) throws Refusal {
     Reply reply;
     try {
+      connection = client.connection();
       reply = client.call(words);
     } catch (IOException e) {
       throw refusal(Refusal.UNREACHABLE, FileFault.told(e));

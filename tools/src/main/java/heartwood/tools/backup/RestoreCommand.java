@@ -67,7 +67,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--allow-missing",
-      description = "Accept a moment before the first backup, even if its history may lack keys.")
+      description =
+          "Accept a moment before the first backup, even if its history lacks keys or functions. They are left out and named.")
   private boolean mayMissKeys;
 
   @Mixin private S3Options s3 = new S3Options();
@@ -150,7 +151,8 @@ public final class RestoreCommand implements Callable<Integer> {
         result.keys());
     if (result.isRewound()) {
       out.println(
-          "The backup begins after this moment, so its keys were rewound. Users, scripts, functions and settings were not.");
+          "The backup begins after this moment, so its keys were rewound. Users, settings, scripts and ONCE tokens"
+              + " have no history, and stay as in the backup. Function libraries that were deleted in between stay deleted.");
     }
     if (result.expiredKeys() > 0) {
       out.printf(
@@ -159,6 +161,10 @@ public final class RestoreCommand implements Callable<Integer> {
     if (result.isPinned()) {
       out.printf(
           "The pin #%s keeps this moment readable for %d days.%n", Restore.PIN, Restore.PIN_DAYS);
+    }
+    if (!result.omissions().isEmpty()) {
+      out.println("Left out, because the history does not have them:");
+      result.omissions().forEach(line -> out.println("  " + line));
     }
     out.println(("To start the node: heartwood server " + String.join(" ", arguments)).strip());
   }

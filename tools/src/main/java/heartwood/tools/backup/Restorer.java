@@ -15,6 +15,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.HeapTooSmallException;
 import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.RestoredState;
+import heartwood.storage.Applied;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
@@ -32,15 +33,30 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a backup or an archive into a {@link Restore}. Confined to one thread. */
 final class Restorer {
+  /** A segment does not continue the state before it. */
+  static final class Seam extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final transient ArchiveFile segment;
+
+    Seam(ArchiveFile segment, String message) {
+      super(message);
+      this.segment = segment;
+    }
+  }
+
   private final Storage storage;
   private final ServerConfig config;
   private final Moment moment;
@@ -102,19 +118,71 @@ final class Restorer {
               + Timeline.iso(end.completeMillis())
               + "). Without --at, all of it is restored.");
     }
-    return restore(backup, List.of(), end.password());
+    return restore(backup, List.of(), moment, restore -> finish(restore, end.password()));
   }
 
   /** Restores from the archive in the storage. */
   Restore.Result fromArchive() throws IOException {
-    return fromCatalog(choose(requireArchive(storage)));
+    try {
+      return fromCatalog(choose(requireArchive(storage)));
+    } catch (Seam e) {
+      throw Failure.failed(String.valueOf(e.getMessage()));
+    }
   }
 
+  /**
+   * @throws Seam if the files that lead to the moment are of two histories
+   */
   Restore.Result fromCatalog(Catalog catalog) throws IOException {
     Catalog.Chain chain = catalog.plan(moment);
     PasswordChange password = lastPassword(catalog);
-    try (InputStream in = new BufferedInputStream(storage.open(chain.base().name()))) {
-      return restore(reader(storage, chain.base(), in), chain.segments(), password);
+    // Only the end of a segment has a digest, and the replay will stop before it.
+    if (!(moment instanceof Moment.Now)
+        && chain.segments().contains(chain.end())
+        && !isProved(chain.end())) {
+      restore(chain, new Moment.Now(), restore -> restore);
+    }
+    if (moment instanceof Moment.Revision asked && mayRepeat(catalog, chain, asked)) {
+      err.println(
+          "heartwood: the archive does not prove that it has one history. If the nodes were ever"
+              + " started from old copies, @"
+              + asked.revision()
+              + " may name two states. Check the restored time, or give a time to --at.");
+    }
+    return restore(chain, moment, restore -> finish(restore, password));
+  }
+
+  /**
+   * Replays a chain as a test, unless the archiver has proved all of it.
+   *
+   * @throws Seam if its files are of two histories
+   */
+  void requireContinuous(Catalog.Chain chain) throws IOException {
+    for (ArchiveFile segment : chain.segments()) {
+      if (!isProved(segment)) {
+        restore(chain, new Moment.Now(), restore -> restore);
+        return;
+      }
+    }
+  }
+
+  private boolean mayRepeat(Catalog catalog, Catalog.Chain chain, Moment.Revision revision)
+      throws IOException {
+    ArchiveFile next = catalog.segmentAfter(chain.end());
+    try {
+      return catalog.mayRepeat(chain, revision) || (next != null && !isProved(next));
+    } catch (Failure e) {
+      return true; // A damaged later file proves nothing, but does not prevent this restore.
+    }
+  }
+
+  private boolean isProved(ArchiveFile segment) throws IOException {
+    return manifest(segment).afterDigest().isPresent();
+  }
+
+  private Manifest manifest(ArchiveFile file) throws IOException {
+    try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
+      return reader(storage, file, in).manifest();
     }
   }
 
@@ -124,8 +192,8 @@ final class Restorer {
    */
   private PasswordChange lastPassword(Catalog catalog) throws IOException {
     for (ArchiveFile file : catalog.newestFirst()) {
-      try (InputStream in = new BufferedInputStream(storage.open(file.name()))) {
-        return reader(storage, file, in).manifest().end().password();
+      try {
+        return manifest(file).end().password();
       } catch (Failure e) {
         err.println("heartwood: " + e.getMessage() + " The password comes from an earlier file.");
       }
@@ -133,36 +201,72 @@ final class Restorer {
     throw Failure.failed("no file of the archive can be read.");
   }
 
-  /** The newest cluster may be an empty one that was started after a loss, so the user chooses. */
+  /**
+   * The newest cluster may be an empty one that was started after a loss, and the newest fork may
+   * be an accident. So the user chooses, unless only one history of one cluster has the moment.
+   */
   private Catalog choose(SortedMap<String, Catalog> catalogs) {
     if (catalogs.size() == 1) {
       return Objects.requireNonNull(catalogs.get(catalogs.firstKey()));
+    }
+    boolean isOneCluster =
+        catalogs.keySet().stream().map(ArchiveFile::originOf).distinct().count() == 1;
+    List<Catalog> fitting =
+        catalogs.values().stream().filter(each -> each.mayHave(moment)).toList();
+    if (isOneCluster && fitting.size() == 1) {
+      err.println(
+          "heartwood: the cluster's history has forked. Only "
+              + storage.describe(fitting.get(0).last().folder())
+              + " reaches this moment.");
+      return fitting.get(0);
     }
     StringJoiner choices = new StringJoiner("\n  ", "\n  ", "");
     catalogs.forEach(
         (folder, catalog) -> choices.add(storage.describe(folder) + "  " + catalog.ranges()));
     throw Failure.failed(
-        "the archive has several clusters. Name one of them as the source:" + choices);
+        (isOneCluster
+                ? "the cluster's history has forked, and a moment may name a different state in each fork."
+                : "the archive has several clusters.")
+            + " Name one of them as the source:"
+            + choices);
   }
 
   /** Begins to read a file of an archive, which must contain what its name says. */
   static BackupReader reader(Storage storage, ArchiveFile file, InputStream in) throws IOException {
     BackupReader reader = new BackupReader(storage.describe(file.name()), in);
-    String ownName = ArchiveFile.of(reader.manifest(), 0).name();
+    String origin = reader.manifest().end().origin();
+    String folder = file.folder().startsWith(origin) ? file.folder() : origin + "/";
+    String ownName = ArchiveFile.of(folder, reader.manifest(), 0).name();
     if (!ownName.endsWith(file.name())) {
       throw Failure.failed(reader.name() + " has the contents of another file: " + ownName);
     }
     return reader;
   }
 
+  private Restore.Result finish(Restore restore, PasswordChange password) {
+    restore.keepPassword(password);
+    return Waiting.during("completing the state", () -> lastStep.apply(restore));
+  }
+
+  private <T> T restore(Catalog.Chain chain, Moment until, Function<Restore, T> last)
+      throws IOException {
+    List<ArchiveFile> segments = new ArrayList<>(chain.segments());
+    if (!chain.end().isBase() && !segments.contains(chain.end())) {
+      segments.add(chain.end()); // It has no entries, but its digest vouches for its time.
+    }
+    try (InputStream in = new BufferedInputStream(storage.open(chain.base().name()))) {
+      return restore(reader(storage, chain.base(), in), segments, until, last);
+    }
+  }
+
   /** Runs on one thread with the stack for scripts, so that no script call needs its own. */
-  private Restore.Result restore(
-      BackupReader base, List<ArchiveFile> segments, PasswordChange password) {
-    AtomicReference<Restore.Result> result = new AtomicReference<>();
+  private <T> T restore(
+      BackupReader base, List<ArchiveFile> segments, Moment until, Function<Restore, T> last) {
+    AtomicReference<T> result = new AtomicReference<>();
     ScriptThread.run(
         () -> {
           try {
-            result.set(build(base, segments, password));
+            result.set(build(base, segments, until, last));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
@@ -170,8 +274,9 @@ final class Restorer {
     return Objects.requireNonNull(result.get());
   }
 
-  private Restore.Result build(
-      BackupReader base, List<ArchiveFile> segments, PasswordChange password) throws IOException {
+  private <T> T build(
+      BackupReader base, List<ArchiveFile> segments, Moment until, Function<Restore, T> last)
+      throws IOException {
     Manifest manifest = base.manifest();
     if (manifest.stateBytes() == 0) {
       throw Failure.failed(
@@ -187,22 +292,22 @@ final class Restorer {
     }
     try (Restore restore = new Restore(config, manifest.clusterId())) {
       unpack(base, restore);
-      RestoredState state = restore.open(moment);
+      RestoredState state = restore.open(until);
       long logBytes =
           Files.size(restore.scratchFile()) + segments.stream().mapToLong(ArchiveFile::bytes).sum();
       try (Progress progress = Progress.begin("replaying the log", logBytes)) {
         try (InputStream in =
             new BufferedInputStream(Files.newInputStream(restore.scratchFile()))) {
           replay(new BackupReader(base.name(), in), state, progress);
+          requireDigest(base, state);
         }
         for (ArchiveFile segment : segments) {
           try (InputStream in = new BufferedInputStream(storage.open(segment.name()))) {
-            replay(reader(storage, segment, in), state, progress);
+            replayNext(segment, reader(storage, segment, in), state, progress);
           }
         }
       }
-      restore.keepPassword(password);
-      return Waiting.during("completing the state", () -> lastStep.apply(restore));
+      return last.apply(restore);
     } catch (StorageException | HeapTooSmallException e) {
       throw Failure.failed("cannot restore " + base.name() + ": " + FileFault.told(e));
     }
@@ -242,6 +347,37 @@ final class Restorer {
         Channels.newOutputStream(PrivateFiles.open(file, CREATE_NEW, WRITE)));
   }
 
+  /** Replays a segment that must continue the state. */
+  private static void replayNext(
+      ArchiveFile file, BackupReader segment, RestoredState state, Progress progress)
+      throws IOException {
+    Applied before = state.applied();
+    OptionalLong afterDigest = segment.manifest().afterDigest();
+    if (afterDigest.isPresent()
+        && before.index() == file.afterIndex()
+        && before.digest() != afterDigest.getAsLong()) {
+      throw seam(file, segment, before);
+    }
+    replay(segment, state, progress);
+    if (afterDigest.isEmpty() && difference(segment, state) != null) {
+      throw seam(file, segment, before);
+    }
+    requireDigest(segment, state);
+  }
+
+  private static Seam seam(ArchiveFile file, BackupReader segment, Applied before) {
+    return new Seam(
+        file,
+        segment.name()
+            + " does not continue the files before it: the digests differ. The archive joins two"
+            + " histories, as it could before release 0.3.0 if nodes were started from old copies."
+            + " The first one ends at @"
+            + before.revision()
+            + " ("
+            + Timeline.iso(before.stamp())
+            + "), which --at can restore. For the second one, name a later base backup as the source.");
+  }
+
   private static void replay(BackupReader segment, RestoredState state, Progress progress)
       throws IOException {
     try {
@@ -249,11 +385,21 @@ final class Restorer {
         EntryBlock.decode(block.payload()).forEach(state::apply);
         progress.add(block.payload().length);
       }
-      Point end = segment.manifest().end();
-      state.requireDigest(end.index(), end.revision(), end.digest());
     } catch (MalformedException | StartException e) {
       throw Failure.failed(
           segment.name() + ", after entry " + state.applied().index() + ": " + e.getMessage());
     }
+  }
+
+  private static void requireDigest(BackupReader file, RestoredState state) {
+    String difference = difference(file, state);
+    if (difference != null) {
+      throw Failure.failed(file.name() + ": " + difference);
+    }
+  }
+
+  private static @Nullable String difference(BackupReader file, RestoredState state) {
+    Point end = file.manifest().end();
+    return state.differenceFrom(end.index(), end.revision(), end.digest());
   }
 }

@@ -4,6 +4,7 @@ import static heartwood.tools.backup.ToolRun.failing;
 import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.backup.BackupService;
 import heartwood.storage.Directories;
 import heartwood.tools.client.RespConnection;
 import io.netty.buffer.Unpooled;
@@ -67,7 +68,7 @@ class ArchiveTest {
     try (TestNode node = new TestNode(source)) {
       archive(node);
       node.run("MULTI");
-      for (int i = 0; i < 1000; i++) {
+      for (int i = 0; i < 4000; i++) {
         node.call("EVAL", "return redis.call('incr', 'calls')", "0");
       }
       node.run("EXEC");
@@ -78,7 +79,7 @@ class ArchiveTest {
     assertThat(succeeding("verify", archive)).contains("1 keys");
 
     long started = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - before;
-    assertThat(started).isLessThan(500);
+    assertThat(started).isLessThan(2000); // Other tests start threads too.
   }
 
   @Test
@@ -103,6 +104,9 @@ class ArchiveTest {
   @Test
   void nodeKeepsUnarchivedEntriesOverARestartUpToItsLimit() throws Exception {
     try (TestNode node = new TestNode(source, SMALL_LOG)) {
+      for (int i = 0; i < 2 * BackupService.PROOF_ENTRIES; i++) {
+        node.run("SET last 0");
+      }
       archive(node);
     }
     try (TestNode node = new TestNode(source, SMALL_LOG)) {
@@ -110,7 +114,7 @@ class ArchiveTest {
       fillLog(node);
       TestNode.await("the log is cut", () -> node.info("raft_first_log_index") > 1);
       assertThat(node.info("raft_first_log_index")).isLessThanOrEqualTo(archived + 1);
-      assertThat(archive(node)).doesNotContain("gap", "saved");
+      assertThat(archive(node)).doesNotContain("gap", "cannot prove", "saved");
 
       long next = node.info("archive_last_index") + 1;
       node.run("CONFIG SET archive-hold-bytes 0");

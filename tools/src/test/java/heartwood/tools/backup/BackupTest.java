@@ -5,6 +5,7 @@ import static heartwood.tools.backup.ToolRun.succeeding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.AdjustableClock;
 import heartwood.server.StartException;
 import heartwood.server.command.node.Backups.Point;
 import heartwood.storage.Directories;
@@ -196,6 +197,49 @@ class BackupTest {
     assertThat(restored).doesNotExist();
     assertThat(succeeding("restore", file, "--dir", restored, "--at", before, "--allow-missing"))
         .contains("1 keys");
+  }
+
+  @Test
+  void rewoundMomentHasNothingThatWasWrittenAfterIt() throws Exception {
+    AdjustableClock clock = new AdjustableClock();
+    String before;
+    try (TestNode node = new TestNode(source, clock)) {
+      node.run(
+          "CONFIG SET history-max-versions-per-key 2",
+          "CONFIG SET history-exclude-pattern cache:*");
+      node.run("SET session good EX 3600", "HSET fields f good", "HEXPIRE fields 3600 FIELDS 1 f");
+      node.run("MSET trimmed good purged good cache:same good cache:changed good");
+      node.call("FUNCTION", "LOAD", library("early"));
+      node.run("SET moved " + "x".repeat(3_000_000));
+      before = node.now();
+      node.run("SET session bad", "HSET fields g bad", "SET cache:changed bad");
+      node.run("SET trimmed bad", "SET trimmed worse", "DEL purged", "TIMELINE PURGE purged");
+      node.run("RENAME moved elsewhere");
+      node.call("FUNCTION", "LOAD", library("late"));
+      clock.advance(Duration.ofHours(2));
+      node.run("SET later 1");
+    }
+    try (TestNode node = new TestNode(source, clock)) {
+      backUp(node);
+    }
+
+    String[] missing = {
+      "3 keys whose", "trimmed\"", "purged\"", "cache:changed", "cache:*", "library late"
+    };
+    assertThat(failing("restore", file, "--dir", restored, "--at", before)).contains(missing);
+    assertThat(succeeding("restore", file, "--dir", restored, "--at", before, "--allow-missing"))
+        .contains(missing)
+        .contains("4 keys", "2 of them have expired");
+
+    try (TestNode node = new TestNode(restored, clock)) {
+      assertThat(node.call("KEYS", "*").split(" ", -1)).containsOnly("cache:same", "moved");
+      assertThat(node.call("STRLEN", "moved")).isEqualTo("3000000");
+      assertThat(node.call("FUNCTION", "LIST")).contains("early").doesNotContain("late");
+    }
+  }
+
+  private static String library(String name) {
+    return "#!lua name=" + name + "\nredis.register_function('" + name + "', function() end)";
   }
 
   @Test

@@ -10,6 +10,7 @@ import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A single node in this JVM, with one connection to it. */
 final class TestNode implements AutoCloseable {
@@ -87,6 +89,15 @@ final class TestNode implements AutoCloseable {
       return simple.text();
     }
     return reply instanceof Reply.SimpleError error ? "(error) " + error.message() : "(nil)";
+  }
+
+  /** Copies a tree, such as the directory of a stopped node. */
+  static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> paths = Files.walk(from)) {
+      for (Path path : paths.toList()) {
+        Files.copy(path, to.resolve(from.relativize(path).toString()));
+      }
+    }
   }
 
   static void await(String what, BooleanSupplier condition) {

@@ -13,7 +13,8 @@ public interface Backups {
   /**
    * The state after an entry.
    *
-   * @param origin names the cluster and its incarnation. Two logs of one origin agree
+   * @param origin names the cluster and its incarnation. Two logs of one origin agree, unless the
+   *     nodes were started from old copies of their directories
    * @param completeMillis the state has every write that was acknowledged before this time
    * @param password the last change of {@code requirepass}, which is not in the state; its number
    *     is 0 if it was never changed

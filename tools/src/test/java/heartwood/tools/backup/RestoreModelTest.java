@@ -1,0 +1,22 @@
+package heartwood.tools.backup;
+
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("slow")
+class RestoreModelTest {
+  static LongStream seeds() {
+    return LongStream.iterate(Long.getLong("restore.firstSeed", 1), seed -> seed + 1)
+        .limit(Long.getLong("restore.seeds", 3));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void restoredNodeHoldsExactlyOnePastState(long seed, @TempDir Path directory) throws Exception {
+    new RestoreModel(directory, seed).run();
+  }
+}
