@@ -2,6 +2,7 @@ package heartwood.server.command.acl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
@@ -12,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * ACL rules as clients write them. A rule is a string with one character for each byte, because
@@ -19,27 +21,6 @@ import java.util.Set;
  */
 public final class Rules {
   private static final int MAX_NAME_BYTES = 256;
-
-  /** Rules that were written for Redis may name these, whether or not this server has them. */
-  private static final Set<String> COMMANDS_OF_REDIS =
-      Set.of(
-          "bgrewriteaof",
-          "bgsave",
-          "debug",
-          "failover",
-          "lolwut",
-          "migrate",
-          "module",
-          "pfdebug",
-          "pfselftest",
-          "psync",
-          "replconf",
-          "replicaof",
-          "save",
-          "sentinel",
-          "shutdown",
-          "slaveof",
-          "sync");
 
   private Rules() {}
 
@@ -67,8 +48,11 @@ public final class Rules {
   }
 
   static boolean changesPasswords(String rule) {
-    return isPassword(rule)
-        || Set.of("nopass", "resetpass", "reset").contains(rule.toLowerCase(Locale.ROOT));
+    return isPassword(rule) || resetsPasswords(rule);
+  }
+
+  static boolean resetsPasswords(String rule) {
+    return Set.of("nopass", "resetpass", "reset").contains(rule.toLowerCase(Locale.ROOT));
   }
 
   static boolean isSelector(String rule) {
@@ -116,12 +100,31 @@ public final class Rules {
     List<String> rules = new ArrayList<>();
     for (String rule : withWholeSelectors(words)) {
       try {
-        rules.add(prepare(rule, table));
+        translated(rule).forEach(each -> rules.add(prepare(each, table)));
       } catch (RuleException e) {
         throw e.in(rule);
       }
     }
     return rules;
+  }
+
+  /** A rule of Redis 8 or Valkey 9, as rules that nodes of every cluster version can apply. */
+  private static Stream<String> translated(String rule) {
+    if (isSelector(rule)) {
+      Stream<String> inner = inside(rule).stream().flatMap(Rules::translated);
+      return Stream.of(inner.collect(joining(" ", "(", ")")));
+    }
+    String word = rule.toLowerCase(Locale.ROOT);
+    if (word.equals("resetdbs") || word.startsWith("db=")) {
+      throw new RuleException(
+          "A user cannot be restricted to some databases here: restrict its keys instead");
+    }
+    return switch (word) {
+      case "alldbs" -> Stream.empty();
+      // The category has these two there, but not in Redis 7.0 and here.
+      case "-@blocking" -> Stream.of(rule, "-wait", "-waitaof");
+      default -> Stream.of(rule);
+    };
   }
 
   private static String prepare(String rule, CommandTable table) {
@@ -168,6 +171,9 @@ public final class Rules {
   }
 
   private static void requireKnown(String target, boolean isAllowed, CommandTable table) {
+    if (ForeignNames.has(target)) {
+      return;
+    }
     if (target.startsWith("@")) {
       if (!target.equals("@all") && AclCategory.named(target.substring(1)) == null) {
         throw new RuleException(RuleException.UNKNOWN_NAME);
@@ -177,7 +183,7 @@ public final class Rules {
     int bar = target.lastIndexOf('|');
     String name = bar < 0 ? target : target.substring(0, bar);
     CommandSpec command = table.named(name);
-    if (hasSpace(target) || (command == null && !COMMANDS_OF_REDIS.contains(name))) {
+    if (hasSpace(target) || (command == null && !ForeignNames.has(name))) {
       throw new RuleException(RuleException.UNKNOWN_NAME);
     }
     if (command == null || table.named(target) != null) {

@@ -79,6 +79,7 @@ class AclVerdictsTest {
   private static boolean isCommon(CommandSpec command, RealRedis redis) {
     return !command.isContainer()
         && !command.isIn(AclCategory.HISTORY)
+        && !command.name().startsWith("wait") // Only later releases count it as blocking.
         && !command.has(CommandTrait.READS_ALL_KEYS)
         && !command.has(CommandTrait.WRITES_ALL_KEYS)
         && !redis.send("COMMAND", "INFO", command.name()).equals("*1\r\n$-1\r\n");
