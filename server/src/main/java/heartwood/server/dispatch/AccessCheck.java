@@ -165,7 +165,7 @@ public final class AccessCheck {
     logins.review(state);
     User user = logins.users().table().numbered(client.userNumber());
     if (user == null || !mayGoOn(client, user, logins.users())) {
-      if (client.isBlocked()) {
+      if (client.isBlocked() || receivesAllKeys(client)) {
         client.connection().close();
       } else {
         client.connection().closeAfterReply();
@@ -178,11 +178,16 @@ public final class AccessCheck {
     if (!state.isAuthenticated()) {
       return !state.subscriptions().isAny()
           && !state.isMonitoring()
+          && !receivesAllKeys(client)
           && !state.tracking().isOn()
           && !client.isBlocked();
     }
     if (client.connection().portKind() == PortKind.SENTINEL) {
       return true;
+    }
+    if (!user.mayReadAnyKey()
+        && (receivesAllKeys(client) || (state.tracking().isOn() && !user.isOn()))) {
+      return false;
     }
     Arguments blocking = client.isWaitingForElements() ? client.userState().blocking : null;
     if ((blocking != null && users.check(user, blocking, false) != null)
@@ -199,5 +204,13 @@ public final class AccessCheck {
       }
     }
     return true;
+  }
+
+  /** Whether the client's last command has begun an export or MONITOR. */
+  private static boolean receivesAllKeys(DispatchedClient client) {
+    CommandSpec last = client.connection().lastCommand();
+    return last != null
+        && last.has(CommandTrait.STARTS_PUSHES)
+        && last.has(CommandTrait.READS_ALL_KEYS);
   }
 }
