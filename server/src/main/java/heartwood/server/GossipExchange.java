@@ -4,7 +4,6 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
 import heartwood.server.config.Directives;
-import heartwood.server.config.PasswordChange;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.net.peer.PeerGossip;
 import heartwood.server.status.ClusterState;
@@ -42,9 +41,6 @@ record GossipExchange(
     if (gossip.failed() != null) {
       clusterState.heard(gossip.failed());
     }
-    PasswordChange change = gossip.password();
-    if (change != null) {
-      password.heard(from, change);
-    }
+    password.heard(from, gossip.password());
   }
 }

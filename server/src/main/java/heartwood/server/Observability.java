@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 final class Observability {
   final ClusterState clusterState;
   final Faults faults;
+  final StatusCollector status;
   final AdminServer admin;
 
   private final NodeCore core;
@@ -53,7 +54,7 @@ final class Observability {
             core.defrag::present,
             core.backups::status);
     faults = new Faults(config.get(Directives.DEV), name, network.faults(), core::askForVotes);
-    StatusCollector status =
+    status =
         new StatusCollector(
             parts,
             BuildInfo.CURRENT.version(),

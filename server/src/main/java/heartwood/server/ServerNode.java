@@ -200,8 +200,11 @@ public final class ServerNode implements AutoCloseable {
     } catch (ConfigException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
-    password.followUsers(() -> core.engine.logins().users().table().defaultUser().replacedChange());
+    password.attachTo(
+        () -> core.engine.logins().users().table().defaultUser().replacedChange(),
+        observability.status::onPasswordEvent);
     core.start();
+    password.onStarted();
     observability.admin.open();
     ScheduledExecutorService raftLoop = core.threads.raft();
     ScheduledExecutorService clientLoops = core.threads.clients();

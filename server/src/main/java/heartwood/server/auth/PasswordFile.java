@@ -37,10 +37,7 @@ public final class PasswordFile {
     this.directory = directory;
   }
 
-  /**
-   * Reads the last change. Returns null if the password was never changed while the cluster was
-   * running.
-   */
+  /** Reads the last change. Returns null if there is no file. */
   @Nullable Content read() {
     Path file = file();
     if (!Files.exists(file)) {

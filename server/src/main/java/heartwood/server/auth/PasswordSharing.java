@@ -15,14 +15,18 @@ import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +42,14 @@ import org.slf4j.LoggerFactory;
  * again, and no node has to remember which others lack it. The change is not in the log, because
  * nodes of an older version would stop at such an entry.
  *
- * <p>A password in the configuration file is change number 0. It is not sent to peers, because the
- * files may differ while an operator edits one after the other. After CONFIG SET has changed the
- * password, the file's password is ignored, unless the file was edited later. In that case it is
- * the latest change. A password on the command line is treated like one in the file. So after
- * CONFIG REWRITE it is the latest change at the next start, just as it would override the file in
- * Redis.
+ * <p>Until a command sets the password, the change number is 0, and each node has the password of
+ * its own {@code requirepass} line. The lines may differ while an operator edits one after the
+ * other. A node without a line takes the password of a peer. The cluster opens only when the last
+ * line is removed. So a node that is new, emptied or badly configured opens nothing.
+ *
+ * <p>After a command has set the password, an edited line is the latest change, and a removed line
+ * changes nothing. A password on the command line is treated like one in the file. So after CONFIG
+ * REWRITE it is the latest change at the next start, just as it would override the file in Redis.
  *
  * <p>Changes are made while holding the monitor of {@link LiveConfig}, which also calls this class
  * while holding it. The raft loop needs this monitor, too, so nothing is written to disk while it
@@ -61,11 +67,13 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   private final PasswordFile file;
   private final LongSupplier clockMillis;
   private volatile LongSupplier replacedChange;
+  private volatile Consumer<String> events = text -> {};
+  private final boolean isLineRemoved;
   private final Supplier<Set<NodeId>> members;
   private final Runnable tellPeers;
   private final ThreadPoolExecutor writer;
 
-  /** The last change that each peer has on disk. */
+  /** What each peer has last {@link #told}. */
   private final Map<NodeId, PasswordChange> told = new ConcurrentHashMap<>();
 
   /**
@@ -73,7 +81,10 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
    */
   private final Map<Connection, Awaited> awaited = new WeakHashMap<>();
 
-  /** The password that this node uses now. Written under the monitor of the config. */
+  /**
+   * The password that this node uses now. With number 0, its time is that of an edit of the line
+   * which may still affect other nodes, or 0. Written under the monitor of the config.
+   */
   private volatile PasswordChange present;
 
   /** The last change on this node's disk. Invariant: not later than {@link #present}. */
@@ -124,15 +135,12 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
             },
             new ThreadPoolExecutor
                 .DiscardPolicy()); // Drops changes after close(); peers will resend them.
-    if (kept != null && !kept.configured().equals(configured)) {
-      synchronized (config) {
-        if (!configured.equals(present.requirepass()) || isReplaced()) {
-          logger.warn(
-              "configured requirepass has changed since the last start, applying it to all nodes node={}",
-              self);
-          present = next(configured);
-        }
-      }
+    boolean isEdited = kept != null && !kept.configured().equals(configured);
+    isLineRemoved = isEdited && configured.isEmpty();
+    if (isEdited) {
+      present = edited();
+    }
+    if (isEdited || kept == null) {
       keep(); // Peers receive it when they connect.
     }
     enforce();
@@ -140,14 +148,62 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
     config.onRewrite(this::onRewrite);
   }
 
+  /** The password after a start with an edited line. */
+  private PasswordChange edited() {
+    boolean isOfLines = present.number() == 0 && !isReplaced();
+    if (isLineRemoved) {
+      long millis = isOfLines ? clockMillis.getAsLong() : 0;
+      return present.number() > 0 ? present : ofLines(millis, present.requirepass());
+    }
+    return isOfLines ? ofLines(clockMillis.getAsLong(), configured) : lineForAllNodes();
+  }
+
+  private static PasswordChange ofLines(long editMillis, String hashed) {
+    return new PasswordChange(0, editMillis, 0, hashed);
+  }
+
+  private PasswordChange lineForAllNodes() {
+    logger.warn(
+        "configured requirepass has changed since the last start, applying it to all nodes node={}",
+        self);
+    return next(configured);
+  }
+
   /** The change that this node uses now. Any thread. */
   public PasswordChange present() {
     return present;
   }
 
-  /** From now on, the replaced change is read from the running node's users. */
-  public void followUsers(LongSupplier ofDefaultUser) {
+  /**
+   * To be called before peers connect.
+   *
+   * @param ofDefaultUser reads the replaced change from the running node's users
+   * @param newEvents receives each event as a sentence
+   */
+  public void attachTo(LongSupplier ofDefaultUser, Consumer<String> newEvents) {
     replacedChange = ofDefaultUser;
+    events = newEvents;
+  }
+
+  /** To be called when the node has started. Reports what became of a removed line. */
+  public void onStarted() {
+    synchronized (config) {
+      followLines();
+      if (isLineRemoved && !present.requirepass().isEmpty()) {
+        warn(
+            "requirepass was removed from the configuration of "
+                + self
+                + (present.number() == 0 && !isReplaced()
+                    ? ". The cluster needs NO PASSWORD as soon as no member has that line"
+                    : ", but a command has set the password, so it stays. CONFIG SET requirepass"
+                        + " \"\" removes it"));
+      }
+    }
+  }
+
+  private void warn(String text) {
+    logger.warn("{}", text);
+    events.accept(text);
   }
 
   private boolean isReplaced() {
@@ -155,46 +211,109 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   }
 
   /**
-   * Called after the users have changed. If the default user has its own passwords now, the file
-   * records the configured one, so that the next start notices an edit.
+   * Called after the users have changed, and when the node has caught up.
+   *
+   * @param isCurrent whether the node has the leader's users and password
    */
-  public void onUsersChanged() {
-    if (isReplaced()) {
-      writer.execute(this::keep);
+  public void onUsersChanged(boolean isCurrent) {
+    synchronized (config) {
+      long replaced = replacedChange.getAsLong();
+      if (replaced > 0 && hasLineFromAfter(replaced)) {
+        use(lineForAllNodes());
+      } else if (isCurrent && hasLineFromAfter(0)) {
+        use(ofLines(0, configured)); // Every further change is later, whatever its clock says.
+      }
     }
   }
 
-  /** The last change that this node has on disk, or null if there was none. Any thread. */
-  public @Nullable PasswordChange told() {
+  /** Whether the line was edited after a change that this node had missed. */
+  private boolean hasLineFromAfter(long millis) {
+    return present.number() == 0 && !configured.isEmpty() && present.millis() > millis;
+  }
+
+  /**
+   * The last change that this node has on disk. With number 0, it names a node only if the password
+   * is that of this node's own line. Any thread.
+   */
+  public PasswordChange told() {
     PasswordChange change = durable;
-    if (change.compareTo(present) < 0 && writer.getQueue().isEmpty()) {
+    if (!change.equals(present) && writer.getQueue().isEmpty()) {
       writer.execute(this::keep); // Try again, because the disk may have been full.
     }
-    return change.number() == 0 ? null : change;
+    return change.number() > 0 || configured.isEmpty()
+        ? change
+        : new PasswordChange(0, change.millis(), self.number(), change.requirepass());
   }
 
-  /** Called when a peer has sent the last change that it has on disk. */
-  public void heard(NodeId from, PasswordChange change) {
+  /**
+   * Called with what a peer has {@link #told}. It is in force on return, before the node learns of
+   * a leader from that peer.
+   *
+   * @param change null if the peer's release sends no change with number 0
+   */
+  public void heard(NodeId from, @Nullable PasswordChange change) {
+    if (change == null) {
+      told.remove(from);
+      return;
+    }
     told.put(from, change);
-    if (change.compareTo(present) > 0) {
-      writer.execute(() -> takeOver(from, change));
+    synchronized (config) {
+      if (change.number() == 0) {
+        followLines();
+      } else if (change.compareTo(present) > 0) {
+        takeOver(from, change);
+      }
     }
   }
 
   private void takeOver(NodeId from, PasswordChange change) {
-    synchronized (config) {
-      if (change.compareTo(present) <= 0) {
-        return;
-      }
+    if (hasLineFromAfter(change.millis())) {
       present = change;
-      enforce();
+      use(lineForAllNodes());
+      return;
     }
+    use(change);
     logger.info(
         "requirepass changed by another node node={} from={} change={}",
         self,
         from,
         change.number());
-    write();
+  }
+
+  /** Finds the password of a node that has no line, while no command has set one. */
+  private void followLines() {
+    if (present.number() > 0 || !configured.isEmpty() || isReplaced()) {
+      return;
+    }
+    // A node that is joining does not know the members yet.
+    Set<NodeId> peers = members.get().isEmpty() ? Set.copyOf(told.keySet()) : members.get();
+    List<PasswordChange> reports = peers.stream().map(told::get).filter(Objects::nonNull).toList();
+    Optional<PasswordChange> line =
+        reports.stream().filter(each -> each.node() != 0).max(Comparator.naturalOrder());
+    boolean hasLostALine =
+        present.millis() > 0 || reports.stream().anyMatch(each -> each.millis() > 0);
+    if (line.isPresent()) {
+      use(ofLines(0, line.get().requirepass()));
+    } else if (hasLostALine && reports.size() == peers.size()) {
+      if (!present.requirepass().isEmpty()) {
+        warn(self + " needs NO PASSWORD now: the last requirepass line was removed");
+        use(ofLines(present.millis(), ""));
+      }
+    } else if (present.requirepass().isEmpty()) {
+      reports.stream()
+          .filter(each -> !each.requirepass().isEmpty())
+          .findFirst()
+          .ifPresent(each -> use(ofLines(present.millis(), each.requirepass())));
+    }
+  }
+
+  /** Must be called under the monitor of the config. */
+  private void use(PasswordChange change) {
+    if (!change.equals(present)) {
+      present = change;
+      enforce();
+      writer.execute(this::write);
+    }
   }
 
   /**
@@ -217,18 +336,14 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   private void onConfigChange(String requirepass) {
     String hashed = PasswordHash.hashed(requirepass);
     if (!hashed.equals(present.requirepass())) {
-      change(hashed);
+      use(next(hashed));
     }
   }
 
-  private void change(String hashed) {
-    present = next(hashed);
-    writer.execute(this::write);
-  }
-
   private PasswordChange next(String hashed) {
+    long millis = clockMillis.getAsLong();
     long number = Math.max(present.number(), replacedChange.getAsLong()) + 1;
-    return new PasswordChange(number, clockMillis.getAsLong(), self.number(), hashed);
+    return new PasswordChange(number, millis, self.number(), hashed).notBefore(millis);
   }
 
   /**
@@ -237,9 +352,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
    */
   private void onRewrite(ServerConfig written) {
     configured = PasswordHash.hashed(written.get(Directives.REQUIREPASS));
-    if (present.number() > 0 || isReplaced()) {
-      writer.execute(this::write);
-    }
+    writer.execute(this::write);
   }
 
   private void write() {
@@ -270,11 +383,9 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   @Override
   public void requireEverywhere(Connection connection) {
     synchronized (config) {
-      if (present.number() == 0 || (isReplaced() && !awaited.containsKey(connection))) {
-        change(
-            present
-                .requirepass()); // A password that only this node's file had becomes the password
-        // of all nodes.
+      if (!awaited.containsKey(connection)) {
+        // Even the password that this node had is a change: the others may have another.
+        use(next(present.requirepass()));
       }
       Awaited asked =
           awaited.computeIfAbsent(connection, added -> new Awaited(present, System.nanoTime()));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -37,7 +38,7 @@ public final class UserSharing implements UserSpread {
   private final Supplier<Set<NodeId>> members;
   private final List<ClientRegistry> clients;
   private final Runnable tellPeers;
-  private final Runnable onChange;
+  private final Consumer<Boolean> onChange;
   private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
   /** The latest revision of the users that any peer has reported. */
@@ -51,13 +52,14 @@ public final class UserSharing implements UserSpread {
 
   /**
    * @param members all members except this node
+   * @param onChange is told whether the users are current, when they change or become so
    */
   public UserSharing(
       CommandEngine engine,
       Supplier<Set<NodeId>> members,
       List<ClientRegistry> clients,
       Runnable tellPeers,
-      Runnable onChange) {
+      Consumer<Boolean> onChange) {
     this.onChange = onChange;
     this.engine = engine;
     this.logins = engine.logins();
@@ -96,13 +98,11 @@ public final class UserSharing implements UserSpread {
     Standing standing = standing();
     boolean isChanged = progress.revision() != lastRevision;
     boolean isDurable = progress.durableRevision() >= progress.revision();
-    if (isChanged) {
-      onChange.run();
-    }
     if (isChanged || isDurable != wasDurable) {
       tellPeers.run();
     }
     if (isChanged || (standing == Standing.CURRENT && lastStanding != standing)) {
+      onChange.accept(standing == Standing.CURRENT);
       clients.forEach(registry -> registry.forEach(this::checkAgain));
     }
     lastRevision = progress.revision();
@@ -127,6 +127,12 @@ public final class UserSharing implements UserSpread {
       return Standing.UNKNOWN;
     }
     return latestRevision > revision ? Standing.BEHIND : Standing.CURRENT;
+  }
+
+  @Override
+  public boolean lacksUsers() {
+    boolean isBlank = engine.state().appliedIndex() == 0 && reports.isEmpty();
+    return isBlank || latestRevision > revision();
   }
 
   @Override

@@ -17,7 +17,6 @@ public record Login(int number, String name, @Nullable Unconfirmed unconfirmed) 
    * What is needed to check a login again when the node has caught up.
    *
    * @param passwordHash of the password that the client gave; empty if it gave none
-   * @param usersRevision the revision of the users that accepted it
    */
-  public record Unconfirmed(String passwordHash, long usersRevision) {}
+  public record Unconfirmed(String passwordHash) {}
 }

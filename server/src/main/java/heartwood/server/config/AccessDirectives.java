@@ -44,15 +44,4 @@ public final class AccessDirectives {
   static final List<Directive<?>> ALL = List.of(USER, ACLFILE, ACLLOG_MAX_LEN, RESCUE_PASSWORD);
 
   private AccessDirectives() {}
-
-  /**
-   * The words of the {@code user} lines. There are none if the only line is the one that Redis'
-   * CONFIG REWRITE writes for an unchanged default user.
-   */
-  public static List<List<String>> userLines(ServerConfig config) {
-    List<List<String>> lines = config.get(USER);
-    boolean changesNothing =
-        lines.stream().allMatch(words -> RedisDirectives.isDefaultUser(words, config));
-    return changesNothing ? List.of() : lines;
-  }
 }

@@ -34,6 +34,7 @@ public final class ConfigReader {
           "admin-token",
           "rescue-password",
           "masterauth",
+          "primaryauth",
           "user",
           "tls-key-file-pass",
           "tls-client-key-file-pass");
@@ -305,6 +306,11 @@ public final class ConfigReader {
       foreign.add(new Given(place, lower, words));
     } else if (directive == null) {
       mistakes.add(place + ": unknown directive" + nearest(name));
+    } else if (place.file() == null
+        && SECRETS.contains(lower)
+        && String.join("", words).contains("\ufffd")) {
+      // The JVM has replaced bytes, so the right password would fail and others would work.
+      mistakes.add(place + ": is not text in the encoding of the locale: put it into a file");
     } else {
       try {
         config = config.plus(directive, words);

@@ -4,15 +4,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 
 /**
  * Splits a line of redis.conf into words at spaces. Escapes within double quotes are {@code \n \r
  * \t \b \a \" \\ \xHH}, within single quotes {@code \'}; a closing quote ends its word. {@code \x}
  * stands for a byte, which Redis writes in passwords, for example. Several bytes may form a UTF-8
- * character.
+ * character. A password whose bytes are not UTF-8 is replaced by its hash.
  */
 final class ConfigWords {
+  private static final Set<String> PASSWORDS =
+      Set.of("requirepass", "rescue-password", "masterauth", "primaryauth");
+
   /** The line's UTF-8 bytes, each as one character. */
   private final String line;
 
@@ -39,7 +45,7 @@ final class ConfigWords {
   static String comment(String line) throws ConfigException {
     ConfigWords words = new ConfigWords(line);
     words.words(2);
-    return decoded(words.line.substring(words.at));
+    return decoded(words.line.substring(words.at), "");
   }
 
   /** Quotes a word for a file, if necessary. */
@@ -60,7 +66,7 @@ final class ConfigWords {
         case '\n' -> text.append("\\n");
         case '\r' -> text.append("\\r");
         case '\t' -> text.append("\\t");
-        default -> text.append(letter);
+        default -> text.append(letter < ' ' ? String.format("\\x%02x", (int) letter) : letter);
       }
     }
     return text.append('"').toString();
@@ -74,19 +80,31 @@ final class ConfigWords {
     List<String> words = new ArrayList<>();
     skipBlanks();
     while (at < line.length() && (words.size() < wordsBeforeComment || line.charAt(at) != '#')) {
-      words.add(decoded(word()));
+      words.add(decoded(word(), words.isEmpty() ? "" : words.get(0)));
       skipBlanks();
     }
     return words;
   }
 
-  private static String decoded(String bytes) throws ConfigException {
+  private static String decoded(String bytes, String directive) throws ConfigException {
     ByteBuffer buffer = ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1));
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(buffer).toString();
     } catch (CharacterCodingException e) {
+      String name = directive.toLowerCase(Locale.ROOT);
+      if (PASSWORDS.contains(name)) {
+        return PasswordHash.withoutText(hashOf(bytes));
+      }
+      if (name.equals("user") && (bytes.startsWith(">") || bytes.startsWith("<"))) {
+        return (bytes.startsWith(">") ? "#" : "!")
+            + HexFormat.of().formatHex(hashOf(bytes.substring(1)));
+      }
       throw new ConfigException("the bytes given by \\x are not UTF-8 text");
     }
+  }
+
+  private static byte[] hashOf(String bytes) {
+    return PasswordHash.of(bytes.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private String word() throws ConfigException {

@@ -5,7 +5,8 @@ import java.util.Comparator;
 /**
  * A change of the default user's password. All nodes adopt the latest change. Immutable.
  *
- * @param number one more than that of the previous change. 0 if the password is only in the
+ * @param number greater than that of the previous change, and at least {@code millis}. So the
+ *     change of a node that has missed others is still the latest. 0 if the password is only in the
  *     configuration
  * @param millis the time of the change, on the clock of the node that made it
  * @param node the node that made the change
@@ -17,6 +18,11 @@ public record PasswordChange(long number, long millis, int node, String requirep
       Comparator.comparingLong(PasswordChange::number)
           .thenComparingLong(PasswordChange::millis)
           .thenComparingInt(PasswordChange::node);
+
+  /** This change, with a number that is greater than those of all changes before a time. */
+  public PasswordChange notBefore(long nowMillis) {
+    return new PasswordChange(Math.max(number, nowMillis), millis, node, requirepass);
+  }
 
   /** Orders changes: the latest is the greatest. */
   @Override

@@ -2,7 +2,6 @@ package heartwood.server.config;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +31,12 @@ final class RedisDirectives {
           stream-node-max-entries syslog-enabled syslog-facility syslog-ident tls-ciphers
           tls-ciphersuites tls-dh-params-file tls-prefer-server-ciphers
           tls-session-cache-size tls-session-cache-timeout tls-session-caching
+          availability-zone commandlog-execution-slower-than commandlog-large-reply-max-len
+          commandlog-large-request-max-len commandlog-reply-larger-than
+          commandlog-request-larger-than commandlog-slow-execution-max-len
+          extended-redis-compatibility hash-seed hide-user-data-from-log log-timestamp-format mptcp
+          primaryauth primaryuser repl-mptcp slowlog-entry-max-argc slowlog-entry-max-string-len
+          stream-idmp-duration stream-idmp-maxsize
           """);
 
   /**
@@ -49,15 +54,6 @@ final class RedisDirectives {
           "masterauth", "peers need no password",
           "maxmemory", "data is on disk and not limited by memory",
           "appendonly", "every write is logged");
-
-  /**
-   * The rules of the default user as Redis writes them into its file. They have the same effect as
-   * no user line.
-   */
-  private static final Set<String> DEFAULT_USER =
-      names(
-          "on nopass sanitize-payload ~* &* +@all allkeys allchannels allcommands resetchannels"
-              + " clearselectors");
 
   /** Directives that can be repeated, so all of their lines count. */
   private static final Set<String> LISTS = Set.of("user", "rename-command", "loadmodule");
@@ -160,22 +156,6 @@ final class RedisDirectives {
     } catch (ConfigException e) {
       return true; // The message for maxmemory itself covers this.
     }
-  }
-
-  /**
-   * Whether the line describes the default user, which Redis' CONFIG REWRITE always writes. Its
-   * password is that of requirepass.
-   */
-  static boolean isDefaultUser(List<String> words, ServerConfig config) {
-    if (words.isEmpty() || !words.get(0).equals("default")) {
-      return false;
-    }
-    List<String> rules = new ArrayList<>(words.subList(1, words.size()));
-    String password = config.get(Directives.REQUIREPASS);
-    boolean hasPassword = !password.isEmpty();
-    String hash = HexFormat.of().formatHex(PasswordHash.of(password));
-    rules.removeIf(rule -> hasPassword && (rule.equals("#" + hash) || rule.equals(">" + password)));
-    return DEFAULT_USER.containsAll(rules);
   }
 
   /** One sentence with all ignored directives and the remarks about them. */

@@ -109,8 +109,7 @@ final class UserChangePath {
           ? null
           : answers.reject(client, spec, error);
     }
-    Arguments load =
-        UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins.requirepass());
+    Arguments load = UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins);
     Outcome outcome = route.ask(client, table.requireId(UserWrites.LOAD), load);
     client.userState().isInitializing = client.query().isOpen();
     return outcome;

@@ -235,7 +235,7 @@ public record NodeReport(
    *
    * @param id an increasing number, which starts again when the node is restarted
    * @param kind started, elected, leaderless, voters, silent, back, snapshot, slow, disk, fault,
-   *     flush, rewind or purge
+   *     password, flush, rewind or purge
    * @param text the event in a sentence
    * @param change the details of a flush, rewind or purge; null for the other kinds
    */

@@ -54,7 +54,7 @@ final class RecentEvents {
     add("started", self + " started");
   }
 
-  private synchronized void add(String kind, String text) {
+  synchronized void add(String kind, String text) {
     add(events, MAX_EVENTS, kind, text);
   }
 

@@ -109,6 +109,11 @@ public final class StatusCollector implements NodeReporter {
     faults.onFault(events::onFault);
   }
 
+  /** Adds an event about the password. Any thread. */
+  public void onPasswordEvent(String text) {
+    events.add("password", text);
+  }
+
   private void onLeadership() {
     Leadership present = leadership.present();
     if (!present.isSelf()) {

@@ -25,6 +25,7 @@ class PasswordSharingTest {
   private static final long NOW = 1_700_000_000_000L;
 
   private final Path directory;
+  private final List<String> events = new ArrayList<>();
   private long replacedChange = -1;
   private LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
 
@@ -33,10 +34,55 @@ class PasswordSharingTest {
   }
 
   @Test
-  void passwordFromTheConfigFileIsNotShared() throws Exception {
-    try (PasswordSharing sharing = start("here")) {
-      assertThat(sharing.told()).isNull();
+  void eachNodeKeepsItsOwnLine() throws Exception {
+    hear("here", line("there"));
+
+    assertThat(required()).isEqualTo("here");
+  }
+
+  @Test
+  void nodeWithoutALineTakesThatOfAPeerAndKeepsIt() throws Exception {
+    hear("", line("there"));
+    hear("", new PasswordChange(0, 0, 0, "")); // The peer was emptied.
+
+    assertThat(required()).isEqualTo(hashed("there"));
+  }
+
+  @Test
+  void removingTheLastLineOpensTheNodeWithAnEvent() throws Exception {
+    start("old").close();
+    try (PasswordSharing sharing = start("")) {
+      sharing.heard(PEER, null); // A peer of 0.2.0 may have a line.
+      assertThat(required()).isEqualTo(hashed("old"));
+
+      sharing.heard(PEER, new PasswordChange(0, 0, 0, hashed("old")));
     }
+
+    assertThat(required()).isEmpty();
+    assertThat(events).last().asString().startsWith("n1 needs NO PASSWORD now");
+  }
+
+  @Test
+  void removedLineKeepsThePasswordOfACommandWithAnEvent() throws Exception {
+    set("old", "secret");
+
+    hear("", new PasswordChange(0, NOW, 0, ""));
+
+    assertThat(required()).isEqualTo(hashed("secret"));
+    assertThat(events).singleElement().asString().contains("so it stays");
+  }
+
+  @Test
+  void editWinsOverAnEarlierChangeThatTheNodeHasMissed() throws Exception {
+    start("old").close();
+
+    hear("new", new PasswordChange(7, NOW - 1, 2, ""));
+
+    assertThat(required()).isEqualTo("new");
+  }
+
+  private static PasswordChange line(String password) {
+    return new PasswordChange(0, 0, PEER.number(), hashed(password));
   }
 
   @Test
@@ -44,7 +90,7 @@ class PasswordSharingTest {
     set("here", "secret");
 
     try (PasswordSharing restarted = start("here")) {
-      assertThat(restarted.told()).isEqualTo(new PasswordChange(1, NOW, 1, hashed("secret")));
+      assertThat(restarted.told()).isEqualTo(new PasswordChange(NOW, NOW, 1, hashed("secret")));
     }
     assertThat(required()).isEqualTo(hashed("secret"));
     assertThat(Files.readString(directory.resolve("PASSWORD"))).doesNotContain("secret");
@@ -55,13 +101,13 @@ class PasswordSharingTest {
   @Test
   void theLatestChangeWins() throws Exception {
     set("", "secret");
-    hear("", new PasswordChange(1, NOW - 1, 9, hashed("earlier")));
+    hear("", new PasswordChange(NOW, NOW - 1, 9, hashed("earlier")));
     assertThat(required()).isEqualTo(hashed("secret"));
 
-    hear("", new PasswordChange(1, NOW, 2, hashed("of a greater node")));
+    hear("", new PasswordChange(NOW, NOW, 2, hashed("of a greater node")));
     assertThat(required()).isEqualTo(hashed("of a greater node"));
 
-    hear("", new PasswordChange(2, 5, 1, ""));
+    hear("", new PasswordChange(NOW + 1, 5, 1, ""));
     assertThat(required()).isEmpty();
   }
 
@@ -70,10 +116,10 @@ class PasswordSharingTest {
     set("old", "secret");
 
     try (PasswordSharing edited = start("new")) {
-      assertThat(edited.told()).isEqualTo(new PasswordChange(2, NOW, 1, hashed("new")));
+      assertThat(edited.told()).isEqualTo(new PasswordChange(NOW + 1, NOW, 1, hashed("new")));
     }
     assertThat(required()).isEqualTo("new");
-    hear("new", new PasswordChange(3, 1, 2, hashed("newest")));
+    hear("new", new PasswordChange(NOW + 2, 1, 2, hashed("newest")));
     start("new").close();
 
     assertThat(required()).isEqualTo(hashed("newest"));
@@ -83,26 +129,26 @@ class PasswordSharingTest {
   void editOfTheConfigFileWinsOverPasswordsFromSetUser() throws Exception {
     replacedChange = 0;
     try (PasswordSharing sharing = start("old")) {
-      sharing.onUsersChanged();
+      sharing.onUsersChanged(true);
     }
 
     try (PasswordSharing unedited = start("old")) {
       assertThat(unedited.present().number()).isEqualTo(replacedChange);
     }
     try (PasswordSharing edited = start("new")) {
-      assertThat(edited.told()).isEqualTo(new PasswordChange(1, NOW, 1, hashed("new")));
+      assertThat(edited.told()).isEqualTo(new PasswordChange(NOW, NOW, 1, hashed("new")));
     }
   }
 
   /** A restored cluster has the users of the old one, but no file PASSWORD. */
   @Test
   void changeIsLaterThanTheOneThatSetUserHasReplaced() throws Exception {
-    replacedChange = 5;
+    replacedChange = NOW + 5;
 
     set("old", "secret");
 
     try (PasswordSharing restarted = start("old")) {
-      assertThat(restarted.present().number()).isEqualTo(6);
+      assertThat(restarted.present().number()).isEqualTo(NOW + 6);
     }
   }
 
@@ -113,7 +159,7 @@ class PasswordSharingTest {
     try (PasswordSharing sharing = sharing()) {
       config.set(Map.of("requirepass", "secret"));
       config.rewrite();
-      sharing.heard(PEER, new PasswordChange(2, 1, 2, hashed("later")));
+      sharing.heard(PEER, new PasswordChange(NOW + 1, 1, 2, hashed("later")));
     }
 
     start("secret").close();
@@ -164,8 +210,18 @@ class PasswordSharingTest {
   }
 
   private PasswordSharing sharing() {
-    return new PasswordSharing(
-        new NodeId(1), config, directory, () -> NOW, replacedChange, () -> Set.of(PEER), () -> {});
+    PasswordSharing sharing =
+        new PasswordSharing(
+            new NodeId(1),
+            config,
+            directory,
+            () -> NOW,
+            replacedChange,
+            () -> Set.of(PEER),
+            () -> {});
+    sharing.attachTo(() -> replacedChange, events::add);
+    sharing.onStarted();
+    return sharing;
   }
 
   private String required() {

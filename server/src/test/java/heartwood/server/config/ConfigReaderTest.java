@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -193,7 +194,23 @@ class ConfigReaderTest {
   void escapedBytesAreDecodedAsUtf8() throws Exception {
     assertThat(read("requirepass \"gr\\xc3\\xbc\\xc3\\x9fe\"").get(Directives.REQUIREPASS))
         .isEqualTo("grüße");
-    assertMistake("are not UTF-8 text", "requirepass \"\\xff\"");
+    assertMistake("are not UTF-8 text", "dir \"\\xff\"");
+  }
+
+  @Test
+  void passwordsMayHaveAnyBytes() throws Exception {
+    byte[] hash = PasswordHash.of(new byte[] {'a', (byte) 0xff});
+    ServerConfig config = read("requirepass \"a\\xff\"", "user app \">a\\xff\"");
+
+    assertThat(PasswordHash.of(config.get(Directives.REQUIREPASS))).isEqualTo(hash);
+    assertThat(config.get(AccessDirectives.USER))
+        .containsExactly(List.of("app", "#" + HexFormat.of().formatHex(hash)));
+  }
+
+  @Test
+  void passwordThatTheJvmCouldNotDecodeIsRefused() {
+    assertThatThrownBy(() -> ConfigReader.read(List.of("--requirepass", "a\ufffd")))
+        .hasMessageContaining("encoding of the locale");
   }
 
   @Test

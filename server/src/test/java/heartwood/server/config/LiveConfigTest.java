@@ -96,6 +96,17 @@ class LiveConfigTest {
   }
 
   @Test
+  void rewrittenPasswordKeepsItsControlCharacters() throws Exception {
+    Path file = Files.writeString(dir.resolve("heartwood.conf"), "");
+    LiveConfig live = new LiveConfig(ConfigReader.read(file), file);
+    live.set(Map.of("requirepass", "a\0b"));
+
+    live.rewrite();
+
+    assertThat(ConfigReader.read(file).get(Directives.REQUIREPASS)).isEqualTo("a\0b");
+  }
+
+  @Test
   void rewriteLeavesUnchangedLinesAlone() throws Exception {
     Path file = dir.resolve("heartwood.conf");
     Path more = dir.resolve("more.inc");

@@ -146,26 +146,11 @@ class RedisDirectivesTest {
 
   /** Redis writes it into its file by itself. */
   @Test
-  void defaultUserThatEqualsRequirepassChangesNothing() throws Exception {
-    String hash = "2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b"; // of "secret"
-    String line = "user default on sanitize-payload #" + hash + " ~* &* +@all";
-
-    assertThat(userLines("user default on nopass sanitize-payload ~* &* +@all")).isEmpty();
-    assertThat(userLines(line + "\nrequirepass secret")).isEmpty();
-    assertThat(userLines(line + "\nrequirepass other")).hasSize(1);
-    assertThat(userLines(line + "\nrequirepass secret\nuser alice on")).hasSize(2);
-  }
-
-  @Test
   void configGetShowsNeitherUsersNorTheRescuePassword() throws Exception {
     ServerConfig config = read("user alice on >secret\nrescue-password secret");
 
     assertThat(config.text(AccessDirectives.USER)).isEmpty();
     assertThat(config.text(AccessDirectives.RESCUE_PASSWORD)).startsWith("sha256:");
-  }
-
-  private List<List<String>> userLines(String text) throws Exception {
-    return AccessDirectives.userLines(read(text));
   }
 
   private void assertRefused(String text) {

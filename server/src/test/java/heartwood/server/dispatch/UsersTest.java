@@ -344,6 +344,30 @@ class UsersTest {
   }
 
   @Test
+  void clientOfAnOpenNodeWithoutALeaderIsLoggedOutByTheClustersPassword() {
+    requirepass = new PasswordChange(0, 0, 0, "");
+    spread.standing = UserSpread.Standing.UNKNOWN;
+    ScriptedClient early = rig.unknownClient();
+    rig.engine.logins().greet(early.state());
+
+    requirepass = new PasswordChange(1, 0, 0, PasswordHash.hashed("set meanwhile"));
+    spread.standing = UserSpread.Standing.CURRENT;
+
+    assertThat(ask(early, "GET k")).startsWith("-NOAUTH");
+  }
+
+  /** Protected mode refuses the clients of other machines while the node is open. */
+  @Test
+  void nodeIsNotOpenWhileItsConfiguredPasswordWaitsForTheLog() {
+    requirepass = new PasswordChange(0, 0, 0, "");
+    spread.configured = Map.of("app", List.of("on"));
+    assertThat(rig.engine.logins().isOpen()).isTrue();
+
+    spread.configured = Map.of("default", List.of("on", "#" + "a".repeat(64)));
+    assertThat(rig.engine.logins().isOpen()).isFalse();
+  }
+
+  @Test
   void loginWithoutALeaderEndsIfTheNodeLearnsOfAnotherPassword() {
     ScriptedClient confirmed = alice("~* +@all");
     spread.standing = UserSpread.Standing.UNKNOWN;

@@ -3,18 +3,25 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import heartwood.resp.Reply;
 import heartwood.server.StartException;
+import heartwood.server.auth.ConfiguredUsers;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Users across restarts, and users from the configuration. */
 @Tag("slow")
@@ -88,6 +95,61 @@ class StoredUsersTest {
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("users.acl:2:");
+    }
+  }
+
+  @Test
+  void whatAnAclFileLacksGrantsNothing(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("users.acl"),
+            "user default on nopass ~* alldbs +@all\nuser gone on >pw ~a +get +publish\n");
+    Logger logger = (Logger) LoggerFactory.getLogger(ConfiguredUsers.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(log);
+    try (LocalCluster cluster = LocalCluster.of(1, "--aclfile", "" + file, "--requirepass", "pw")) {
+      int port = cluster.address(1).proxyPort();
+      assertThat(errorOf(port, "GET k")).startsWith("NOAUTH");
+      assertThat(errorOf(port, "AUTH pw; ACL SETUSER default resetpass >own")).isNull();
+      Files.writeString(file, "");
+
+      cluster.stop(1);
+      cluster.start(1, "--requirepass", "");
+      assertThat(log.list)
+          .anyMatch(line -> line.getFormattedMessage().matches(".*still exist.*\"gone\""));
+      assertThat(errorOf(port, "AUTH own; ACL LOAD")).isNull();
+
+      assertThat(errorOf(port, "GET k")).startsWith("NOAUTH");
+      assertThat(errorOf(port, "AUTH gone pw")).startsWith("WRONGPASS");
+    } finally {
+      logger.detachAppender(log);
+    }
+  }
+
+  @Test
+  void passwordIsBytesAndDenialsAreCounted() throws IOException {
+    try (LocalCluster cluster = LocalCluster.of(1);
+        RawConnection client = cluster.connect(1)) {
+      int port = cluster.address(1).proxyPort();
+      await(port, "ACL SETUSER app on >pw ~a +get +publish");
+      for (String denied : List.of("DEL a", "GET b", "GET c", "PUBLISH d e")) {
+        errorOf(port, "AUTH app pw; " + denied);
+      }
+      assertThat(cluster.info(1, "stats"))
+          .containsEntry("acl_access_denied_cmd", "1")
+          .containsEntry("acl_access_denied_key", "2")
+          .containsEntry("acl_access_denied_channel", "1");
+      client.call("CONFIG", "RESETSTAT");
+      assertThat(cluster.info(1, "stats")).containsEntry("acl_access_denied_key", "0");
+
+      client.sendBytes("CONFIG SET requirepass ab\u00e9\u00ff\r\nAUTH ab\u00e9\u00ff\r\n");
+      client.flush();
+      client.receive();
+
+      assertThat(RawConnection.errorOf(client.receive())).isNull();
+      assertThat(errorOf(port, "AUTH ab\ufffd\ufffd")).startsWith("WRONGPASS");
     }
   }
 

@@ -6,6 +6,7 @@ import heartwood.server.command.acl.UserSpread.Standing;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.PasswordHash;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Checks passwords against this node's copy of the users, so a login needs no quorum. Thread-safe.
  *
  * <p>A node without a leader may have outdated users. A login there stays <i>unconfirmed</i>, and
- * is checked again whenever the users change, until the node has caught up. So an old password
- * never leads to a connection that outlasts the partition.
+ * is checked again before each command, until the node has caught up. So an old password never
+ * leads to a connection that outlasts the partition.
  */
 public final class Logins {
   public static final String LOADING = "LOADING this node does not have the cluster's users yet";
@@ -78,9 +79,18 @@ public final class Logins {
     return resolve(users.table().defaultUser());
   }
 
-  /** Whether clients need not log in. */
+  /** Whether clients need not log in. Configured users count before the cluster has taken them. */
   public boolean isOpen() {
-    return defaultUser().accepts(NO_PASSWORD);
+    List<String> configured =
+        users.table().revision() == 0 ? spread().configuredUsers().get(Login.DEFAULT_NAME) : null;
+    if (configured == null) {
+      return defaultUser().accepts(NO_PASSWORD);
+    }
+    // With nopass, the user keeps requirepass: see UserWrites.loadRequest.
+    return User.empty(Login.DEFAULT_NUMBER, Login.DEFAULT_NAME)
+            .with(configured)
+            .accepts(NO_PASSWORD)
+        && requirepass().requirepass().isEmpty();
   }
 
   /** Logs a new or reset connection in as the default user, or out if that needs a password. */
@@ -99,13 +109,11 @@ public final class Logins {
 
   private @Nullable Login check(String name, String passwordHash) {
     boolean isCurrent = spread().standing() == Standing.CURRENT;
-    UserTable table = users.table();
-    User user = table.named(name);
+    User user = users.table().named(name);
     if (user == null || !resolve(user).accepts(passwordHash)) {
       return null;
     }
-    Login.Unconfirmed unconfirmed =
-        isCurrent ? null : new Login.Unconfirmed(passwordHash, table.revision());
+    Login.Unconfirmed unconfirmed = isCurrent ? null : new Login.Unconfirmed(passwordHash);
     return new Login(user.number(), name, unconfirmed);
   }
 
@@ -129,16 +137,11 @@ public final class Logins {
     if (unconfirmed == null || !state.isAuthenticated()) {
       return;
     }
-    boolean isCurrent = spread().standing() == Standing.CURRENT;
-    if (unconfirmed.usersRevision() != users.table().revision()) {
-      Login again = check(login.name(), unconfirmed.passwordHash());
-      if (again == null || again.number() != login.number()) {
-        state.logOut();
-      } else {
-        state.logIn(again);
-      }
-    } else if (isCurrent) {
-      state.logIn(new Login(login.number(), login.name(), null));
+    Login again = check(login.name(), unconfirmed.passwordHash());
+    if (again == null || again.number() != login.number()) {
+      state.logOut();
+    } else {
+      state.logIn(again);
     }
   }
 }

@@ -32,6 +32,11 @@ public interface UserSpread {
 
   Standing standing();
 
+  /** Whether this node is empty and has heard no peer, or knows that its users are outdated. */
+  default boolean lacksUsers() {
+    return false;
+  }
+
   /** The prepared rules of the users in this node's configuration. */
   default Map<String, List<String>> configuredUsers() {
     return Map.of();

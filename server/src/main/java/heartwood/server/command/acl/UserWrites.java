@@ -17,6 +17,7 @@ import heartwood.server.keyspace.UserRows;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,20 +73,38 @@ public final class UserWrites {
   /**
    * @param rules as {@link Rules#prepare} returns them
    */
-  public static Arguments setRequest(String name, List<String> rules, PasswordChange requirepass) {
+  public static Arguments setRequest(
+      String name, List<String> rules, PasswordChange requirepass, long nowMillis) {
     boolean replaces =
         name.equals(Login.DEFAULT_NAME) && rules.stream().anyMatch(Rules::changesPasswords);
-    List<byte[]> words = words("acl", "setuser", name, replaces ? encode(requirepass) : "");
+    // Rules that keep no password also replace the changes that this node has missed.
+    PasswordChange replaced =
+        rules.stream().anyMatch(Rules::resetsPasswords)
+            ? requirepass.notBefore(nowMillis)
+            : requirepass;
+    List<byte[]> words = words("acl", "setuser", name, replaces ? encode(replaced) : "");
     rules.forEach(rule -> words.add(Rules.bytes(rule)));
     return Arguments.of(words.toArray(byte[][]::new));
   }
 
   /**
-   * @param users the prepared rules of each user
+   * A file without the default user leaves that user as it is. Its {@code nopass} does not remove
+   * the password of {@code requirepass}, because Redis writes that rule into files by itself.
+   *
+   * @param given the prepared rules of each user
    * @param isFirst whether to do nothing if the users were ever changed
    */
   public static Arguments loadRequest(
-      Map<String, List<String>> users, boolean isFirst, PasswordChange requirepass) {
+      Map<String, List<String>> given, boolean isFirst, Logins logins) {
+    User stored = logins.users().table().defaultUser();
+    PasswordChange requirepass = logins.requirepass();
+    Map<String, List<String>> users = new LinkedHashMap<>(given);
+    List<String> ofDefault = users.putIfAbsent(Login.DEFAULT_NAME, stored.rules());
+    if (ofDefault == null || (ofDefault.contains("nopass") && stored.follows(requirepass))) {
+      requirepass = new PasswordChange(stored.replacedChange(), 0, 0, "");
+    } else {
+      requirepass = requirepass.notBefore(stored.replacedChange());
+    }
     List<byte[]> words = words("acl", "load", isFirst ? "first" : "always", encode(requirepass));
     users.forEach(
         (name, rules) -> {

@@ -11,6 +11,8 @@ import heartwood.server.config.ClusterVersion;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Rights;
 import heartwood.storage.ReadTxn;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ public final class Users {
   }
 
   private final CommandTable commands;
+  private final Map<Denial.Reason, Long> denialCounts = new ConcurrentHashMap<>();
   private volatile UserTable table = UserTable.UNCHANGED;
   private volatile DenialListener listener = (denial, user, place, caller) -> {};
 
@@ -54,7 +57,16 @@ public final class Users {
   }
 
   public void report(Denial denial, String user, Rights.Place place, Caller caller) {
+    denialCounts.merge(denial.reason(), 1L, Long::sum);
     listener.onDenied(denial, user, place, caller);
+  }
+
+  public long denialCount(Denial.Reason reason) {
+    return denialCounts.getOrDefault(reason, 0L);
+  }
+
+  public void resetDenialCounts() {
+    denialCounts.clear();
   }
 
   /** The user with a number. A user that does not exist may do nothing. */

@@ -17,6 +17,7 @@ import heartwood.server.command.acl.UserLines;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.AclCategory;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -34,6 +35,7 @@ final class AclCommands {
 
   private final CommandTable table;
   private final Logins logins;
+  private final Clock clock;
   private final AclLog log;
   private final AclFile file;
   private final SecureRandom random = new SecureRandom();
@@ -41,6 +43,7 @@ final class AclCommands {
   AclCommands(CommandTable table, NodeServices node) {
     this.table = table;
     this.logins = node.logins();
+    this.clock = node.clock();
     this.log = new AclLog(node.config(), node.clock());
     this.file = new AclFile(node.config(), table);
   }
@@ -61,8 +64,7 @@ final class AclCommands {
         "acl|deluser", (args, connection) -> Arguments.copyOf(args), UserWrites.DELETE);
     table.userChange(
         "acl|load",
-        (args, connection) ->
-            UserWrites.loadRequest(file.load(connection), false, logins.requirepass()),
+        (args, connection) -> UserWrites.loadRequest(file.load(connection), false, logins),
         UserWrites.LOAD);
   }
 
@@ -75,7 +77,8 @@ final class AclCommands {
         IntStream.range(3, args.count()).mapToObj(i -> Rules.text(args.bytes(i))).toList();
     try {
       Rules.requireName(args.text(2));
-      return UserWrites.setRequest(args.text(2), Rules.prepare(words, table), logins.requirepass());
+      return UserWrites.setRequest(
+          args.text(2), Rules.prepare(words, table), logins.requirepass(), clock.millis());
     } catch (RuleException e) {
       throw new CommandException("ERR " + e.reason());
     }

@@ -2,16 +2,20 @@ package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
+import heartwood.server.command.Login;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.SharedLimitText;
+import heartwood.server.command.acl.Logins;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.server.config.InertSettings;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.config.PasswordHash;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.keyspace.GlobPattern;
@@ -20,6 +24,7 @@ import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.report.NodeStatistics;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +43,7 @@ final class ConfigCommands {
   private final LiveConfig config;
   private final NodeStatistics statistics;
   private final SharedPassword password;
+  private final Logins logins;
   private final ConfigRewrites rewrites;
   private final BlockingConfigChanges blockingChanges;
 
@@ -45,6 +51,7 @@ final class ConfigCommands {
     this.config = node.config();
     this.statistics = node.statistics();
     this.password = node.password();
+    this.logins = node.logins();
     this.rewrites = new ConfigRewrites(config);
     this.blockingChanges = new BlockingConfigChanges(config);
   }
@@ -140,21 +147,47 @@ final class ConfigCommands {
         return;
       }
       String mainName = directive == null ? name : directive.name();
-      if (values.put(mainName, args.text(i + 1)) != null) {
+      String value = args.text(i + 1);
+      if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), args.bytes(i + 1))) {
+        if (directive != Directives.REQUIREPASS) {
+          reply.error(failure(mainName, "argument must be UTF-8 text"));
+          return;
+        }
+        value = PasswordHash.withoutText(PasswordHash.of(args.bytes(i + 1)));
+      }
+      if (values.put(mainName, value) != null) {
         reply.error(failure(mainName, "duplicate parameter"));
         return;
       }
     }
+    boolean hasPassword = values.containsKey(Directives.REQUIREPASS.name());
     try {
       if (!password.isAwaited(connection)) { // If it is awaited, this is a retry.
+        if (hasPassword) {
+          confirmLogin(connection);
+        }
         change(connection, values);
       }
-      if (values.containsKey(Directives.REQUIREPASS.name())) {
+      if (hasPassword) {
         password.requireEverywhere(connection);
       }
       reply.ok();
     } catch (ConfigChangeException e) {
       reply.error(failure(e.directive(), e.reason()));
+    }
+  }
+
+  /**
+   * A node that lacks the users may have let anyone in, so its clients cannot set the cluster's
+   * password. Elsewhere, the default user is not logged out by its own change.
+   */
+  private void confirmLogin(Connection connection) {
+    Login login = connection.state().login();
+    if (login.unconfirmed() != null && logins.spread().lacksUsers()) {
+      throw new CommandException(Logins.LOADING);
+    }
+    if (login.number() == Login.DEFAULT_NUMBER) {
+      connection.state().logIn(Login.DEFAULT);
     }
   }
 
@@ -174,6 +207,7 @@ final class ConfigCommands {
   /** CONFIG RESETSTAT. */
   private void resetStat(Arguments args, Connection connection, ReplySink reply) {
     statistics.reset();
+    logins.users().resetDenialCounts();
     reply.ok();
   }
 

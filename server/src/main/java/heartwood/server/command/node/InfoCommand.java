@@ -42,7 +42,10 @@ final class InfoCommand {
     ClusterSections ofCluster = new ClusterSections(node);
     StatisticsSections statistics =
         new StatisticsSections(
-            node.statistics(), node.exports(), () -> node.cluster().raft().logBytes());
+            node.statistics(),
+            node.exports(),
+            node.logins().users(),
+            () -> node.cluster().raft().logBytes());
     sections =
         List.of(
             new NamedSection("Server", true, ofNode::server),

@@ -3,6 +3,8 @@ package heartwood.server.command.node;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.RedisText;
+import heartwood.server.command.acl.Denial.Reason;
+import heartwood.server.command.acl.Users;
 import heartwood.server.keyspace.BusiestKeys;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.report.BackupStatus;
@@ -67,9 +69,12 @@ final class StatisticsSections {
 
   private final NodeStatistics statistics;
   private final Exports exports;
+  private final Users users;
   private final LongSupplier logBytes;
 
-  StatisticsSections(NodeStatistics statistics, Exports exports, LongSupplier logBytes) {
+  StatisticsSections(
+      NodeStatistics statistics, Exports exports, Users users, LongSupplier logBytes) {
+    this.users = users;
     this.exports = exports;
     this.statistics = statistics;
     this.logBytes = logBytes;
@@ -200,7 +205,10 @@ final class StatisticsSections {
     lines.put("total_forks", 0);
     lines.put("total_error_replies", errors.values().stream().mapToLong(Long::longValue).sum());
     lines.put("client_output_buffer_limit_disconnections", traffic.disconnectionsByOutputLimit());
-    lines.put("acl_access_denied_auth", errors.getOrDefault("WRONGPASS", 0L));
+    lines.put("acl_access_denied_auth", users.denialCount(Reason.AUTH));
+    lines.put("acl_access_denied_cmd", users.denialCount(Reason.COMMAND));
+    lines.put("acl_access_denied_key", users.denialCount(Reason.KEY));
+    lines.put("acl_access_denied_channel", users.denialCount(Reason.CHANNEL));
     NO_STATS.forEach(name -> lines.put(name, 0));
   }
 

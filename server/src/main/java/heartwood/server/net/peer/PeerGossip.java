@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *                     users were never changed
  *   type 12 BACKUP    backupMillis(8) reportMillis(8) index(8)  see {@link BackupStatus}; missing
  *                     if no backup tool has reported
+ *   type 13 LINE      like PASSWORD, with number 0: the password comes from a configuration
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -76,6 +77,7 @@ public record PeerGossip(
   private static final short REPLICA = 8;
   private static final short USERS = 9;
   private static final short BACKUP = 12;
+  private static final short LINE = 13;
 
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
@@ -129,7 +131,8 @@ public record PeerGossip(
     if (change != null) {
       boolean isNone = change.requirepass().isEmpty();
       byte[] hash = isNone ? new byte[0] : PasswordHash.of(change.requirepass());
-      body.putShort(PASSWORD).putShort((short) (CHANGE_BYTES + hash.length));
+      body.putShort(change.number() == 0 ? LINE : PASSWORD);
+      body.putShort((short) (CHANGE_BYTES + hash.length));
       body.putLong(change.number()).putLong(change.millis()).putInt(change.node()).put(hash);
     }
     return body.flip();
@@ -157,8 +160,8 @@ public record PeerGossip(
         body.position(body.position() + length);
         if (type == CLOCK) {
           clockMillis = value.getLong();
-        } else if (type == PASSWORD) {
-          password = decodePassword(value);
+        } else if (type == PASSWORD || type == LINE) {
+          password = decodePassword(value, type == LINE);
         } else if (type == VERSION) {
           clusterVersion = Short.toUnsignedInt(value.getShort());
         } else if (type == FAILED) {
@@ -205,13 +208,13 @@ public record PeerGossip(
     return new FailedMembers(term, nodes);
   }
 
-  private static PasswordChange decodePassword(ByteBuffer value) {
+  private static PasswordChange decodePassword(ByteBuffer value, boolean isOfLine) {
     long number = value.getLong();
     long millis = value.getLong();
     int node = value.getInt();
     byte[] hash = new byte[value.remaining()];
     value.get(hash);
-    if (number < 1 || (hash.length != 0 && hash.length != HASH_BYTES)) {
+    if ((isOfLine ? number != 0 : number < 1) || (hash.length != 0 && hash.length != HASH_BYTES)) {
       throw new MalformedException(
           "news: password change " + number + " with a hash of " + hash.length + " bytes");
     }
