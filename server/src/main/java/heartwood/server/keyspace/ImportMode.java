@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class ImportMode {
   private static final byte FORMAT = 1;
 
+  /** The first cluster version in which the importer's XSETID may go back past a deleted entry. */
+  private static final int RULES_WITH_LENIENT_IMPORT = 4;
+
   private final Keyspace keyspace;
 
   /** Whether the row exists, including the open revision. */
@@ -68,6 +71,11 @@ public final class ImportMode {
   public void writeAsImporter() {
     isImporterWriting = true;
     keyspace.clock().suspendExpiry();
+  }
+
+  /** Whether this command has succeeded at a source, whose checks may be weaker than ours. */
+  public boolean trustsSource() {
+    return isImporterWriting && keyspace.rules() >= RULES_WITH_LENIENT_IMPORT;
   }
 
   /** Called before every change of keys. */

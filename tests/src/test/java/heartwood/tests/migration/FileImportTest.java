@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -204,6 +205,123 @@ class FileImportTest extends MigrationRig {
 
     assertThat(importing(file, "--skip-unsupported").expect(0)).contains("Skipped the command");
     assertThat(heartwood.contents()).containsOnlyKeys("0/a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "XADD s MAXLEN = 1 LIMIT 1 4 f v, 1",
+    "XADD s LIMIT 1 MINID = 3-0 NOMKSTREAM 4 f v, 2",
+    "XTRIM s LIMIT 1 MAXLEN = 1, 1",
+    "XADD s IDMP p i 4-0 f v, 4",
+    "XADD s IDMPAUTO p MAXLEN = 2 4-0 f v, 2",
+    "XADD s IDMP p i MAXLEN ~ 0 * f v, 3", // A retry, whose original may be in the snapshot.
+    "PFDEBUG TODENSE log, 3",
+    "SCRIPT FLUSH, 3"
+  })
+  void aReplicatedFormHasTheResultOfTheSource(String command, long length) throws IOException {
+    importing(log("XADD s 1 f v", "XADD s 2 f v", "XADD s 3 f v", command)).expect(0);
+
+    assertThat(Replied.number(heartwood.call("XLEN", "s"))).isEqualTo(length);
+  }
+
+  @Test
+  void optionsMayFollowTheFieldsOfAHash() throws IOException {
+    importing(log("HSETEX h FIELDS 1 fields nx FNX PXAT 4000000000000")).expect(0);
+
+    assertThat(heartwood.keys().get("0/h")).contains("fields=nx until 4000000000000");
+  }
+
+  @Test
+  void aSkippedKeyStillReplacesOtherKeys() throws IOException {
+    Path file =
+        log(
+            "MSET renamed 1 copied 1 kept 1",
+            "ARSET a 0 v",
+            "COPY a copied REPLACE",
+            "RENAME a renamed",
+            "ARSET b 0 v",
+            "SET b 2 XX",
+            "RENAME kept moved");
+
+    assertThat(importing(file, "--skip-unsupported").expect(0))
+        .contains("2 unsupported items in all:\n  the command \"ARSET\" \"a\"");
+
+    assertThat(heartwood.contents()).containsOnlyKeys("0/b", "0/moved");
+  }
+
+  @Test
+  void theLastRunNamesWhatAnEarlierOneSkipped() throws IOException {
+    heartwood.run("SET list string");
+    Path file = log("ARSET a 0 v", "SET other 1", "LPUSH list x");
+    importing(file, "--replace", "--skip-unsupported", "--batch-bytes", 1).expect(1);
+    String at = Replied.text(heartwood.call("IMPORT", "STATUS"));
+    heartwood.call("IMPORT", "APPLY", at, at, "2", "DEL", "list");
+
+    assertThat(importing(file, "--skip-unsupported").expect(0))
+        .contains("Skipped 1 unsupported item in all:\n  the command \"ARSET\" \"a\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "XADD s NEWOPTION 1 f v",
+        "HSET h f",
+        "RESTORE k 0 damaged",
+        "CLUSTER FLUSHSLOT 1",
+        "FUNCTION LOAD #!js\tname=lib\n"
+      })
+  void checkFindsACommandThatTheClusterWouldRefuse(String command) throws IOException {
+    assertThat(importing(log("SET a 1", command), "--check").expect(1))
+        .contains("the command \"" + command.substring(0, 4));
+  }
+
+  @Test
+  void checkFindsWhatTheClusterHasInTheWay() throws IOException {
+    heartwood.call("FUNCTION", "LOAD", library("own"));
+    Path file = rdb(writer -> writer.function(bytes(library("other"))));
+
+    assertThat(importing(file, "--check").expect(1)).contains("Use --replace");
+    assertThat(importing(file, "--check", "--replace").expect(1)).contains("f already exists");
+  }
+
+  @Test
+  void replaceKeepsAKeyThatHasExpiredInTheFile() throws IOException {
+    heartwood.run("SET k own");
+    Path file =
+        rdb(
+            writer -> {
+              writer.key(0, bytes("k"), 1000);
+              writer.beginList(1);
+              writer.element(ByteBuffer.wrap(bytes("expired")));
+            });
+
+    assertThat(importing(file, "--replace").expect(0)).contains("Did not compare 1 key");
+
+    assertThat(Replied.text(heartwood.call("GET", "k"))).isEqualTo("own");
+  }
+
+  @Test
+  void aKeyWithTheImportersOwnNameIsNotLostSilently() throws IOException {
+    String name = "heartwood:import:partial";
+    Path file =
+        rdb(
+            writer -> {
+              writer.key(0, bytes(name), 0);
+              writer.beginList(1);
+              writer.element(ByteBuffer.wrap(bytes("v")));
+            });
+
+    assertRefused(file, name);
+    assertRefused(log("MSET a 1 " + name + " 2"), name);
+    assertThat(importing(file, "--skip-unsupported").expect(0)).contains("Skipped key \"" + name);
+    importing(log("SET value " + name)).expect(0);
+
+    heartwood.run("SET " + name + " own");
+    assertThat(importing(log("SET a 1"), "--replace").expect(1)).contains("Rename that key");
+  }
+
+  private static String library(String name) {
+    return "#!lua name=" + name + "\nredis.register_function('f', function() return 1 end)";
   }
 
   @Test

@@ -127,6 +127,56 @@ class LiveImportTest extends MigrationRig {
   }
 
   @Test
+  void onlyAKeyWhoseValueDiffersIsCopiedAgain() throws IOException {
+    try (Redis redis = new Redis(directory, "--hll-sparse-max-bytes", "15000")) {
+      try (ToolRun follower = importing(redis.url(), "--follow")) {
+        follower.awaitOutput("Caught up");
+        redis.client.call("EVAL", "for i = 1, 3000 do redis.call('PFADD', 'log', i) end", "0");
+        redis.client.run("BITFIELD grown OVERFLOW FAIL SET u1 0 5"); // It is not replicated.
+      }
+
+      assertThat(importing(redis.url()).expect(0))
+          .contains("Copied 1 key again", "\"grown\" in database 0: missing", "Compared 2 keys");
+
+      assertThat(heartwood.call("GET", "grown")).isEqualTo(redis.client.call("GET", "grown"));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void theLibrariesOfAllShardsArriveUnlessTheyConflict() throws IOException {
+    List<Integer> busPorts = FreePorts.find(2);
+    try (Redis first = shard(busPorts.get(0), "0 8000");
+        Redis second = shard(busPorts.get(1), "8001 16383")) {
+      join(first, second, busPorts.get(1));
+      load(first, "shared", 1);
+      load(second, "shared", 2);
+      assertThat(importing(first.url(), "--check").expect(1)).contains("on another shard");
+      assertThat(importing(first.url()).expect(1)).contains("'shared' already exists");
+      load(second, "shared", 1);
+      load(second, "early", 1);
+      try (ToolRun follower = importing(first.url(), "--follow")) {
+        follower.awaitOutput("Caught up");
+        first.client.run("FUNCTION FLUSH");
+        load(first, "late", 1);
+        load(second, "late", 2);
+      }
+      assertThat(importing(first.url()).expect(1)).contains("library late differs");
+      second.client.run("FUNCTION DELETE late");
+
+      assertThat(importing(first.url()).expect(0)).contains("Compared 3 function libraries");
+
+      assertThat(heartwood.contents())
+          .containsOnlyKeys("library shared", "library early", "library late");
+    }
+  }
+
+  private static void load(Redis redis, String name, int result) {
+    String body = "redis.register_function('" + name + "', function() return " + result + " end)";
+    redis.client.call("FUNCTION", "LOAD", "REPLACE", "#!lua name=" + name + "\n" + body);
+  }
+
+  @Test
   @Tag("long")
   void aChangeOfLeaderAppliesNoWriteTwice() throws IOException {
     try (LocalCluster three = LocalCluster.of(3);
@@ -195,13 +245,7 @@ class LiveImportTest extends MigrationRig {
     List<Integer> busPorts = FreePorts.find(2);
     try (Redis first = shard(busPorts.get(0), "0 8000");
         Redis second = shard(busPorts.get(1), "8001 16383")) {
-      first.client.run("CLUSTER MEET 127.0.0.1 " + second.client.port + " " + busPorts.get(1));
-      for (Redis each : List.of(first, second)) {
-        Await.until(
-            "the cluster is up",
-            Client.BOUND,
-            () -> Replied.text(each.client.call("CLUSTER", "INFO")).contains("cluster_state:ok"));
-      }
+      join(first, second, busPorts.get(1));
       first.client.run("INCR b");
       second.client.run("INCR a");
       try (ToolRun follower = importing(first.url(), "--follow")) {
@@ -217,6 +261,16 @@ class LiveImportTest extends MigrationRig {
 
       assertThat(importing(first.url()).expect(0)).contains("2 shards", "Compared 2 keys");
       assertThat(Replied.texts(heartwood.call("MGET", "a", "b"))).containsExactly("3", "2");
+    }
+  }
+
+  private static void join(Redis first, Redis second, int secondBusPort) {
+    first.client.run("CLUSTER MEET 127.0.0.1 " + second.client.port + " " + secondBusPort);
+    for (Redis each : List.of(first, second)) {
+      Await.until(
+          "the cluster is up",
+          Client.BOUND,
+          () -> Replied.text(each.client.call("CLUSTER", "INFO")).contains("cluster_state:ok"));
     }
   }
 

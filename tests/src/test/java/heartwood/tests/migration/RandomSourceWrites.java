@@ -40,11 +40,13 @@ final class RandomSourceWrites {
       end""";
 
   /**
-   * Commands whose result does not follow from what the source replicates. BITFIELD grows its key
-   * even if all its writes fail, and is then not replicated.
+   * Commands whose result does not follow from what the source replicates. It replicates neither a
+   * BITFIELD that only grows its key, nor an XDELEX that only removes pending entries.
    */
   private static final Pattern INEXACT =
-      Pattern.compile("(?s)(XADD|XTRIM) .*ACKED.*|GEO.* (STOREDIST|ANY)\\b.*|BITFIELD .* FAIL.*");
+      Pattern.compile(
+          "(?s)(XADD|XTRIM) .*ACKED.*|GEO.* (STOREDIST|ANY)\\b.*|BITFIELD .* FAIL.*"
+              + "|XDELEX .*DELREF.*");
 
   /** The words of the options that other arguments may follow. */
   private static final Map<String, Integer> OPTION_LENGTHS =

@@ -46,6 +46,7 @@ final class DryRun {
   private final VersionedStore store;
   private final CommandExecutor executor;
   private long revision;
+  private boolean hasLoadedFunctions;
 
   DryRun() {
     store =
@@ -85,10 +86,16 @@ final class DryRun {
     }
     List<byte[]> batch = Words.of("IMPORT", "APPLY", "", "", command.size());
     batch.addAll(command);
-    String error = run(batch, name.equals("function"));
+    boolean isFunction = name.equals("function");
+    hasLoadedFunctions |= isFunction;
+    String error = run(batch, isFunction);
     return error == null || NEEDS_DATA.matcher(error).find()
         ? null
         : error.replaceFirst("^ERR (cannot import )?", "");
+  }
+
+  boolean hasLoadedFunctions() {
+    return hasLoadedFunctions;
   }
 
   private @Nullable String run(List<byte[]> command, boolean isKept) {

@@ -17,6 +17,8 @@ import java.util.TreeMap;
  * cluster gets all of them. Stateless.
  */
 final class Libraries {
+  private static final String NO_FUNCTIONS = "ERR unknown command";
+
   private Libraries() {}
 
   /** The code of each library. */
@@ -32,7 +34,7 @@ final class Libraries {
   private static Map<String, String> byName(RetryingClient server) {
     Map<String, String> libraries = new TreeMap<>();
     Reply reply = server.call("FUNCTION", "LIST", "WITHCODE");
-    if (!String.valueOf(Words.error(reply)).startsWith("ERR unknown command")) {
+    if (!String.valueOf(Words.error(reply)).startsWith(NO_FUNCTIONS)) {
       for (Reply library : Words.list(reply)) {
         libraries.put(
             Words.text(Words.field(library, "library_name")),
@@ -48,7 +50,7 @@ final class Libraries {
    */
   static void settle(
       List<RetryingClient> servers, RetryingClient cluster, BatchWriter writer, Settings settings) {
-    if (servers.size() == 1 && !settings.compares()) {
+    if (servers.size() == 1 && !canCompare(List.of(servers.get(0), cluster), settings)) {
       return; // The commands of a single server were applied.
     }
     Map<String, String> wanted = ofAll(servers);
@@ -69,6 +71,20 @@ final class Libraries {
         });
     writer.flush();
     requireLoaded(codes(wanted), cluster, settings);
+  }
+
+  private static boolean canCompare(List<RetryingClient> sides, Settings settings) {
+    if (!settings.compares()) {
+      return false;
+    }
+    for (RetryingClient side : sides) {
+      String error = Words.error(side.call("FUNCTION", "LIST"));
+      if (error != null && !error.startsWith(NO_FUNCTIONS)) {
+        settings.report("Could not compare the function libraries. %s answers: %s", side, error);
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Map<String, String> ofAll(List<RetryingClient> servers) {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares running servers with the cluster, in both directions. Confined to one thread.
  *
- * <p>The result of a few replicated commands depends on how the source has laid out a value, or on
- * its machine: XTRIM with ACKED, SORT with STORE, and stored distances. So a key that differs after
- * the commands is copied again.
+ * <p>The result of a few replicated commands depends on how the source has laid out a value, as
+ * with XTRIM ACKED. Others change a key without being replicated, as XDELEX DELREF may. So a key
+ * that differs after the commands is copied again.
  */
 final class ServerComparison {
   private static final int KEYS_AT_ONCE = 1000;

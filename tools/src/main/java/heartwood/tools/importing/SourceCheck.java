@@ -6,6 +6,7 @@ import heartwood.rdb.EntryId;
 import heartwood.rdb.FileVisitor;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueVisitor;
+import heartwood.resp.Reply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.tools.client.RetryingClient;
@@ -146,7 +147,8 @@ final class SourceCheck implements FileVisitor {
 
   private boolean hasData() {
     return RemoteValues.keyCount(cluster) > 0
-        || !Words.list(cluster.call("FUNCTION", "LIST")).isEmpty();
+        || (cluster.call("FUNCTION", "LIST") instanceof Reply.Array loaded
+            && !loaded.elements().isEmpty());
   }
 
   private static long byteCount(List<byte[]> words) {
@@ -182,6 +184,9 @@ final class SourceCheck implements FileVisitor {
 
   /** Fails if anything cannot be imported. */
   void requireImportable() {
+    if (dryRun.hasLoadedFunctions() && hasOtherData()) {
+      Libraries.of(cluster).forEach(this::checkBesideSource);
+    }
     if (problems.count() > 0) {
       throw Failure.failed(
           "cannot import "
@@ -189,6 +194,14 @@ final class SourceCheck implements FileVisitor {
               + ", so nothing was imported:"
               + problems.lines()
               + (areAllSkippable ? "\n" + Unsupported.ADVICE : ""));
+    }
+  }
+
+  /** A library of the cluster is replaced by one of its name, but no other may share a function. */
+  private void checkBesideSource(byte[] code) {
+    String refusal = dryRun.refusalOf(Words.of("FUNCTION", "LOAD", code));
+    if (refusal != null && refusal.contains("ERR Function ")) {
+      onProblem("the command " + refusal + " in another library of the cluster", false);
     }
   }
 

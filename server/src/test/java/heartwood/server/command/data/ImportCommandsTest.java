@@ -136,6 +136,17 @@ class ImportCommandsTest extends SteppedServer {
     assertThat(call("DBSIZE")).isEqualTo("0");
   }
 
+  @Test
+  void onlyTheImporterSetsAnIdBelowADeletedOne() {
+    run("XADD s 5 f v", "XDEL s 5");
+    assertThat(call("XSETID s 0")).contains("max_deleted_entry_id");
+    run("IMPORT BEGIN 0 REPLACE");
+
+    apply("XSETID s 0", "XADD s 1 f v");
+
+    assertThat(call("XLEN s")).isEqualTo("1");
+  }
+
   private void apply(String... commands) {
     StringBuilder line = new StringBuilder("IMPORT APPLY " + position + " " + ++position);
     for (String command : commands) {

@@ -221,8 +221,12 @@ public final class StreamCommands {
     if (!stream.exists()) {
       throw new CommandException(Errors.NO_SUCH_KEY);
     }
-    if (stream.highestDeletedId().isAfter(last)) {
-      throw tooSmall("current max_deleted_entry_id");
+    StreamId deletedSoFar = stream.highestDeletedId();
+    if (deletedSoFar.isAfter(last)) {
+      if (!keyspace.importMode().trustsSource()) { // Redis 6.2 does not remember deleted ids.
+        throw tooSmall("current max_deleted_entry_id");
+      }
+      deletedSoFar = last;
     }
     if (stream.lastEntryId().isAfter(last)) {
       throw tooSmall("the target stream top item");
@@ -234,7 +238,7 @@ public final class StreamCommands {
     stream.setPast(
         last,
         entriesAdded == StreamValue.UNKNOWN ? stream.entriesAdded() : entriesAdded,
-        highestDeleted.equals(StreamId.ZERO) ? stream.highestDeletedId() : highestDeleted);
+        highestDeleted.equals(StreamId.ZERO) ? deletedSoFar : highestDeleted);
     keyspace.events().ofKey(NotificationClass.STREAM, "xsetid", stream.entry());
     reply.ok();
   }
