@@ -3,7 +3,7 @@
  *
  * <p>Reading turns bytes into events, one for each element. It needs memory for the largest
  * element, or the largest block of small elements, but not for a whole key. It reads Redis'
- * versions 1 to 14 and Valkey's version 80. Invalid input ends with an {@link
+ * versions 1 to 15 and Valkey's version 80. Invalid input ends with an {@link
  * heartwood.rdb.RdbException}, which names the cause and the offset.
  *
  * <ul>

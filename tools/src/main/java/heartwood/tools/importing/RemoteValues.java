@@ -51,7 +51,7 @@ final class RemoteValues {
   static Map<Integer, Long> keyCounts(RetryingClient server) {
     Map<Integer, Long> counts = new TreeMap<>(Map.of(0, 0L));
     Map<String, String> fields = server.info("keyspace");
-    if (fields.containsKey("used_db_size")) {
+    if (fields.containsKey("used_db_size")) { // Only Kvrocks has this field.
       IntStream.range(0, kvrocksDatabases(server)).forEach(database -> counts.put(database, 0L));
     }
     fields.forEach(
