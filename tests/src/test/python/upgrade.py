@@ -1,11 +1,13 @@
 """A rolling upgrade of three nodes with data and a password, then required TLS, then a new CA, all under load.
+Before that, two nodes try the new release under cluster-version-max, send the third a snapshot, and go back.
 
     python3 upgrade.py OLD_LAUNCHER NEW_LAUNCHER [KEYS]
 
-Each launcher is a command such as ../heartwood-0.1.0/heartwood. KEYS is the number of keys of each type. Needs redis-py.
+Each launcher is a command such as ../heartwood-0.2.0/heartwood. KEYS is the number of keys of each type. Needs redis-py.
 """
 import collections
 import hashlib
+import os
 import pathlib
 import shlex
 import socket
@@ -53,7 +55,7 @@ class Cluster:
         members = [f'{n}@127.0.0.1:{p[0]}:{p[1]}:{p[2]}:0' for n, p in self.ports.items()]
         flags = ['--node-id', str(node), '--cluster-id', 'upgrade', '--cluster-members', *members,
                  '--cluster-bootstrap', 'yes', '--dir', f'{self.directory}/n{node}',
-                 '--requirepass', password, '--leader-wait-ms', '20000', *more]
+                 '--requirepass', password, '--leader-wait-ms', '20000', '--log-max-bytes', '1mb', *more]
         with open(f'{self.directory}/n{node}.log', 'a') as log:
             self.processes[node] = subprocess.Popen([*launcher, 'server', *flags], stdout=log, stderr=log)
 
@@ -143,6 +145,43 @@ def require_data(cluster, password, hashes):
             assert run_on_all_keys(client, READ, 'AT', moment) == expected, f'{moment} at node {node}'
 
 
+def require_equal_digests(cluster, password):
+    def states():
+        infos = (cluster.client(node, password).info('raft') for node in NODES)
+        return {(info['raft_applied_index'], info['raft_state_digest']) for info in infos}
+
+    until('equal digests', lambda: len(states()) == 1)
+
+
+def replace(cluster, node, launcher, password, *more):
+    cluster.stop(node)
+    cluster.start(node, launcher, password, *more)
+    until(f'node {node} is back', lambda: cluster.accepts(node, password))
+
+
+def try_and_go_back(cluster, password, version, hashes):
+    """The old release must take a snapshot from the new one, and open the directories that the new one has written."""
+    for node in (1, 2):
+        replace(cluster, node, NEW, password, '--cluster-version-max', str(version))
+    held = cluster.client(3, password).info('raft')['raft_last_log_index']
+    cluster.stop(3)
+    writer = cluster.client(1, password)
+
+    def is_log_gone():
+        writer.set('filler', os.urandom(1_000_000))
+        return all(cluster.client(node, password).info('raft')['raft_first_log_index'] > held + 100 for node in (1, 2))
+
+    until('node 3 needs a snapshot', is_log_gone)
+    cluster.start(3, OLD, password)
+    until('node 3 is back', lambda: cluster.accepts(3, password))
+    require_equal_digests(cluster, password)
+    for node in (1, 2):
+        replace(cluster, node, OLD, password)
+    require_equal_digests(cluster, password)
+    require_data(cluster, password, hashes)
+    print('the old release has taken a snapshot from the new one, and its directories', flush=True)
+
+
 def make_certificates(directory):
     subprocess.run([*NEW, 'certs', '--out', directory, '127.0.0.1'], check=True, stdout=subprocess.DEVNULL)
     return ['tls-cert-file', f'{directory}/node.crt', 'tls-key-file', f'{directory}/node.key']
@@ -191,6 +230,8 @@ def upgrade(cluster):
     hashes = fill(cluster.client(1, 'configured'))
     print(f'the old release has {KEYS * len(TYPES)} keys with two versions each', flush=True)
     password, outcomes = 'configured', []
+    old_version = cluster.client(1, password).info('raft')['raft_cluster_version']
+    try_and_go_back(cluster, password, old_version, hashes)
     loads = {node: Load(cluster.client(node, password), outcomes) for node in NODES}
     for node in NODES:
         loads[node].end()
@@ -204,7 +245,7 @@ def upgrade(cluster):
         print(f'node {node} runs the new release', flush=True)
 
     admin = cluster.client(2, password)
-    until('version 3', lambda: admin.info('raft')['raft_cluster_version'] == 3)
+    until('the next version', lambda: admin.info('raft')['raft_cluster_version'] > old_version)
     admin.execute_command('ACL', 'SETUSER', 'app', 'on', '>app', '+ping')
     admin.execute_command('ACL', 'SETUSER', 'default', '>second')
     for node in NODES:
@@ -224,6 +265,7 @@ def upgrade(cluster):
     until('all nodes take the edit', lambda: all(cluster.accepts(n, 'edited') for n in NODES))
     assert not any(cluster.accepts(n, 'second') for n in NODES)
     require_data(cluster, 'edited', hashes)
+    require_equal_digests(cluster, 'edited')
     assert set(counts) == {'OK'}, 'a command has failed on a running node'
     print('passed')
 
