@@ -2,7 +2,7 @@
 // tab keeps the database and the login. Words and the strings in replies are bytes (bytes.js).
 
 import { hexOf } from './bytes.js';
-import { NoAnswer, leave, request } from './nodes.js';
+import { NoAnswer, ReplyLost, TooLarge, leave, request } from './nodes.js';
 
 const USER = 'heartwood-user';
 const PASSWORD = 'heartwood-password';
@@ -18,11 +18,8 @@ const TIMEOUT_SECONDS = 20;
 const PATIENCE_MILLIS = 120_000;
 const RETRY_MILLIS = 200;
 
-/** After these errors, the same command may succeed. */
-const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM|TRYAGAIN|UNCERTAIN|ERR REWIND was|No reply in time|No reply: (the c|C)onnection)\b/;
-
-/** The admin port refuses a reply of more than 4 MB. */
-const TOO_LARGE = /^No reply: .*\(expected: <= /;
+/** After errors with these codes, the same command may succeed. */
+const PASSING = /^(BUSY|CLUSTERDOWN|LOADING|MASTERDOWN|OOM|TRYAGAIN|UNCERTAIN) /;
 
 /**
  * @typedef {(string | number)[]} Words
@@ -60,7 +57,7 @@ export async function send(commands, options = {}) {
   const form = [...commands.map(formOf), ...fields].join('&');
   const answer = await request('v1/commands', form, timeoutSeconds + 10);
   const error = answer.error ?? answer.results[0].error;
-  if (login.password && answer.error?.startsWith('ERR AUTH <password> called without')) {
+  if (login.password && !login.user && answer.error?.startsWith('ERR ')) {
     keepLogin('', ''); // The password was removed. The commands have not run.
     return send(commands, options);
   }
@@ -79,7 +76,7 @@ const formOf = words => [...words.map(word => `word=${encoded(word)}`), `length=
 const encoded = word => String(word).replace(/[^\w:.*@-]/g, byte => `%${hexOf(byte)}`);
 
 /**
- * Runs commands that are safe to repeat, and returns a result for each. They may take several
+ * Runs commands that are safe to repeat, which no script is, and returns a result for each. They may take several
  * requests, and go on at another node if one fails.
  *
  * @param {Words[]} commands
@@ -100,7 +97,7 @@ export async function callAll(commands, options = {}) {
       }
     } catch (error) {
       failingSince ??= Date.now();
-      const isPassing = PASSING.test(error.message);
+      const isPassing = PASSING.test(error.message) || error instanceof ReplyLost;
       if (!(isPassing || error instanceof NoAnswer) || Date.now() - failingSince > PATIENCE_MILLIS) {
         throw error;
       }
@@ -149,7 +146,7 @@ export class PageSize {
       try {
         return await readPage(this.count);
       } catch (error) {
-        if (!TOO_LARGE.test(error.message)) {
+        if (!(error instanceof TooLarge)) {
           throw error;
         }
         if (this.count === 1) {

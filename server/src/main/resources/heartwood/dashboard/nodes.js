@@ -19,6 +19,12 @@ let isDirect = false;
 /** The node did not answer. It may have received the request. */
 export class NoAnswer extends Error {}
 
+/** The node answered, but it got no reply to a command. */
+export class ReplyLost extends Error {}
+
+/** The admin port refuses a reply of more than 4 MB. */
+export class TooLarge extends Error {}
+
 export class TokenNeeded extends Error {}
 
 /** The name of the node that last reported its status; empty before the first report. */
@@ -54,6 +60,10 @@ export async function request(path, form, timeoutSeconds) {
   }
   if (response.status === 401) {
     throw new TokenNeeded(text.trim());
+  }
+  const noReply = response.headers.get('heartwood-no-reply');
+  if (noReply !== null) {
+    throw new (noReply === 'too-large' ? TooLarge : ReplyLost)(text.trim());
   }
   if (TRY_ANOTHER.includes(response.status)) {
     leave(address);

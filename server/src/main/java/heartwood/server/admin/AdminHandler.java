@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -56,6 +57,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** When this many requests are waiting, the connection stops reading until they are answered. */
   private static final int MAX_WAITING = 16;
 
+  /** The header that says why a command has no reply: {@code lost} or {@code too-large}. */
+  private static final String NO_REPLY = "heartwood-no-reply";
+
   static final String EVENTS = "/v1/events";
   static final String LAST_EVENT_ID = "last-event-id";
 
@@ -73,8 +77,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /** Whether an answer is pending. Stays true for an event stream, which never ends. */
   private boolean isAnswering;
 
-  /** The running batch. It may wait for minutes, so it ends when its client disconnects. */
-  private @Nullable CompletableFuture<List<Reply>> batch;
+  /** The running commands. They end when their client disconnects, so a held write never runs. */
+  private @Nullable CompletableFuture<List<Reply>> running;
 
   AdminHandler(
       AccessRules rules,
@@ -122,8 +126,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   public void channelInactive(ChannelHandlerContext context) {
     waiting.forEach(ReferenceCounted::release);
     waiting.clear();
-    if (batch != null) {
-      batch.cancel(false);
+    if (running != null) {
+      running.cancel(false);
     }
     context.fireChannelInactive();
   }
@@ -238,7 +242,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       return;
     }
     CompletableFuture<List<Reply>> call = commands.apply(wanted);
-    batch = isBatch ? call : null;
+    running = call;
     call.whenCompleteAsync(
         (replies, failure) ->
             answer(
@@ -246,7 +250,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                 request,
                 failure == null
                     ? ok(JSON, wanted.json(replies) + "\n")
-                    : response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, noReply(failure))),
+                    : noReply(failure)),
         context.executor());
   }
 
@@ -261,11 +265,18 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             result -> answer(context, request, result.status(), result.text()), context.executor());
   }
 
-  private static String noReply(Throwable failure) {
+  private static FullHttpResponse noReply(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof TimeoutException
+    String text = cause instanceof TimeoutException
         ? "No reply in time. If the command writes, it may still be executed.\n"
         : "No reply: " + FileFault.told(Objects.requireNonNullElse(cause, failure)) + "\n";
+    FullHttpResponse response = response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, text);
+    if (cause instanceof TimeoutException || cause instanceof IOException) {
+      response.headers().set(NO_REPLY, "lost");
+    } else if (cause instanceof DecoderException) { // The node's own replies are well-formed.
+      response.headers().set(NO_REPLY, "too-large");
+    }
+    return response;
   }
 
   private FullHttpResponse checks(String endpoint, QueryStringDecoder uri) {
@@ -403,6 +414,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     String origin = asked.get(HttpHeaderNames.ORIGIN);
     if (origin != null && rules.isFromThisCluster(asked)) {
       headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+      headers.set(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, NO_REPLY);
     }
     if (!headers.contains(HttpHeaderNames.CACHE_CONTROL)) {
       headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");

@@ -64,7 +64,7 @@ public final class ProxyCaller {
       EventLoopGroup loops, List<List<byte[]>> commands, int timeoutSeconds) {
     CompletableFuture<List<Reply>> result = new CompletableFuture<>();
     if (port.getAsInt() == 0) {
-      result.completeExceptionally(new IOException("this node has no proxy-port"));
+      result.completeExceptionally(new IllegalStateException("this node has no proxy-port"));
       return result;
     }
     Channel channel =

@@ -5,6 +5,7 @@ import { hexOf, quoted } from '../bytes.js';
 import { DATABASE_COUNT, PageSize, call, keptUser, replyOf, send } from '../commands.js';
 
 const PAGE_KEYS = 10_000;
+const MAX_ATTEMPTS = 5;
 
 /** The most names that are kept for each database and outcome. */
 const NAMED = 10;
@@ -73,9 +74,9 @@ const sum = lines => lines.reduce((total, line) => total + line.keyCount, 0);
  */
 export async function* pages(plan, isDryRun, tally) {
   const mayRepeat = isDryRun || plan.until !== null; // Otherwise a repeat would overwrite later writes.
-  const run = (database, words) => (mayRepeat ? call : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS })
-    .catch(cause => {
-      throw cause.message === 'ERR syntax error' ? new Error('This needs cluster version 3: finish the upgrade of all nodes first.', { cause }) : cause;
+  const run = (database, words) => (mayRepeat ? callAgainAfterErr : callOnce)([...words, ...(isDryRun ? ['DRYRUN'] : [])], { database, timeoutSeconds: TIMEOUT_SECONDS })
+    .catch(async cause => {
+      throw isErr(cause) && !await knows('UNTIL', 'now') ? new Error('This needs cluster version 3: finish the upgrade of all nodes first.', { cause }) : cause;
     });
   if (plan.key !== undefined) {
     const [[key, outcome]] = await run(plan.database, keyCommand(plan));
@@ -100,13 +101,30 @@ export async function* pages(plan, isDryRun, tally) {
   }
 }
 
+/** A new leader interrupts a large REWIND, and that error has only the general code ERR. */
+async function callAgainAfterErr(words, options) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await call(words, options);
+    } catch (error) {
+      if (attempt === MAX_ATTEMPTS || !isErr(error)) {
+        throw error;
+      }
+    }
+  }
+}
+
 const callOnce = async (words, options) => replyOf((await send([words], options))[0]);
 
 const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
 
-/** Asks with an empty interval. The option is a syntax error before cluster version 4. */
-const canListMissing = () => call(['REWIND', 'DB', 'TO', 'now', 'WITHMISSING', 'DRYRUN'])
-  .then(() => true, error => error.message !== 'ERR syntax error');
+const isErr = error => error.message.startsWith('ERR ');
+
+/** Tries an option of REWIND with an empty interval. */
+const knows = (...option) => call(['REWIND', 'DB', 'TO', 'now', ...option, 'DRYRUN']).then(() => true, error => !isErr(error));
+
+/** The option needs cluster version 4. */
+const canListMissing = () => knows('WITHMISSING');
 
 /** Refuses a moment at which the cluster held no key: it is probably mistyped, and would delete every key. */
 export async function requireKeys(revision) {

@@ -91,22 +91,46 @@ public final class RedisClient implements AutoCloseable {
     for (int hops = 0; ; hops++) {
       RespConnection present = ready();
       Reply reply;
+      Redirect redirect;
       try {
         if (isAsking) {
           exchange(present, List.of("ASKING".getBytes(UTF_8)));
         }
         reply = exchange(present, words);
+        redirect = options.isFollowing() ? redirectOf(present, words, reply) : null;
       } catch (IOException e) {
         close();
         throw e;
       }
-      Redirect redirect = options.isFollowing() ? Redirect.of(reply, options.host()) : null;
       if (redirect == null || hops == MAX_REDIRECTS) {
         return reply;
       }
       isAsking = redirect.isAsk();
       follow(redirect);
     }
+  }
+
+  /**
+   * A script can write, and then return a redirect to any host. So its redirect counts only if the
+   * server gives the same one for an empty script. Returns null if there is none to follow.
+   */
+  private @Nullable Redirect redirectOf(RespConnection present, List<byte[]> words, Reply reply)
+      throws IOException {
+    Redirect redirect = Redirect.of(reply, options.host());
+    if (redirect == null) {
+      return null;
+    }
+    int name = matches(words, 0, "ONCE|AT") ? 2 : 0;
+    if (words.size() <= name + 1 || !matches(words, name, "(EVAL|EVALSHA|FCALL)(_RO)?")) {
+      return redirect;
+    }
+    List<byte[]> harmless = new ArrayList<>(words.subList(name, words.size()));
+    harmless.set(1, new byte[0]);
+    return exchange(present, harmless).equals(reply) ? redirect : null;
+  }
+
+  private static boolean matches(List<byte[]> words, int position, String names) {
+    return new String(words.get(position), UTF_8).toUpperCase(Locale.ROOT).matches(names);
   }
 
   /** Waits for the next message without sending a request: for subscriptions and MONITOR. */

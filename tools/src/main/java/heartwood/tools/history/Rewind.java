@@ -23,7 +23,7 @@ record Rewind(
     boolean isOnlyRewound,
     boolean listsMissing) {
   private static final String FIRST_CURSOR = "0";
-  private static final String SYNTAX_ERROR = "ERR syntax error";
+  private static final int MAX_ATTEMPTS = 5;
 
   /** Receives the result of each key. */
   @FunctionalInterface
@@ -33,8 +33,11 @@ record Rewind(
 
   /** Asks with an empty interval. The option is a syntax error before cluster version 4. */
   static boolean canListMissing(RetryingClient cluster) {
-    Reply reply = cluster.call("REWIND", "DB", "TO", "now", "WITHMISSING", "DRYRUN");
-    return !SYNTAX_ERROR.equals(Words.error(reply));
+    return !isErr(cluster.call("REWIND", "DB", "TO", "now", "WITHMISSING", "DRYRUN"));
+  }
+
+  private static boolean isErr(Reply reply) {
+    return String.valueOf(Words.error(reply)).startsWith("ERR ");
   }
 
   void run(RetryingClient cluster, boolean isDryRun, Listener listener) {
@@ -74,8 +77,12 @@ record Rewind(
       command.add(Words.word("DRYRUN"));
     }
     Reply reply = cluster.callAll(database, List.of(command)).get(0);
+    // A new leader interrupts a large REWIND, and that error has only the general code ERR.
+    for (int attempt = 1; attempt < MAX_ATTEMPTS && isErr(reply); attempt++) {
+      reply = cluster.callAll(database, List.of(command)).get(0);
+    }
     String error = Words.error(reply);
-    if (SYNTAX_ERROR.equals(error)) {
+    if (isErr(reply) && isErr(cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "DRYRUN"))) {
       throw Failure.failed("this needs cluster version 3: finish the upgrade of all nodes first");
     } else if (error != null) {
       throw Failure.failed("REWIND failed in database " + database + ": " + error);
