@@ -67,6 +67,7 @@ public final class Coverage {
           "forward: connection replaced",
           "history merged",
           "read: by a lease",
+          "script returns the error of a node",
           "snapshot installed",
           "state lost and given anew",
           "state without its last commit",

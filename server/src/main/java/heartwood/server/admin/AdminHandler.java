@@ -248,9 +248,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             answer(
                 context,
                 request,
-                failure == null
-                    ? ok(JSON, wanted.json(replies) + "\n")
-                    : noReply(failure)),
+                failure == null ? ok(JSON, wanted.json(replies) + "\n") : noReply(failure)),
         context.executor());
   }
 
@@ -267,9 +265,10 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private static FullHttpResponse noReply(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    String text = cause instanceof TimeoutException
-        ? "No reply in time. If the command writes, it may still be executed.\n"
-        : "No reply: " + FileFault.told(Objects.requireNonNullElse(cause, failure)) + "\n";
+    String text =
+        cause instanceof TimeoutException
+            ? "No reply in time. If the command writes, it may still be executed.\n"
+            : "No reply: " + FileFault.told(Objects.requireNonNullElse(cause, failure)) + "\n";
     FullHttpResponse response = response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, text);
     if (cause instanceof TimeoutException || cause instanceof IOException) {
       response.headers().set(NO_REPLY, "lost");

@@ -113,8 +113,8 @@ public record HistoryRead(
   }
 
   /**
-   * The request to send to another node. It needs an absolute time, because the other node's clock
-   * may differ.
+   * The request for another node, or for MONITOR. It needs an absolute time, because another node's
+   * clock may differ.
    */
   public Request asRequest(Moment absolute) {
     String text;
@@ -123,13 +123,17 @@ public record HistoryRead(
     } else if (absolute instanceof Moment.Time time) {
       boolean isBare = time.millis() >= Moment.LEAST_BARE_MILLIS;
       text = isBare ? Long.toString(time.millis()) : Timeline.iso(time.millis());
+    } else if (absolute instanceof Moment.Pin pin) {
+      text = "#" + pin.name();
+    } else if (absolute instanceof Moment.Revision asked) {
+      text = "@" + asked.revision();
     } else {
-      throw new IllegalArgumentException(absolute + " is answered by every node itself");
+      text = "@" + ((Moment.Resolved) absolute).revision();
     }
     int head = withRevision ? 3 : 2;
     byte[][] words = new byte[head + (hasCommand() ? request.count() : 0)][];
     words[0] = RedisText.ascii("at");
-    words[1] = RedisText.ascii(text);
+    words[1] = text.getBytes(StandardCharsets.UTF_8);
     if (withRevision) {
       words[2] = RedisText.ascii("withrev");
     }

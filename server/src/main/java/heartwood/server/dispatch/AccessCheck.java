@@ -135,7 +135,7 @@ public final class AccessCheck {
       return null;
     }
     return users.table().isLater(client.userNumber())
-        ? answers.reject(client, spec, ErrorReplies.NOT_EXECUTED)
+        ? answers.giveBack(client, spec)
         : check(client, spec, request);
   }
 

@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
+import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction.AskNodes;
@@ -12,6 +13,7 @@ import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.MomentCheck;
+import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
@@ -146,7 +148,11 @@ public final class Admission {
             && client.transaction().commands().stream().anyMatch(each -> mayWrite(each.spec())));
   }
 
-  private static boolean mayWrite(CommandSpec spec) {
+  /** A follower's fence changes no data, and a change of users is no write for its client. */
+  private boolean mayWrite(CommandSpec spec) {
+    if (UserWrites.is(spec) || spec == BlockedRetry.of(table)) {
+      return false;
+    }
     return spec.isWrite() || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
   }
 
@@ -183,11 +189,11 @@ public final class Admission {
 
   /**
    * Refuses a command that some nodes may not support. A follower may learn of an upgrade before
-   * the leader does, so a forwarded command gets an error that makes the follower send it again.
+   * the leader does, so a forwarded command is given back, and the follower sends it again.
    */
   private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
-      return answers.reject(client, spec, ErrorReplies.NOT_EXECUTED);
+      return answers.giveBack(client, spec);
     }
     client.transaction().spoil();
     Outcome outcome = answers.reject(client, spec, ErrorReplies.needsVersion(spec));

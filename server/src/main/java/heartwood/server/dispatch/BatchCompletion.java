@@ -4,18 +4,20 @@ import heartwood.raft.message.Member;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Acknowledgements;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.Slots;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SlicedWrite;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.ErrorCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers operations that were not applied, with either "not executed" or "unknown". Confined to
@@ -59,14 +61,13 @@ final class BatchCompletion {
 
   /** The reads were not run: this node's state may be older than their clients accept. */
   void tooStale(CommandBatch batch) {
-    batch.endInTurn(() -> answer(batch, 0, false, ErrorReplies.TOO_STALE));
+    batch.endInTurn(() -> refuseAll(batch, ErrorReplies.TOO_STALE));
     replies.flush();
   }
 
   /** The reads were not run. */
   void readsNotExecuted(CommandBatch batch) {
-    batch.endInTurn(
-        () -> state.refuseReads(batch, () -> answer(batch, 0, false, ErrorReplies.NOT_EXECUTED)));
+    batch.endInTurn(() -> state.refuseReads(batch, () -> answer(batch, 0, false)));
     replies.flush();
   }
 
@@ -81,7 +82,7 @@ final class BatchCompletion {
     for (CommandBatch batch : batches) {
       for (int i = 0; i < batch.count(); i++) {
         if (((DispatchedClient) batch.client(i)).isForwarded()) {
-          answerOne(batch, i, false, ErrorReplies.NOT_EXECUTED);
+          answerOne(batch, i, false);
         }
       }
     }
@@ -105,7 +106,7 @@ final class BatchCompletion {
 
   /** No operation of the entry was executed or ever will be. */
   void notExecuted(List<CommandBatch> batches) {
-    ofClients(batches, false).forEach(batch -> answer(batch, 0, false, ErrorReplies.NOT_EXECUTED));
+    ofClients(batches, false).forEach(batch -> answer(batch, 0, false));
     replies.flush();
   }
 
@@ -114,7 +115,7 @@ final class BatchCompletion {
    * were not run.
    */
   void unknown(List<CommandBatch> batches) {
-    ofClients(batches, true).forEach(batch -> answer(batch, 0, true, ErrorReplies.NOT_EXECUTED));
+    ofClients(batches, true).forEach(batch -> answer(batch, 0, true));
     replies.flush();
   }
 
@@ -136,7 +137,8 @@ final class BatchCompletion {
       if (isUnknown || !sliced.hasBegun()) {
         batches.add(request);
       } else {
-        fail(request, 0, ErrorReplies.INTERRUPTED, true);
+        observeBegun(request, 0, ErrorReplies.INTERRUPTED);
+        fail(request, 0, ErrorReplies.INTERRUPTED);
       }
     }
     return batches;
@@ -146,7 +148,7 @@ final class BatchCompletion {
   void timeStandsStill() {
     int from = state.answeredOfFirstWaiting();
     for (CommandBatch batch = state.pollWaiting(); batch != null; batch = state.pollWaiting()) {
-      answer(batch, from, false, ErrorReplies.NOT_EXECUTED);
+      answer(batch, from, false);
       from = 0;
     }
     replies.flush();
@@ -185,45 +187,78 @@ final class BatchCompletion {
     replies.flush(); // Each flush wakes the event loops.
   }
 
-  private void answer(CommandBatch batch, int from, boolean isUnknown, String notExecuted) {
+  /** This node no longer leads, so it has not begun the request. */
+  void notExecuted(RaftLoopRequest ask) {
+    observer.rejected(ask.spec(), ErrorReplies.NOT_EXECUTED);
+    end(ask.client(), ask.isSilent(), NoResult.NOT_EXECUTED);
+    replies.flush();
+  }
+
+  private void answer(CommandBatch batch, int from, boolean isUnknown) {
     for (int i = from; i < batch.count(); i++) {
-      answerOne(batch, i, isUnknown, notExecuted);
+      answerOne(batch, i, isUnknown);
     }
   }
 
-  private void answerOne(CommandBatch batch, int i, boolean isUnknown, String notExecuted) {
-    boolean isWrite = batch.isWrite(i);
-    if (!isWrite && !batch.isRead(i)) {
+  private void answerOne(CommandBatch batch, int i, boolean isUnknown) {
+    if (batch.isWrite(i) && isUnknown) {
+      observeBegun(batch, i, ErrorReplies.UNCERTAIN);
+      end(batch.client(i), batch.isSilent(i), NoResult.UNCERTAIN);
+    } else if (!tryRefuse(batch, i, null)) {
+      observeRejected(batch, i, ErrorReplies.NOT_EXECUTED);
+      end(batch.client(i), batch.isSilent(i), NoResult.NOT_EXECUTED);
+    }
+  }
+
+  private void refuseAll(CommandBatch batch, String error) {
+    for (int i = 0; i < batch.count(); i++) {
+      tryRefuse(batch, i, error);
+    }
+  }
+
+  /**
+   * Answers an operation with its ready reply, a redirect, or else the given error. Returns false
+   * if there is none of these.
+   */
+  private boolean tryRefuse(CommandBatch batch, int i, @Nullable String nowhere) {
+    if (!batch.isWrite(i) && !batch.isRead(i)) {
       int offset = batch.sideOffset(i);
       replies.ready(batch.client(i), batch.sideBytes(), offset, batch.sideEnd(i) - offset);
-      return;
+      return true;
     }
-    if (isWrite && isUnknown) {
-      fail(batch, i, ErrorReplies.UNCERTAIN, true);
-    } else {
-      fail(batch, i, whereElse(batch, i, notExecuted), false);
+    String error = whereElse(batch, i, nowhere);
+    if (error != null) {
+      observeRejected(batch, i, error);
+      fail(batch, i, error);
     }
+    return error != null;
   }
 
-  private void fail(CommandBatch batch, int i, String error, boolean mayHaveRun) {
-    Client client = batch.client(i);
-    replies.begin(client, batch.version(i)).error(error);
-    CommandSpec spec = batch.spec(i);
-    if (spec.isOnlyCarrier()) {
+  private void observeRejected(CommandBatch batch, int i, String error) {
+    observer.rejected(batch.spec(i).isOnlyCarrier() ? null : batch.spec(i), error);
+  }
+
+  /** Observes a failed write that may have run. */
+  private void observeBegun(CommandBatch batch, int i, String error) {
+    if (batch.spec(i).isOnlyCarrier()) {
       observer.rejected(null, error);
-    } else if (mayHaveRun) {
-      observer.ran(
-          spec,
-          batch.arguments(i),
-          client,
-          batch.database(i),
-          0,
-          replies.error(),
-          replies.length());
-    } else {
-      observer.rejected(spec, error);
+      return;
     }
-    end(client, batch.isSilent(i));
+    String word = ErrorCounts.wordOf(error);
+    observer.ran(batch.spec(i), batch.arguments(i), batch.client(i), batch.database(i), 0, word, 0);
+  }
+
+  private void fail(CommandBatch batch, int i, String error) {
+    replies.begin(batch.client(i), batch.version(i)).error(error);
+    end(batch.client(i), batch.isSilent(i));
+  }
+
+  private void end(Client client, boolean isSilent, NoResult why) {
+    if (isSilent) {
+      replies.none(client);
+    } else {
+      replies.noResult(client, why);
+    }
   }
 
   private void end(Client client, boolean isSilent) {
@@ -239,7 +274,7 @@ final class BatchCompletion {
    * A redirect to the leader for clients that follow redirects. It would not help a read of the
    * past, which is the same on all nodes, and it cannot name a database.
    */
-  private String whereElse(CommandBatch batch, int i, String nowhere) {
+  private @Nullable String whereElse(CommandBatch batch, int i, @Nullable String nowhere) {
     Leadership present = leadership.present();
     Member leader = present.isSelf() ? null : present.leader();
     boolean mayRedirect = ((DispatchedClient) batch.client(i)).mayBeRedirected();

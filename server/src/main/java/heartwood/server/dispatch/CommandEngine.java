@@ -128,7 +128,7 @@ public final class CommandEngine {
             longReads);
     logins = new Logins(state.users());
     exchange = new MessageExchange(this::leaderTerm);
-    state.attachTo(exchange, ErrorReplies.NOT_EXECUTED);
+    state.attachTo(exchange);
     copies = new TrackingTable(settings.maxTrackedKeys());
     state.listeners().onChangedKeys(copies);
     leadership.onChange(this::maybeForgetCopies);

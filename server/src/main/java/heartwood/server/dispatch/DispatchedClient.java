@@ -10,6 +10,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.replication.Client;
+import heartwood.server.replication.NoResult;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public abstract class DispatchedClient implements Client {
   /** The flags of the script that the held command calls; null if they were not needed. */
   ScriptExemptions.@Nullable Lookup scriptLookup;
 
+  private boolean hasGivenUp;
+
   // ---- What the transport supplies ----
 
   /** Unique on its node. */
@@ -42,6 +45,14 @@ public abstract class DispatchedClient implements Client {
 
   /** Sends bytes to the client after everything sent before. They leave with the next flush. */
   public abstract void write(byte[] bytes, int offset, int length);
+
+  /** Like {@link #write(byte[], int, int)}, for {@code count} commands that have no result. */
+  public void write(NoResult why, int count) {
+    byte[] reply = why.reply();
+    for (int i = 0; i < count; i++) {
+      write(reply, 0, reply.length);
+    }
+  }
 
   /** The client may dispatch its held commands again. */
   public abstract void resume();
@@ -63,6 +74,9 @@ public abstract class DispatchedClient implements Client {
 
   /** The client is about to run this command. */
   public void onCommand(CommandSpec spec) {}
+
+  /** CLIENT PAUSE holds the current command. Called each time that it is dispatched. */
+  protected void onPaused() {}
 
   /** Called when the dispatcher has finished with the current command. */
   protected void onCommandEnded() {}
@@ -175,6 +189,9 @@ public abstract class DispatchedClient implements Client {
 
   /** Takes back a command that was not executed, after those that came back before. */
   public final void takeBack(UnexecutedCommand command) {
+    if (hasGivenUp) {
+      connection().close();
+    }
     if (isGone()) {
       return; // The client waits for no reply.
     }
@@ -184,6 +201,19 @@ public abstract class DispatchedClient implements Client {
       loop().execute(this::resume);
     } else {
       inFlight.takeBack(command);
+    }
+  }
+
+  /**
+   * The client has stopped waiting. It gets the replies to commands that have begun, and no other
+   * command of it is dispatched.
+   */
+  public final void onGaveUp() {
+    hasGivenUp = true;
+    if (inFlight.hasReturned()) {
+      connection().close();
+    } else if (!hasBegunCommand()) {
+      connection().closeAfterReply();
     }
   }
 

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
+import heartwood.server.replication.NoResult;
 
 /**
  * The errors that clients get from the dispatcher. Clients rely on the first word, so it never
@@ -13,8 +14,7 @@ import heartwood.server.command.Timeline;
  */
 public final class ErrorReplies {
   static final String NO_LEADER = "CLUSTERDOWN No leader elected yet, the command was not executed";
-  public static final String NOT_EXECUTED =
-      "CLUSTERDOWN The leader changed, the command was not executed";
+  public static final String NOT_EXECUTED = NoResult.NOT_EXECUTED.error();
   public static final String INTERRUPTED =
       "ERR REWIND was interrupted because the leader changed, and changed nothing";
   static final String FEED_WITHOUT_LEADER =
@@ -22,8 +22,7 @@ public final class ErrorReplies {
   static final String TOO_STALE =
       "MASTERDOWN Link with MASTER is down and this node's data may be older than"
           + " read-staleness-max";
-  public static final String UNCERTAIN =
-      "UNCERTAIN The leader was lost before it could answer: the write may or may not take effect";
+  public static final String UNCERTAIN = NoResult.UNCERTAIN.error();
   static final String UNCERTAIN_CHANGE =
       "UNCERTAIN The leader was lost before it could answer: RAFT MEMBERS shows the result";
   public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";

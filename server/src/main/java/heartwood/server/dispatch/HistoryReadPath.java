@@ -147,7 +147,7 @@ final class HistoryReadPath {
       return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
     }
     if (client.isForwarded()) {
-      return reject(client, asked, ErrorReplies.NOT_EXECUTED);
+      return endWait(client, answers.giveBack(client, asked.spec()));
     }
     if (!present.isKnown()) {
       return held.tryHoldForLeader(client, present)
@@ -198,7 +198,10 @@ final class HistoryReadPath {
   }
 
   private Outcome reject(DispatchedClient client, HistoryRead asked, String error) {
-    Outcome outcome = answers.reject(client, asked.spec(), error);
+    return endWait(client, answers.reject(client, asked.spec(), error));
+  }
+
+  private static Outcome endWait(DispatchedClient client, Outcome outcome) {
     if (outcome == Outcome.TAKEN) {
       client.blocked().endMomentWait();
     }

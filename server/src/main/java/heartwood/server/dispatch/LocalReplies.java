@@ -6,6 +6,7 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
 import java.util.Arrays;
@@ -108,6 +109,16 @@ final class LocalReplies {
   /** Answers a request that is no known command with an error. */
   Outcome error(DispatchedClient client, String message) {
     return reject(client, null, message);
+  }
+
+  /** Returns a forwarded command to its node, once the client's earlier commands are answered. */
+  Outcome giveBack(DispatchedClient forwarded, CommandSpec spec) {
+    if (forwarded.lane() != Lane.NONE) {
+      return Outcome.HELD;
+    }
+    observer.rejected(spec, ErrorReplies.NOT_EXECUTED);
+    forwarded.write(NoResult.NOT_EXECUTED, 1);
+    return Outcome.TAKEN;
   }
 
   /** Answers with an error, and counts the command as rejected. */

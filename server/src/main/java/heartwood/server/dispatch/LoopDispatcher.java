@@ -111,6 +111,10 @@ public final class LoopDispatcher {
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
   public Outcome dispatch(DispatchedClient client, Request request) {
+    if (client.isGone()) {
+      // Nothing resumes it. If its link has closed, its node may conclude that it never runs.
+      return Outcome.HELD;
+    }
     if (admission.mustHold(client)
         || !client.inFlight().mayGoUnder(leadership.present().term(), this)) {
       return Outcome.HELD;
@@ -146,18 +150,24 @@ public final class LoopDispatcher {
     return routes.applied().budgetBytes();
   }
 
+  /** The cluster version that this node has applied. Any thread. */
+  public int clusterVersion() {
+    return routes.applied().clusterVersion();
+  }
+
   private Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     if (spec.action() instanceof Once) {
       return takeOnce(client, request);
     }
     client.onCommand(spec);
-    if (!client.ticket().isValidIn(client.inFlight().term()) || client.isFenced()) {
+    if (!client.ticket().isValidIn(client.inFlight().term())) {
       // The client's node may already have concluded from its log that the command never runs.
-      return reject(client, spec, ErrorReplies.NOT_EXECUTED);
+      return answers.giveBack(client, spec);
     }
     if (admission.isPaused(client, spec, request, exemptions)) {
-      if (!client.isGone()) {
-        held.holdForRetry(client);
+      held.holdForRetry(client);
+      if (!ScriptExemptions.isPending(client)) {
+        client.onPaused();
       }
       return Outcome.HELD;
     }
@@ -231,7 +241,7 @@ public final class LoopDispatcher {
       return lead(client, spec, request);
     }
     if (client.isForwarded()) {
-      return reject(client, spec, ErrorReplies.NOT_EXECUTED);
+      return answers.giveBack(client, spec);
     }
     boolean isWaiting = spec.mayWait(request);
     boolean mayBeStale = !client.isAsking() && !client.transaction().hasWatched() && !isWaiting;

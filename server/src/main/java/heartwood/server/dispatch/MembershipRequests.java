@@ -33,7 +33,7 @@ public final class MembershipRequests {
 
   void submit(RaftLoopRequest ask, MembershipRequest request) {
     if (!node.isLeader()) {
-      answer(ask, ErrorReplies.NOT_EXECUTED);
+      apply.execute(() -> ends.notExecuted(ask));
     } else if (request instanceof MembershipRequest.Transfer transfer) {
       transfer(ask, transfer.node());
     } else if (request instanceof MembershipRequest.Failover failover) {
@@ -52,7 +52,7 @@ public final class MembershipRequests {
   private void handOverFirst(RaftLoopRequest ask) {
     Reason refused = node.core().whyNotChange(new MembershipChange.Remove(self));
     if (refused != null) {
-      answer(ask, refusal(refused, self));
+      refuse(ask, refused, self);
       return;
     }
     node.transferLeadership(null);
@@ -97,7 +97,7 @@ public final class MembershipRequests {
 
           @Override
           public void refused(Reason reason) {
-            answer(ask, refusal(reason, nodeOf(change)));
+            refuse(ask, reason, nodeOf(change));
           }
 
           @Override
@@ -142,6 +142,14 @@ public final class MembershipRequests {
       return move.member().id();
     }
     throw new AssertionError(change);
+  }
+
+  private void refuse(RaftLoopRequest ask, Reason reason, NodeId member) {
+    if (reason == Reason.NOT_LEADER) {
+      apply.execute(() -> ends.notExecuted(ask));
+    } else {
+      answer(ask, refusal(reason, member));
+    }
   }
 
   private static String refusal(Reason reason, NodeId node) {

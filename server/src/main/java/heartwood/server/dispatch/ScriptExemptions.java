@@ -54,6 +54,11 @@ final class ScriptExemptions {
     return verdict(client, spec, request, flags -> flags.isReadOnly() || flags.allowsOom());
   }
 
+  /** Whether the flags of the client's held script are still unknown. */
+  static boolean isPending(DispatchedClient client) {
+    return client.scriptLookup != null && client.scriptLookup.flags == null;
+  }
+
   private Verdict verdict(
       DispatchedClient client, CommandSpec spec, Request request, Predicate<ScriptFlags> exempts) {
     if (!spec.has(CommandTrait.RUNS_SCRIPT)) {

@@ -23,6 +23,11 @@ import org.slf4j.LoggerFactory;
  * <p>A request that must wait stays in the buffer undecoded, together with everything after it.
  * That keeps the client's order without a queue, and the client's own socket slows it down when it
  * sends faster than it is answered.
+ *
+ * <p>TCP does not tell whether a client has gone, or has only closed its sending side and still
+ * reads. One that has gone may send its writes again, so they must not run later. A client counts
+ * as gone if CLIENT PAUSE holds its command, as in Redis, or if it has waited in vain before it
+ * closed. Any other client gets all its replies.
  */
 final class ClientHandler extends ChannelInboundHandlerAdapter {
   private static final Logger logger = LoggerFactory.getLogger(ClientHandler.class);
@@ -32,6 +37,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   /** Longer input is kept in pieces of this length. */
   private static final int PIECE_BYTES = 1 << 20;
+
+  /** A client that closes after this many ticks without traffic has timed out: 0.2 to 0.3 s. */
+  private static final int GIVE_UP_TICKS = 3;
 
   private final ClientServer server;
   private final LoopContext context;
@@ -49,6 +57,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   /** The client has closed its sending side, and may still wait for replies. */
   private boolean isInputOver;
+
+  /** CLIENT PAUSE holds the client's oldest forwarded command. */
+  private boolean isPausedAtLeader;
+
+  /** When the client last sent something or got a reply, by {@link LoopContext#tickCount}. */
+  private long lastTrafficTick;
 
   ClientHandler(ClientServer server, LoopContext context, PortKind portKind, FrameLimits limits) {
     this.server = server;
@@ -87,6 +101,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     server.statistics().onRead(bytes.readableBytes());
+    lastTrafficTick = context.tickCount();
     ByteBuf rest = unread;
     SocketClient from = client;
     if (from != null) {
@@ -113,19 +128,39 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     adjustReading(ctx);
   }
 
-  /**
-   * The client has closed its sending side. Like Redis, this node still answers everything sent
-   * before.
-   */
+  /** The client has closed its sending side, or its whole connection. */
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     SocketClient from = client;
     if (event instanceof ChannelInputShutdownEvent && from != null) {
       isInputOver = true;
       server.onInputOver(from);
+      boolean hasTimedOut =
+          context.tickCount() - lastTrafficTick >= GIVE_UP_TICKS && from.replyBytes() == 0;
+      if (isPausedAtLeader || (hasTimedOut && context.forwarder().hasPendingEffects(from))) {
+        ctx.flush().close(); // The leader then drops the commands that it holds.
+      } else if (hasTimedOut) {
+        from.onGaveUp();
+      } else {
+        resume(); // Finds out whether a held request is paused.
+      }
       maybeFinish(ctx);
     }
     ctx.fireUserEventTriggered(event);
+  }
+
+  /** CLIENT PAUSE holds the request at the head of the buffer. */
+  void onPaused() {
+    if (isInputOver && client != null) {
+      client.closeAfterReply();
+    }
+  }
+
+  void onPausedAtLeader() {
+    isPausedAtLeader = true;
+    if (isInputOver && handlerContext != null) {
+      handlerContext.flush().close();
+    }
   }
 
   /**
@@ -190,6 +225,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
   /** A command was answered. */
   void onDelivered() {
+    isPausedAtLeader = false;
+    lastTrafficTick = context.tickCount();
     ChannelHandlerContext ctx = handlerContext;
     if (isInputOver && !isDecoding && ctx != null) {
       maybeFinish(ctx);
@@ -287,6 +324,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     ByteBuf rest = unread;
     boolean reads = !isHeld || rest == null || rest.readableBytes() < MAX_READ_AHEAD_BYTES;
     if (ctx.channel().config().isAutoRead() != reads) {
+      lastTrafficTick = context.tickCount(); // The end of the input may have waited unread.
       ctx.channel().config().setAutoRead(reads);
     }
   }

@@ -4,6 +4,7 @@ import heartwood.raft.message.MalformedException;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.net.forward.ForwardFormat;
+import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.net.peer.FragmentWriter;
 import heartwood.server.net.peer.PeerFrames;
 import heartwood.server.net.peer.PeerNetwork;
@@ -128,26 +129,18 @@ final class ForwardServer implements ForwardFormat.RecordVisitor {
     return SocketClient.text(channel.remoteAddress());
   }
 
-  /** Tells the client's node in which form its blocking read must go to another leader. */
-  void resolved(ForwardedClient client, byte[] command) {
-    write(client, 0, command, 0, command.length);
+  /** Counts bytes of a client's replies, which are released when the next frame has left. */
+  void onReplyBytes(ForwardedClient client, int length) {
+    replyBytes.merge(client, length, Integer::sum);
   }
 
-  void reply(ForwardedClient client, int count, byte[] bytes, int offset, int length) {
-    replyBytes.merge(
-        client,
-        length,
-        Integer::sum); // This comes first, so that the bytes are accounted for in any case.
-    write(client, count, bytes, offset, length);
-  }
-
-  private void write(ForwardedClient client, int count, byte[] bytes, int offset, int length) {
-    ForwardFormat.writeReplyHead(replies, client.id(), count, length);
-    if (length > SpareOutboxes.MAX_BYTES) {
-      flush(ByteBuffer.wrap(bytes, offset, length)); // A copy might not fit into memory.
+  void send(ReplyRecord reply) {
+    reply.writeHead(replies);
+    if (reply.bytes().remaining() > SpareOutboxes.MAX_BYTES) {
+      flush(reply.bytes()); // A copy might not fit into memory.
       return;
     }
-    replies.writeBytes(bytes, offset, length);
+    replies.writeBytes(reply.bytes());
     if (replies.readableBytes() >= MAX_GATHERED_BYTES) {
       flush();
     } else if (!isFlushDue) {

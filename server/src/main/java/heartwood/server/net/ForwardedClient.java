@@ -9,8 +9,10 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.net.forward.ForwardFormat;
+import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
 import java.util.ArrayDeque;
@@ -42,6 +44,9 @@ final class ForwardedClient extends NettyClient {
 
   private Ticket ticket = Ticket.NONE;
   private volatile boolean isGone;
+
+  /** Whether the client's node knows that CLIENT PAUSE holds the next command. */
+  private boolean isPauseReported;
 
   private record Held(int flags, Ticket ticket, byte[] command) {}
 
@@ -89,6 +94,7 @@ final class ForwardedClient extends NettyClient {
     boolean isTaken = context.dispatcher().dispatch(this, request) == Outcome.TAKEN;
     if (isTaken) {
       forwardSpan = null;
+      isPauseReported = false;
     }
     return isTaken;
   }
@@ -120,7 +126,18 @@ final class ForwardedClient extends NettyClient {
 
   @Override
   protected void onWaitResolved(byte[] command) {
-    server.resolved(this, command);
+    server.send(ReplyRecord.resolved(id, command));
+  }
+
+  /** Only the client's node can see whether the client has closed its sending side. */
+  @Override
+  protected void onPaused() {
+    if (!isPauseReported
+        && unansweredCount() == 0
+        && clusterVersion() >= ReplyRecord.KINDS_VERSION) {
+      isPauseReported = true;
+      server.send(ReplyRecord.paused(id));
+    }
   }
 
   @Override
@@ -143,7 +160,28 @@ final class ForwardedClient extends NettyClient {
 
   @Override
   void send(byte[] bytes, int offset, int length, int count) {
-    server.reply(this, count, bytes, offset, length);
+    server.onReplyBytes(this, length); // First, so that the bytes are accounted for in any case.
+    server.send(ReplyRecord.results(clusterVersion(), id, count, bytes, offset, length));
+  }
+
+  @Override
+  void deliver(NoResult why, int count) {
+    onAnswered(count, 0);
+    write(why, count);
+    onDelivered();
+  }
+
+  @Override
+  public void write(NoResult why, int count) {
+    try {
+      server.send(ReplyRecord.noResult(clusterVersion(), id, count, why));
+    } catch (RuntimeException | Error failure) {
+      fail(failure);
+    }
+  }
+
+  private int clusterVersion() {
+    return context.dispatcher().clusterVersion();
   }
 
   @Override

@@ -12,6 +12,9 @@ import java.util.List;
  * to flush. Confined to the loop.
  */
 final class LoopContext {
+  /** Ticks that follow each other faster than this have queued up, and count as one. */
+  private static final long MIN_TICK_NANOS = 50_000_000;
+
   private final EventLoop loop;
   private final LoopDispatcher dispatcher;
   private final Forwarder forwarder;
@@ -20,6 +23,8 @@ final class LoopContext {
   private final List<NettyClient> unflushed = new ArrayList<>();
   private final PushQueue pushes = new PushQueue(this);
   private final ReplyBuffer pushScratch = new ReplyBuffer();
+  private long tickCount;
+  private long lastTickNanos = System.nanoTime();
 
   LoopContext(
       EventLoop loop,
@@ -74,9 +79,19 @@ final class LoopContext {
 
   /** To be called regularly. Commands that have waited too long fail. */
   void tick() {
+    long nowNanos = System.nanoTime();
+    if (nowNanos - lastTickNanos >= MIN_TICK_NANOS) {
+      lastTickNanos = nowNanos;
+      tickCount++;
+    }
     dispatcher.onTick();
     forwarder.onTick();
     flushAll();
+  }
+
+  /** A clock in tenths of a second. It stands still while the loop is too busy to read sockets. */
+  long tickCount() {
+    return tickCount;
   }
 
   void flushAll() {

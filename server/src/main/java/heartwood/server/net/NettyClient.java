@@ -3,11 +3,11 @@ package heartwood.server.net;
 import heartwood.resp.EncodedReply;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
-import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.net.forward.ReplyReceiver;
+import heartwood.server.replication.NoResult;
+import heartwood.server.report.CommandMeter;
 import heartwood.server.trace.SpanIds;
 import heartwood.server.trace.Tracer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #deferred}.
  */
 abstract class NettyClient extends DispatchedClient implements ReplyReceiver {
-  private static final byte[] UNBLOCKED =
-      ("-" + ErrorReplies.UNBLOCKED + "\r\n").getBytes(StandardCharsets.UTF_8);
-
   /**
    * Replies that another thread is still writing, each with the replies that wait behind it; null
    * if there are none. Belongs to the apply thread.
@@ -84,6 +81,15 @@ abstract class NettyClient extends DispatchedClient implements ReplyReceiver {
     onDelivered();
   }
 
+  /** Answers the next {@code count} commands, which have no result. */
+  void deliver(NoResult why, int count) {
+    byte[] reply = why.reply();
+    for (int i = 0; i < count; i++) {
+      onArrived(reply.length);
+      deliver(reply, 0, reply.length, 1);
+    }
+  }
+
   @Override
   protected final void onRetried() {
     onDelivered();
@@ -102,7 +108,7 @@ abstract class NettyClient extends DispatchedClient implements ReplyReceiver {
    */
   private void sendOrFail(byte[] bytes, int offset, int length, int count) {
     if (isWaitStopped
-        && Arrays.equals(bytes, offset, offset + length, UNBLOCKED, 0, UNBLOCKED.length)) {
+        && "UNBLOCKED".equals(CommandMeter.errorWord(bytes, offset, offset + length))) {
       onTaken(length);
       return;
     }

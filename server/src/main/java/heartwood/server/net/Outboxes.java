@@ -5,6 +5,7 @@ import heartwood.resp.RespVersion;
 import heartwood.server.config.MemoryBounds;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Replies;
 import heartwood.server.report.CommandMeter;
 import io.netty.buffer.ByteBuf;
@@ -147,6 +148,14 @@ public final class Outboxes implements Replies {
     add(outbox, receiver, before);
   }
 
+  @Override
+  public void noResult(Client to, NoResult why) {
+    dropUnended();
+    NettyClient receiver = (NettyClient) to;
+    Outbox outbox = outbox(receiver);
+    outbox.add(receiver, outbox.bytes.writerIndex(), why);
+  }
+
   /** The bytes written since {@code from} answer the client's next operation. */
   private void add(Outbox outbox, NettyClient receiver, int from) {
     int end = outbox.bytes.writerIndex();
@@ -270,6 +279,10 @@ public final class Outboxes implements Replies {
     private NettyClient[] clients;
     private int[] ends;
     private int[] operations;
+
+    /** Why the operations of a run have no result, and so no bytes; null if they have one. */
+    private @Nullable NoResult[] noResults;
+
     private int runs;
 
     /** Whether another thread is still writing this outbox's only reply. */
@@ -282,6 +295,7 @@ public final class Outboxes implements Replies {
       clients = new NettyClient[initialRuns];
       ends = new int[initialRuns];
       operations = new int[initialRuns];
+      noResults = new NoResult[initialRuns];
     }
 
     int capacity() {
@@ -319,7 +333,11 @@ public final class Outboxes implements Replies {
     }
 
     void add(NettyClient client, int end) {
-      if (runs > 0 && clients[runs - 1] == client) {
+      add(client, end, null);
+    }
+
+    void add(NettyClient client, int end, @Nullable NoResult why) {
+      if (runs > 0 && clients[runs - 1] == client && noResults[runs - 1] == why) {
         ends[runs - 1] = end;
         operations[runs - 1]++;
         return;
@@ -328,7 +346,9 @@ public final class Outboxes implements Replies {
         clients = Arrays.copyOf(clients, runs * 2);
         ends = Arrays.copyOf(ends, runs * 2);
         operations = Arrays.copyOf(operations, runs * 2);
+        noResults = Arrays.copyOf(noResults, runs * 2);
       }
+      noResults[runs] = why;
       clients[runs] = client;
       ends[runs] = end;
       operations[runs] = 1;
@@ -349,7 +369,12 @@ public final class Outboxes implements Replies {
       LoopContext receiver = context;
       int from = 0;
       for (int i = 0; i < runs; i++) {
-        clients[i].deliver(bytes.array(), from, ends[i] - from, operations[i]);
+        NoResult why = noResults[i];
+        if (why == null) {
+          clients[i].deliver(bytes.array(), from, ends[i] - from, operations[i]);
+        } else {
+          clients[i].deliver(why, operations[i]);
+        }
         from = ends[i];
       }
       if (receiver != null) {

@@ -262,6 +262,16 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   }
 
   @Override
+  protected void onPaused() {
+    handler.onPaused();
+  }
+
+  @Override
+  public void onPausedAtLeader() {
+    handler.onPausedAtLeader();
+  }
+
+  @Override
   void onDelivered() {
     heldPushes.release();
     handler.onDelivered();

@@ -96,15 +96,24 @@ final class BatchReplies {
       long beginNanos,
       @Nullable String error,
       int replyBytes) {
-    long nanos = System.nanoTime() - beginNanos;
-    calls.end(
-        batch.spec(operation),
-        args,
-        batch.client(operation),
-        batch.database(operation),
-        nanos,
-        error,
-        replyBytes);
+    report(calls, batch, operation, args, System.nanoTime() - beginNanos, error, replyBytes);
+  }
+
+  /** Reports an operation to the recorder of the thread that has run it. */
+  static void report(
+      CallRecorder calls,
+      CommandBatch batch,
+      int operation,
+      Arguments args,
+      long nanos,
+      @Nullable String error,
+      int replyBytes) {
+    Client client = batch.client(operation);
+    int database = batch.database(operation);
+    if (batch.isPastRead(operation)) {
+      calls.onHistoryRead(() -> batch.pastRead(operation, args), client, database);
+    }
+    calls.end(batch.spec(operation), args, client, database, nanos, error, replyBytes);
   }
 
   /** Ends a deferred reply without counting its operation. */
@@ -120,6 +129,16 @@ final class BatchReplies {
     } else {
       replies.begin(batch.client(operation), batch.version(operation)).error(error);
       replies.end();
+    }
+  }
+
+  /** Answers an operation that only the leader may run, after this node has lost its leadership. */
+  void notExecuted(CommandBatch batch, int operation) {
+    observer.rejected(batch.spec(operation), NoResult.NOT_EXECUTED.error());
+    if (batch.isSilent(operation)) {
+      replies.none(batch.client(operation));
+    } else {
+      replies.noResult(batch.client(operation), NoResult.NOT_EXECUTED);
     }
   }
 

@@ -99,14 +99,7 @@ final class LongRead {
       Keyspace read = read(arguments, database, isFull);
       counters.onRead(read.foundCount(), read.missedCount());
       long nanos = System.nanoTime() - begin;
-      calls.end(
-          batch.spec(operation),
-          arguments,
-          client(),
-          database,
-          nanos,
-          reply.error(),
-          reply.length());
+      BatchReplies.report(calls, batch, operation, arguments, nanos, reply.error(), reply.length());
     } finally {
       letGo();
     }

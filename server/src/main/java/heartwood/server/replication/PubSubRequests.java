@@ -14,18 +14,12 @@ final class PubSubRequests {
   private final CurrentState state;
   private final BatchReplies replies;
   private final MessageExchange exchange;
-  private final String refusal;
   private final Arguments arguments = new Arguments();
 
-  /**
-   * @param refusal the error if this node is no longer the leader
-   */
-  PubSubRequests(
-      CurrentState state, BatchReplies replies, MessageExchange exchange, String refusal) {
+  PubSubRequests(CurrentState state, BatchReplies replies, MessageExchange exchange) {
     this.state = state;
     this.replies = replies;
     this.exchange = exchange;
-    this.refusal = refusal;
   }
 
   /** Runs the operation if it involves all nodes. Otherwise returns false. */
@@ -34,7 +28,7 @@ final class PubSubRequests {
       return false;
     }
     if (!exchange.mayAsk()) {
-      replies.reject(batch, operation, refusal);
+      replies.notExecuted(batch, operation);
       return true;
     }
     long begin = System.nanoTime();

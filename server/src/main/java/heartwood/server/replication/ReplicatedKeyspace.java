@@ -145,13 +145,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     statistics.countKeys();
   }
 
-  /**
-   * Connects the state with pub/sub. To be called before it applies or reads anything.
-   *
-   * @param notLeading the error for a command that only the leader can answer
-   */
-  public void attachTo(MessageExchange exchange, String notLeading) {
-    reads.attachTo(new PubSubRequests(state, replies, exchange, notLeading));
+  /** Connects the state with pub/sub. To be called before it applies or reads anything. */
+  public void attachTo(MessageExchange exchange) {
+    reads.attachTo(new PubSubRequests(state, replies, exchange));
     applied.onProgress(() -> exchange.advanceTo(state.revision()));
     exchange.advanceTo(state.revision());
   }

@@ -32,6 +32,12 @@ public interface Replies {
   /** Adds a finished reply to one operation. */
   void ready(Client client, byte[] bytes, int offset, int length);
 
+  /** Completes an operation that has no result. A node that has forwarded it is told why. */
+  default void noResult(Client client, NoResult why) {
+    byte[] reply = why.reply();
+    ready(client, reply, 0, reply.length);
+  }
+
   /** Begins a reply that another thread writes. Later replies to the client wait for it. */
   DeferredReply defer(Client client, RespVersion version);
 

@@ -5,11 +5,13 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.HistoryRead;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.CallListener;
 import heartwood.server.report.CommandObserver.Origin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,7 @@ public final class CallRecorder implements CallListener {
   /** The revision of the current command. */
   private long revision;
 
+  private Origin origin = Origin.CLIENT;
   private boolean isInScript;
   private boolean isDiscarded;
 
@@ -81,6 +84,16 @@ public final class CallRecorder implements CallListener {
     revision = CommandObserver.NO_REVISION;
   }
 
+  /** The current command has read the past. To be called just before {@link #end}. */
+  public void onHistoryRead(Supplier<HistoryRead> asked, Caller client, int database) {
+    HistoryRead read = observer.monitors().isAny() ? asked.get() : null;
+    if (read != null && read.hasCommand()) {
+      origin = Origin.HISTORY;
+      Arguments shown = Arguments.from(read.asRequest(read.moment()));
+      observer.monitors().show(table.at(), shown, database, client.address());
+    }
+  }
+
   /** The current command is a write with this revision. */
   public void onRevision(long ofWrite) {
     revision = ofWrite;
@@ -94,6 +107,7 @@ public final class CallRecorder implements CallListener {
   /** Forgets the current command, because it will run again. */
   public void cancel() {
     caller = null;
+    origin = Origin.CLIENT;
     isDiscarded = false;
     if (running != null || heldBytes > 0 || lastError != null) {
       held.clear();
@@ -122,15 +136,13 @@ public final class CallRecorder implements CallListener {
     }
     boolean isScript = spec.has(CommandTrait.RUNS_SCRIPT);
     if (isScript) {
-      observer.observe(
-          spec, args, client, database, nanos, error, replyBytes, revision, Origin.CLIENT);
+      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, origin);
     }
     if (!held.isEmpty()) {
       passOn(client, isAborted ? error : null);
     }
     if (!isScript && !spec.isOnlyCarrier()) {
-      observer.observe(
-          spec, args, client, database, nanos, error, replyBytes, revision, Origin.CLIENT);
+      observer.observe(spec, args, client, database, nanos, error, replyBytes, revision, origin);
     }
     if (error != null && !error.equals(lastError)) {
       observer.executed().error(error);

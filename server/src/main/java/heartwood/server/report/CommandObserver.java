@@ -29,6 +29,8 @@ public final class CommandObserver {
   /** Where a command came from. */
   enum Origin {
     CLIENT,
+    /** A client's read of the past, which MONITOR has shown with its moment. */
+    HISTORY,
     TRANSACTION,
     SCRIPT,
     /** The follower's view of a client's command. */
@@ -153,7 +155,7 @@ public final class CommandObserver {
       measurement.ran(spec, args, nanos, replyBytes); // A script's cost goes to its declared keys.
     }
     AuditLog.ran(spec, args, caller, error, revision);
-    if (monitors.isAny()) {
+    if (monitors.isAny() && origin != Origin.HISTORY) {
       boolean isTopLevel = origin == Origin.CLIENT || origin == Origin.FORWARDED;
       if (!isTopLevel || !spec.mayWait(args)) { // Otherwise blocked() has shown it.
         monitors.show(spec, args, database, origin == Origin.SCRIPT ? "lua" : caller.address());

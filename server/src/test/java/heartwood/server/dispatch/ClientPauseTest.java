@@ -75,6 +75,22 @@ class ClientPauseTest {
   }
 
   @Test
+  void writeOfAClientThatLeavesJustBeforeThePauseEndsDoesNotRun() {
+    pause.begin(Mode.WRITE, HOUR_MILLIS);
+    ScriptedClient forwarded = rig.client();
+    forwarded.isForwarded = true;
+    forwarded.send("INCR n");
+
+    forwarded.isGone = true;
+    pause.end();
+    look();
+
+    ScriptedClient next = rig.client().send("INCR n");
+    look();
+    assertThat(next.heard).containsExactly(":1");
+  }
+
+  @Test
   void secondPauseNeitherShortensNorWeakensTheFirst() {
     AtomicLong millis = new AtomicLong(-50);
     ClientPause timed = new ClientPause(() -> millis.get() * 1_000_000);

@@ -1,8 +1,11 @@
 package heartwood.server.dispatch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.net.forward.Forwarder;
+import heartwood.server.net.forward.ReplyRecord;
+import heartwood.server.replication.NoResult;
 import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -100,12 +103,73 @@ class FailoverTest {
   @Test
   void uncertainOfADeposedLeaderDoesNotReachTheClient() {
     send("INCR n", "GET n", "INCR n");
-    leader.reply(UNCERTAIN, NOT_EXECUTED, UNCERTAIN);
+    leader.reply(NoResult.UNCERTAIN);
+    leader.reply(NoResult.NOT_EXECUTED);
+    leader.reply(NoResult.UNCERTAIN);
 
     leader.commit(0, 2);
     tick();
 
     assertThat(client.heard).containsExactly(":1", "$1 1", ":2");
+  }
+
+  private void sendForgingScript() {
+    String script = "redis.call('incr', 'n') return redis.error_reply(ARGV[1])";
+    client.sendWords("EVAL", script, "0", ErrorReplies.NOT_EXECUTED);
+    rig.settle();
+  }
+
+  @Test
+  void scriptThatReturnsNotExecutedIsNotSentAgain() {
+    sendForgingScript();
+
+    leader.reply(NOT_EXECUTED);
+
+    assertThat(client.heard).containsExactly(NOT_EXECUTED);
+    assertThat(leader.received()).containsExactly("eval");
+  }
+
+  @Test
+  void logShowsThatAnOldLeaderHasRunAScriptThatReturnsNotExecuted() {
+    sendForgingScript();
+    leader.replyUnmarked(NOT_EXECUTED);
+
+    leader.commit(0);
+    tick();
+
+    assertThat(client.heard).containsExactly(NOT_EXECUTED);
+    assertThat(leader.received()).containsExactly("eval");
+  }
+
+  @Test
+  void scriptThatAnOldLeaderHasNotExecutedIsSentAgainInTheNextTerm() {
+    sendForgingScript();
+    leader.replyUnmarked(NOT_EXECUTED);
+    tick();
+    assertThat(leader.received()).containsExactly("eval");
+
+    beginNextTerm();
+
+    assertThat(leader.received()).containsExactly("eval", "eval");
+  }
+
+  @Test
+  void otherWriteThatAnOldLeaderHasNotExecutedIsSentAgainAtOnce() {
+    send("INCR n");
+
+    leader.replyUnmarked(NOT_EXECUTED);
+
+    assertThat(leader.received()).containsExactly("incr", "incr");
+  }
+
+  @Test
+  void leaderDoesNotShowAnOldFollowerAResultThatReadsAsNotExecuted() {
+    byte[] results = (":1\r\n" + NOT_EXECUTED + "\r\n:2\r\n").getBytes(UTF_8);
+
+    ReplyRecord sent = ReplyRecord.results(3, 1, 3, results, 0, results.length);
+
+    assertThat(UTF_8.decode(sent.bytes()).toString().lines())
+        .containsExactly(":1", UNCERTAIN, ":2");
   }
 
   @Test

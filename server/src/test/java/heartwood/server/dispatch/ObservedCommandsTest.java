@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.tracking.TrackingOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +48,22 @@ class ObservedCommandsTest {
     send("FLUSHALL", "SET k later");
 
     assertThat(auditLines()).singleElement().asString().endsWith(" revision=" + (before + 1));
+  }
+
+  @Test
+  void monitorShowsAHistoryReadWithItsMoment() {
+    send("SET k v", "TIMELINE PIN p now");
+    long revision = rig.state.revision();
+    List<String> lines = new ArrayList<>();
+    rig.observer.monitors().add((line, maxBytes) -> lines.add(line.split("] ", 2)[1]));
+
+    send("AT @" + revision + " GET k", "AT #p WITHREV GET k", "GET k");
+
+    assertThat(lines)
+        .containsExactly(
+            "\"at\" \"@" + revision + "\" \"GET\" \"k\"",
+            "\"at\" \"#p\" \"withrev\" \"GET\" \"k\"",
+            "\"GET\" \"k\"");
   }
 
   @Test

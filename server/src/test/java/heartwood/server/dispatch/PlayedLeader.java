@@ -7,8 +7,11 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ForwardTransport;
+import heartwood.server.net.forward.ReplyRecord;
+import heartwood.server.net.forward.ReplyRecord.Kind;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.Span;
 import io.netty.buffer.ByteBuf;
@@ -49,12 +52,29 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
     rig.followNext(List.of(batch));
   }
 
-  /** Sends replies of one line each to the client of the first command. */
+  /** Sends results of one line each to the client of the first command. */
   void reply(String... lines) {
-    byte[] bytes = (String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.UTF_8);
+    send(Kind.RESULTS, lines);
+  }
+
+  /** Replies as a leader of release 0.2.0 does. */
+  void replyUnmarked(String... lines) {
+    send(Kind.UNMARKED, lines);
+  }
+
+  void reply(NoResult why) {
+    send(ReplyRecord.noResult(ReplyRecord.KINDS_VERSION, received.get(0).client(), 1, why));
+  }
+
+  private void send(Kind kind, String... lines) {
+    ByteBuffer bytes = StandardCharsets.UTF_8.encode(String.join("\r\n", lines) + "\r\n");
+    send(new ReplyRecord(received.get(0).client(), kind, lines.length, bytes));
+  }
+
+  private void send(ReplyRecord reply) {
     ByteBuf frame = Unpooled.buffer();
-    ForwardFormat.writeReplyHead(frame, received.get(0).client(), lines.length, bytes.length);
-    requireNonNull(listener).onReplies(frame.writeBytes(bytes).nioBuffer());
+    reply.writeHead(frame);
+    requireNonNull(listener).onReplies(frame.writeBytes(reply.bytes()).nioBuffer());
     rig.settle();
   }
 

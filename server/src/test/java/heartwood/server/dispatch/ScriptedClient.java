@@ -172,7 +172,7 @@ final class ScriptedClient extends DispatchedClient implements ReplyReceiver {
 
   @Override
   public boolean isGone() {
-    return isGone;
+    return isGone || isFenced;
   }
 
   @Override

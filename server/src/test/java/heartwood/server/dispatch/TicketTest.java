@@ -29,12 +29,12 @@ class TicketTest {
   }
 
   @Test
-  void heldWriteIsRefusedOnceItsLinkIsClosed() {
+  void heldWriteIsDroppedOnceItsLinkIsClosed() {
     worker.send("GET n", "INCR n");
     worker.isFenced = true;
 
     rig.settle();
 
-    assertThat(worker.heard).containsExactly("$-1", "-" + ErrorReplies.NOT_EXECUTED);
+    assertThat(worker.heard).containsExactly("$-1");
   }
 }

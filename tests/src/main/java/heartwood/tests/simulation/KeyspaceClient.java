@@ -256,6 +256,11 @@ final class KeyspaceClient extends SimClient implements SimPeer {
   private void onError(Sent sent, String text) {
     String word = text.substring(1).split(" ", 2)[0];
     simulation.coverage().hit("told " + word);
+    if (sent.request().isForging() && !word.equals("MOVED")) {
+      simulation.coverage().hit("script returns the error of a node");
+      fail(sent, Outcome.UNKNOWN);
+      return;
+    }
     if (word.equals("UNCERTAIN")) {
       fail(sent, Outcome.UNKNOWN);
       return;

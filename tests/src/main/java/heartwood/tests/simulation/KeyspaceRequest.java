@@ -66,6 +66,10 @@ record KeyspaceRequest(
       "local next = (redis.call('GET', KEYS[1]) or 0) + 1 "
           + "redis.call('SET', KEYS[1], next) return next";
 
+  /** A script that writes, and then returns an error of its client's choice. */
+  static final String FORGE =
+      "redis.call('SET', KEYS[1], ARGV[1]) return redis.error_reply(ARGV[2])";
+
   KeyspaceRequest(
       List<String> words,
       @Nullable OperationKind kind,
@@ -110,6 +114,16 @@ record KeyspaceRequest(
     script.addAll(List.of("1", words.get(1), words.get(0)));
     script.addAll(words.subList(2, words.size()));
     return new KeyspaceRequest(script, kind, key, value, form, queue);
+  }
+
+  /** A write whose reply looks like an error of a node. Its value shows how often it has run. */
+  static KeyspaceRequest forging(String value, String error) {
+    List<String> words = List.of("EVAL", FORGE, "1", "forged", value, error);
+    return new KeyspaceRequest(words, null, "forged", value, Form.OK);
+  }
+
+  boolean isForging() {
+    return words.contains(FORGE);
   }
 
   boolean isScript() {

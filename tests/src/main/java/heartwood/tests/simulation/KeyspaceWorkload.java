@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.SlicedRewind;
+import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
@@ -47,6 +48,7 @@ final class KeyspaceWorkload implements Workload {
 
   private static final double TRANSACTION_CHANCE = 0.1;
   private static final double SCRIPT_CHANCE = 0.1;
+  private static final double FORGE_CHANCE = 0.1;
   private static final double REWIND_CHANCE = 0.2;
   private static final String PAIR = "{p}a";
   private static final String OTHER_OF_PAIR = "{p}b";
@@ -74,6 +76,9 @@ final class KeyspaceWorkload implements Workload {
 
   /** Whether every second client uses ONCE. They do with every third seed. */
   private final boolean hasOnce;
+
+  /** Whether scripts return the errors of nodes. They do with every fourth seed. */
+  private final boolean hasForgeries;
 
   /** Null unless clients read the change feed. They do with two seeds in five. */
   private final @Nullable FeedChecker feed;
@@ -104,6 +109,7 @@ final class KeyspaceWorkload implements Workload {
     this.rewinds = new RewindRequests(random, this::newValue);
     this.hasRewinds = (simulation.seed() & 1) == 1;
     this.hasOnce = simulation.seed() % 3 == 0;
+    this.hasForgeries = (simulation.seed() & 3) == 2;
     this.feed = Math.floorMod(simulation.seed(), 5) < 2 ? new FeedChecker() : null;
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
@@ -206,6 +212,9 @@ final class KeyspaceWorkload implements Workload {
         && clusterVersion >= SlicedRewind.CLUSTER_VERSION
         && random.chance(REWIND_CHANCE)) {
       requests = rewinds.some();
+    } else if (hasForgeries && hasScripts && random.chance(FORGE_CHANCE)) {
+      String error = random.chance(0.5) ? ErrorReplies.NOT_EXECUTED : ErrorReplies.UNCERTAIN;
+      requests = List.of(KeyspaceRequest.forging(newValue(), error));
     } else if (hasScripts && random.chance(TRANSACTION_CHANCE)) {
       requests = somePair(random.chance(readChance));
     } else {

@@ -40,6 +40,7 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
   private final boolean isProxied;
   private boolean isGone;
   private boolean hasForwarded;
+  private boolean hasForged;
   private long invalidationCount = ALL_INVALIDATED;
 
   /** No later than when it forwarded its oldest unanswered command. */
@@ -67,8 +68,14 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
 
   /** Handles an incoming command. Called on the client loop. */
   void receive(Arguments command) {
+    hasForged |= command.count() > 1 && command.text(1).equals(KeyspaceRequest.FORGE);
     unread.addLast(command);
     resume();
+  }
+
+  /** Whether its errors may come from its own script. */
+  boolean hasForged() {
+    return hasForged;
   }
 
   @Override

@@ -9,7 +9,9 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.net.forward.ForwardFormat;
+import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -78,12 +80,21 @@ final class SimForwardedClient extends SimReceiver {
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    wire.reply(id, 1, bytes, offset, length);
+    wire.reply(ReplyRecord.results(clusterVersion(), id, 1, bytes, offset, length));
+  }
+
+  @Override
+  public void write(NoResult why, int count) {
+    wire.reply(ReplyRecord.noResult(clusterVersion(), id, count, why));
+  }
+
+  private int clusterVersion() {
+    return process.dispatcher().clusterVersion();
   }
 
   @Override
   protected void onWaitResolved(byte[] command) {
-    wire.reply(id, 0, command, 0, command.length);
+    wire.reply(ReplyRecord.resolved(id, command));
   }
 
   @Override

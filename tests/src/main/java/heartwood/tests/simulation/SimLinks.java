@@ -112,7 +112,7 @@ final class SimLinks implements ForwardTransport {
 
   /** Checks the reply to a command that was forwarded at {@code since} or later. */
   void onDelivered(SimConnection client, String reply, Moment since) {
-    if (reply.equals("-" + ErrorReplies.UNCERTAIN)) {
+    if (reply.equals("-" + ErrorReplies.UNCERTAIN) && !client.hasForged()) {
       long waitedMicros = simulation.events().nowMicros() - since.micros();
       require(
           since.clusterVersion() < VERSION_WITH_TICKETS

@@ -6,6 +6,7 @@ import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Replies;
 import heartwood.server.report.CommandMeter;
 import heartwood.simulation.SimulationFailure;
@@ -29,13 +30,7 @@ import org.jspecify.annotations.Nullable;
  * read slowly, so that commands sometimes have to wait. Confined to the simulation.
  */
 final class SimReplies implements Replies {
-  private record Answer(SimReceiver connection, byte[] reply) {
-    void deliver() {
-      connection.answer(reply);
-    }
-  }
-
-  private final List<Answer> gathered = new ArrayList<>();
+  private final List<Runnable> gathered = new ArrayList<>();
   private final Map<Client, Deque<Deferred>> deferred = new HashMap<>();
   private final ByteBuf bytes = Unpooled.buffer();
   private final ByteBufReplySink sink = new ByteBufReplySink(bytes, RespVersion.RESP2);
@@ -126,8 +121,16 @@ final class SimReplies implements Replies {
     answer(client, Arrays.copyOfRange(reply, offset, offset + length));
   }
 
+  @Override
+  public void noResult(Client client, NoResult why) {
+    inTurn(client, () -> ((SimReceiver) client).answer(why));
+  }
+
   private void answer(Client client, byte[] reply) {
-    Answer answer = new Answer((SimReceiver) client, reply);
+    inTurn(client, () -> ((SimReceiver) client).answer(reply));
+  }
+
+  private void inTurn(Client client, Runnable answer) {
     Deque<Deferred> behind = deferred.get(client);
     if (behind == null) {
       gathered.add(answer);
@@ -138,7 +141,7 @@ final class SimReplies implements Replies {
 
   @Override
   public void flush() {
-    gathered.forEach(Answer::deliver);
+    gathered.forEach(Runnable::run);
     gathered.clear();
   }
 
@@ -158,7 +161,7 @@ final class SimReplies implements Replies {
     while (!behind.isEmpty() && behind.getFirst().isEnded) {
       Deferred first = behind.removeFirst();
       ((SimReceiver) first.client).answer(ByteBufUtil.getBytes(first.bytes));
-      first.later.forEach(Answer::deliver);
+      first.later.forEach(Runnable::run);
     }
     if (behind.isEmpty()) {
       deferred.remove(ended.client);
@@ -170,7 +173,7 @@ final class SimReplies implements Replies {
     private final Client client;
     private final ByteBuf bytes = Unpooled.buffer();
     private final ByteBufReplySink sink;
-    private final List<Answer> later = new ArrayList<>();
+    private final List<Runnable> later = new ArrayList<>();
     private boolean isEnded;
 
     Deferred(Client client, RespVersion version) {

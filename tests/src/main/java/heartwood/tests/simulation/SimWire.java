@@ -1,6 +1,7 @@
 package heartwood.tests.simulation;
 
 import heartwood.server.net.forward.ForwardFormat;
+import heartwood.server.net.forward.ReplyRecord;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import io.netty.buffer.ByteBuf;
@@ -76,10 +77,10 @@ final class SimWire {
                         .receive(flags, ticket, command)));
   }
 
-  void reply(long clientId, int count, byte[] bytes, int offset, int length) {
+  void reply(ReplyRecord reply) {
     ByteBuf frame = Unpooled.buffer();
-    ForwardFormat.writeReplyHead(frame, clientId, count, length);
-    frame.writeBytes(bytes, offset, length);
+    reply.writeHead(frame);
+    frame.writeBytes(reply.bytes());
     replies.send(() -> onReplies.accept(frame.nioBuffer()));
   }
 

@@ -82,7 +82,8 @@ record Rewind(
       reply = cluster.callAll(database, List.of(command)).get(0);
     }
     String error = Words.error(reply);
-    if (isErr(reply) && isErr(cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "DRYRUN"))) {
+    if (isErr(reply)
+        && isErr(cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "DRYRUN"))) {
       throw Failure.failed("this needs cluster version 3: finish the upgrade of all nodes first");
     } else if (error != null) {
       throw Failure.failed("REWIND failed in database " + database + ": " + error);

@@ -23,7 +23,7 @@ public enum CommandTrait {
   /** Runs a script, which may read and write each of its keys. */
   RUNS_SCRIPT,
   /**
-   * A write whose effect each node reads from its own state, such as a setting or a user. A
+   * A write whose effect each node reads from its own state, such as a setting, user or pin. A
    * follower holds the leader's reply until it has applied the write itself.
    */
   TAKES_EFFECT_LOCALLY,

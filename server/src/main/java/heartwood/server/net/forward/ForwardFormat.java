@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The format of forwarded commands and their replies in frame bodies. Big endian.
+ * The format of forwarded commands in frame bodies. Big endian. {@link ReplyRecord} has the
+ * replies.
  *
  * <pre>
  *   command = length(4) client(8) flags(1) [ticket(8) term(8)] command id(2) 0(1) database(2) arguments
@@ -18,18 +19,15 @@ import java.nio.charset.StandardCharsets;
  *   unblock = length(4) client(8) flags(1)                       its command must not wait any more
  *   trace   = length(4) client(8) flags(1) trace id(16) span id(8)   of its next command; version 3
  *   caller  = length(4) client(8) flags(1) name, a space, address   for the logs; version 3
- *   reply   = length(4) client(8) operations(4) bytes            the length counts what follows it
- *   resolved = length(4) client(8) 0(4) command id(2) …          its blocking read, with ids for $
  *
  *   flags: 1 RESP3 · 2 gone · 4 unblock · 8 with an error · 16 with a ticket · 32 trace · 64 caller
  * </pre>
  *
  * From cluster version 3 on, every command has a ticket. Before that, only blocking writes have
- * one. Only blocking reads are resolved, so only peers with cluster version 2 see these forms.
+ * one.
  */
 public final class ForwardFormat {
   static final int COMMAND_HEAD_BYTES = 4 + 8 + 1;
-  static final int REPLY_HEAD_BYTES = 4 + 8 + 4;
   public static final int GONE = 2;
   public static final int UNBLOCK = 4;
   public static final int WITH_ERROR = 8;
@@ -124,11 +122,6 @@ public final class ForwardFormat {
     byte[] text = (shortName + " " + address).getBytes(StandardCharsets.UTF_8);
     frame.writeInt(COMMAND_HEAD_BYTES - 4 + text.length).writeLong(clientId).writeByte(CALLER);
     frame.writeBytes(text);
-  }
-
-  /** Writes what precedes the bytes of the replies to {@code count} commands. */
-  public static void writeReplyHead(ByteBuf frame, long clientId, int count, int length) {
-    frame.writeInt(REPLY_HEAD_BYTES - 4 + length).writeLong(clientId).writeInt(count);
   }
 
   /** Writes a record that has flags but no command. */

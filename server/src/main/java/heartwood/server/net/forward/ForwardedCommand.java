@@ -14,6 +14,7 @@ import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.UnexecutedCommand;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.WatchedCommand;
 import heartwood.server.report.CommandObserver;
@@ -49,6 +50,12 @@ final class ForwardedCommand {
 
   /** Null unless the state is {@link State#ANSWERED}. */
   byte @Nullable [] reply;
+
+  /** Whether {@link #reply} is an error of this node, which found no result. */
+  boolean hasNoResult;
+
+  /** An old leader's reply that is either a {@link NoResult} or the script's own error. */
+  byte @Nullable [] ambiguousReply;
 
   /** Null unless this node makes a reply too. */
   @Nullable WatchedCommand watched;
@@ -89,6 +96,11 @@ final class ForwardedCommand {
     return spec.isWrite()
         || spec.action() instanceof ChangeMembers
         || (spec.action() instanceof AskNodes asking && !asking.isRepeatable());
+  }
+
+  /** Whether the command may write and then return any error. Only scripts have a bare carrier. */
+  boolean isWritingScript() {
+    return spec.isWrite() && (spec.has(CommandTrait.RUNS_SCRIPT) || spec.isOnlyCarrier());
   }
 
   /** Whether this node derives something from the command that its client may notice. */

@@ -1,6 +1,5 @@
 package heartwood.server.net.forward;
 
-import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
@@ -20,7 +19,6 @@ import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,6 +144,12 @@ public final class Forwarder implements Forwarding {
       ForwardFormat.writeFlags(frame, client.id(), flags);
       writeFrame(open);
     }
+  }
+
+  /** Whether the client has an unanswered command with side effects. */
+  public boolean hasPendingEffects(DispatchedClient client) {
+    ForwardingClient forwarding = clients.get(client.id());
+    return forwarding != null && forwarding.hasPendingEffects();
   }
 
   private void onReleased(long clientId) {
@@ -344,26 +348,15 @@ public final class Forwarder implements Forwarding {
   // ---- Replies, and lost replies ----
 
   private void onReplies(LeaderLink over, ByteBuffer body) {
-    try {
-      while (body.hasRemaining()) {
-        int length = body.getInt();
-        if (length < ForwardFormat.REPLY_HEAD_BYTES - 4 || length > body.remaining()) {
-          throw new MalformedException("reply length: " + length);
-        }
-        long clientId = body.getLong();
-        int count = body.getInt();
-        byte[] bytes = new byte[length - (ForwardFormat.REPLY_HEAD_BYTES - 4)];
-        body.get(bytes);
-        ForwardingClient client = clients.get(clientId);
-        if (client != null && client.isOn(over)) { // If not, it has left.
-          client.onReplies(count, bytes);
-          forgetIfDone(client);
-        } else if (clientId == ForwardFormat.NO_CLIENT) {
-          maybeCatchUp(); // The fence is committed.
-        }
+    while (body.hasRemaining()) {
+      ReplyRecord reply = ReplyRecord.read(body);
+      ForwardingClient client = clients.get(reply.clientId());
+      if (client != null && client.isOn(over)) { // If not, it has left.
+        client.onReplies(reply.kind(), reply.count(), reply.bytes().array());
+        forgetIfDone(client);
+      } else if (reply.clientId() == ForwardFormat.NO_CLIENT) {
+        maybeCatchUp(); // The fence is committed.
       }
-    } catch (BufferUnderflowException e) {
-      throw new MalformedException("replies are too short");
     }
     closeIfDone(over);
     transport.flushReplies();

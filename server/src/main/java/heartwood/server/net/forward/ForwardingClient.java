@@ -10,7 +10,9 @@ import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.dispatch.LeaderWait;
 import heartwood.server.net.forward.ForwardedCommand.State;
+import heartwood.server.net.forward.ReplyRecord.Kind;
 import heartwood.server.replication.ForwardOutcomes.Outcome;
+import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Origin;
 import heartwood.server.replication.Ticket;
 import heartwood.server.replication.WatchedCommand;
@@ -41,9 +43,8 @@ import org.jspecify.annotations.Nullable;
  * was not executed.
  */
 final class ForwardingClient {
-  private static final byte[] NOT_EXECUTED = error(ErrorReplies.NOT_EXECUTED);
-  private static final byte[] UNCERTAIN = error(ErrorReplies.UNCERTAIN);
-  private static final byte[] INTERRUPTED = error(ErrorReplies.INTERRUPTED);
+  private static final byte[] INTERRUPTED =
+      ("-" + ErrorReplies.INTERRUPTED + "\r\n").getBytes(StandardCharsets.UTF_8);
 
   /** What the clients of one event loop share. */
   record Shared(
@@ -80,10 +81,6 @@ final class ForwardingClient {
     this.shared = shared;
   }
 
-  private static byte[] error(String message) {
-    return ("-" + message + "\r\n").getBytes(StandardCharsets.UTF_8);
-  }
-
   long id() {
     return client.id();
   }
@@ -108,6 +105,10 @@ final class ForwardingClient {
   /** Whether a command is unanswered that is {@link ForwardedCommand#isQuestion a question}. */
   boolean hasQuestion() {
     return questionCount > 0;
+  }
+
+  boolean hasPendingEffects() {
+    return commands.stream().anyMatch(ForwardedCommand::hasEffects);
   }
 
   // ---- Sending ----
@@ -192,7 +193,7 @@ final class ForwardingClient {
   void failUnsent() {
     for (ForwardedCommand command : commands) {
       if (command.state == State.UNSENT) {
-        answer(command, NOT_EXECUTED);
+        fail(command, NoResult.NOT_EXECUTED);
       }
     }
     settle();
@@ -200,11 +201,12 @@ final class ForwardingClient {
 
   // ---- The leader's replies ----
 
-  /**
-   * Handles the leader's replies to {@code count} commands. With a count of 0, the bytes are a
-   * resolved blocking read.
-   */
-  void onReplies(int count, byte[] bytes) {
+  /** Handles a {@link ReplyRecord} of the leader. */
+  void onReplies(Kind kind, int count, byte[] bytes) {
+    if (kind == Kind.PAUSED) {
+      ((ReplyReceiver) client).onPausedAtLeader();
+      return;
+    }
     if (count == 0 && client.isWaitingForElements()) {
       commands.getFirst().resolve(bytes);
       return;
@@ -213,15 +215,16 @@ final class ForwardingClient {
       throw new MalformedException("client " + client.id() + ": more replies than commands");
     }
     int[] ends = new int[count];
+    boolean hasBytes = kind == Kind.RESULTS || kind == Kind.UNMARKED;
     boolean isPlain = silentCount == 0 && !hasFailed();
     for (int i = 0, start = 0; i < count; start = ends[i++]) {
-      ends[i] = i == count - 1 ? bytes.length : endOf(bytes, start);
-      isPlain &= !is(NOT_EXECUTED, bytes, start, ends[i]) && !is(UNCERTAIN, bytes, start, ends[i]);
+      ends[i] = i == count - 1 || !hasBytes ? bytes.length : endOf(bytes, start);
+      isPlain &= noResultOf(kind, bytes, start, ends[i]) == null;
     }
     if (isPlain) {
       passOn(bytes, ends);
     } else {
-      takeApart(bytes, ends);
+      takeApart(kind, bytes, ends);
     }
   }
 
@@ -237,8 +240,14 @@ final class ForwardingClient {
     throw new MalformedException("forwarded reply is incomplete");
   }
 
-  private static boolean is(byte[] error, byte[] bytes, int start, int end) {
-    return end - start == error.length && Arrays.equals(bytes, start, end, error, 0, error.length);
+  /** Why the leader has no result for a command; null if the reply is its result. */
+  private static @Nullable NoResult noResultOf(Kind kind, byte[] bytes, int start, int end) {
+    return switch (kind) {
+      case RESULTS, PAUSED -> null;
+      case NOT_EXECUTED -> NoResult.NOT_EXECUTED;
+      case UNCERTAIN -> NoResult.UNCERTAIN;
+      case UNMARKED -> UnmarkedReplies.claimOf(bytes, start, end);
+    };
   }
 
   /** The usual case: the client gets the replies as they are. */
@@ -250,20 +259,25 @@ final class ForwardingClient {
     replies.add(bytes, ends.length, mustCatchUp);
   }
 
-  private void takeApart(byte[] bytes, int[] ends) {
+  private void takeApart(Kind kind, byte[] bytes, int[] ends) {
     Iterator<ForwardedCommand> each = commands.iterator();
     for (int i = 0, start = 0; i < ends.length; start = ends[i++]) {
       ForwardedCommand command = each.next();
       while (command.state != State.SENT) {
         command = each.next();
       }
-      if (is(NOT_EXECUTED, bytes, start, ends[i])) {
+      NoResult why = noResultOf(kind, bytes, start, ends[i]);
+      if (why == null) {
+        answer(command, Arrays.copyOfRange(bytes, start, ends[i]));
+      } else if (kind == Kind.UNMARKED && command.isWritingScript()) {
+        // The script may have returned this error itself. Only the log can tell.
+        command.ambiguousReply = why.reply();
+        onReplyLost(command, shared.leaderWait().nowNanos());
+      } else if (why == NoResult.NOT_EXECUTED) {
         move(command, State.REFUSED);
-      } else if (is(UNCERTAIN, bytes, start, ends[i])) {
+      } else {
         // A deposed leader may know less of the log than this node will.
         onReplyLost(command, shared.leaderWait().nowNanos());
-      } else {
-        answer(command, Arrays.copyOfRange(bytes, start, ends[i]));
       }
     }
     if (commands.stream().anyMatch(c -> c.state == State.REFUSED || c.state == State.IN_DOUBT)) {
@@ -292,7 +306,7 @@ final class ForwardingClient {
     if (!command.hasEffects()) {
       move(command, State.REFUSED);
     } else if (command.watched == null) {
-      answer(command, UNCERTAIN);
+      fail(command, NoResult.UNCERTAIN);
     } else {
       doubtSinceNanos = doubtCount == 0 ? sinceNanos : doubtSinceNanos;
       move(command, State.IN_DOUBT);
@@ -367,10 +381,10 @@ final class ForwardingClient {
       case EXECUTED -> answer(write, requireNonNull(write.ownReply()));
       case NOT_EXECUTED -> move(write, State.REFUSED);
       case INTERRUPTED -> answer(write, INTERRUPTED);
-      case UNKNOWN -> answer(write, UNCERTAIN);
+      case UNKNOWN -> fail(write, NoResult.UNCERTAIN);
       case OPEN -> {
         if (shared.leaderWait().isOver(doubtSinceNanos)) {
-          answer(write, UNCERTAIN);
+          fail(write, NoResult.UNCERTAIN);
         }
       }
     }
@@ -383,11 +397,11 @@ final class ForwardingClient {
     for (int i = 0; i < count; i++) {
       ForwardedCommand first = commands.getFirst();
       byte[] reply = first.reply != null ? first.reply : first.ownReply();
+      boolean hasRun = reply != null && !first.hasNoResult;
       if (reply == null) {
-        reply = NOT_EXECUTED;
+        reply = NoResult.NOT_EXECUTED.reply();
       }
       takeFirst(new EncodedReply(reply, 0, reply.length));
-      boolean hasRun = !Arrays.equals(reply, NOT_EXECUTED) && !Arrays.equals(reply, UNCERTAIN);
       mustCatchUp |= hasRun && first.mustBeAppliedHere(client);
       joined.write(reply, 0, first.isSilent ? 0 : reply.length);
     }
@@ -415,6 +429,12 @@ final class ForwardingClient {
   private void answer(ForwardedCommand command, byte[] reply) {
     command.reply = reply;
     move(command, State.ANSWERED);
+  }
+
+  /** An ambiguous reply is right for the client whether the script has run or not. */
+  private void fail(ForwardedCommand command, NoResult why) {
+    command.hasNoResult = true;
+    answer(command, command.ambiguousReply != null ? command.ambiguousReply : why.reply());
   }
 
   private ForwardedCommand takeFirst(EncodedReply reply) {

@@ -8,6 +8,9 @@ public interface ReplyReceiver {
   /** Called for each command of the client that is forwarded. */
   void onForwarded();
 
+  /** CLIENT PAUSE holds the client's oldest unanswered command at the leader. */
+  default void onPausedAtLeader() {}
+
   /** Counts reply bytes that wait for the client on this node. */
   void onArrived(int bytes);
 

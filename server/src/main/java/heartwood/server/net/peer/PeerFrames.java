@@ -24,7 +24,7 @@ import java.util.List;
  *   WELCOME  incarnation(8)                                first frame of who accepts
  *   REFUSED  reason, UTF-8                                 then the connection is closed
  *   MESSAGE  one Raft message                              see {@code MessageCodec}
- *   FORWARD, REPLIES                                       see {@code ForwardFormat}
+ *   FORWARD, REPLIES                                       see {@code ForwardFormat}, {@code ReplyRecord}
  *   FRAGMENT kind(1) isLast(1) bytes                       a body that is longer than a frame
  *   NEWS     facts about the sender, see {@link PeerGossip}      control connections, from protocol 1 on
  *   QUESTION, ANSWER                                       see {@link PubSubRequestFormat}; on a control

@@ -33,7 +33,16 @@ final class ForwardMutants {
                 + " reads.tryReadNow(read.spec, read.bytes, begin(currentOrigin, read));"
                 + " keep(read, currentOrigin.capture().end()); }"
                 + " if (logged.id() == SlicedRewind.BEGIN) {"),
-        forward("runs a held command after the fence", DISPATCHER, " || client.isFenced()", ""),
+        forward(
+            "runs a held command after the fence",
+            DISPATCHER,
+            "if (client.isGone()) {",
+            "if (client.isGone() && !client.isFenced()) {"),
+        forward(
+            "reads the outcome from a script's error",
+            CLIENT,
+            "case RESULTS, PAUSED -> null;",
+            "case RESULTS, PAUSED -> UnmarkedReplies.claimOf(bytes, start, end);"),
         forward(
             "does not wait for the log",
             CLIENT,

@@ -1,0 +1,100 @@
+package heartwood.server.net.forward;
+
+import heartwood.raft.message.MalformedException;
+import heartwood.server.replication.NoResult;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+
+/**
+ * What the leader says about the next commands of a follower's client. Big endian. Immutable.
+ *
+ * <pre>
+ *   length(4) client(8) kind(1) count(3) bytes        the length counts what follows it
+ * </pre>
+ *
+ * Each record names its own kind, so the two nodes need not reach cluster version 4 together.
+ *
+ * @param count how many commands it answers
+ * @param bytes from position to limit
+ */
+public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes) {
+  /** The first cluster version with other kinds than {@link Kind#UNMARKED}. */
+  public static final int KINDS_VERSION = 4;
+
+  /** What a record says. Invariant: the codes count up from 0. */
+  public enum Kind {
+    /**
+     * Replies before cluster version 4: see {@link UnmarkedReplies}. With a count of 0, in any
+     * version, the bytes are the client's blocking read with ids for {@code $}.
+     */
+    UNMARKED(0),
+    /** Replies for the client, whatever they say. */
+    RESULTS(1),
+    /** {@link NoResult#NOT_EXECUTED}, without bytes. */
+    NOT_EXECUTED(2),
+    /** {@link NoResult#UNCERTAIN}, without bytes. */
+    UNCERTAIN(3),
+    /** CLIENT PAUSE holds the client's oldest command. No count and no bytes. */
+    PAUSED(4);
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+  }
+
+  private static final Kind[] KINDS = Kind.values();
+  private static final int HEAD_BYTES = 8 + 1 + 3;
+  private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
+
+  /** The replies to {@code count} commands. */
+  public static ReplyRecord results(
+      int clusterVersion, long clientId, int count, byte[] bytes, int offset, int length) {
+    return clusterVersion >= KINDS_VERSION
+        ? new ReplyRecord(clientId, Kind.RESULTS, count, ByteBuffer.wrap(bytes, offset, length))
+        : new ReplyRecord(
+            clientId, Kind.UNMARKED, count, UnmarkedReplies.ofResults(bytes, offset, length));
+  }
+
+  /** Says that {@code count} commands have no result. */
+  public static ReplyRecord noResult(int clusterVersion, long clientId, int count, NoResult why) {
+    if (clusterVersion < KINDS_VERSION) {
+      return new ReplyRecord(clientId, Kind.UNMARKED, count, UnmarkedReplies.of(why, count));
+    }
+    Kind kind = why == NoResult.UNCERTAIN ? Kind.UNCERTAIN : Kind.NOT_EXECUTED;
+    return new ReplyRecord(clientId, kind, count, NO_BYTES);
+  }
+
+  /** Says in which form a blocking read must go to another leader. */
+  public static ReplyRecord resolved(long clientId, byte[] command) {
+    return new ReplyRecord(clientId, Kind.UNMARKED, 0, ByteBuffer.wrap(command));
+  }
+
+  public static ReplyRecord paused(long clientId) {
+    return new ReplyRecord(clientId, Kind.PAUSED, 0, NO_BYTES);
+  }
+
+  /** Writes what precedes the bytes. */
+  public void writeHead(ByteBuf frame) {
+    frame.writeInt(HEAD_BYTES + bytes.remaining()).writeLong(clientId);
+    frame.writeByte(kind.code).writeMedium(count);
+  }
+
+  /** Reads the next record. Its bytes are a whole array of their own. */
+  static ReplyRecord read(ByteBuffer body) {
+    int length = body.remaining() < Integer.BYTES ? -1 : body.getInt();
+    if (length < HEAD_BYTES || length > body.remaining()) {
+      throw new MalformedException("reply length: " + length);
+    }
+    long clientId = body.getLong();
+    int kindAndCount = body.getInt();
+    int kind = kindAndCount >>> 24;
+    if (kind >= KINDS.length) {
+      throw new MalformedException("reply kind: " + kind);
+    }
+    byte[] bytes = new byte[length - HEAD_BYTES];
+    body.get(bytes);
+    return new ReplyRecord(clientId, KINDS[kind], kindAndCount & 0xFFFFFF, ByteBuffer.wrap(bytes));
+  }
+}
