@@ -32,6 +32,9 @@ class DifferentialImportTest extends MigrationRig {
     "--enable-debug-command", "local", "--repl-backlog-size", "64mb"
   };
 
+  /** Excepts the round whose fields expire at once: a command may or may not still see them. */
+  private static final String COPIED_AGAIN = "key \"(?!TIMED).* in database \\d: (missing|the )";
+
   /** Deletes the keys that were skipped, and gives each HyperLogLog its cached count. */
   private static final String NORMALIZE =
       """
@@ -81,7 +84,7 @@ class DifferentialImportTest extends MigrationRig {
 
       assertThat(report.contains("Skipped")).as(report).isEqualTo(writes.hasUnsupportedKeys());
       if (isExact) {
-        assertThat(report).as("-Dseed=%d", seed).doesNotContain("again");
+        assertThat(report).as("-Dseed=%d", seed).doesNotContainPattern(COPIED_AGAIN);
       }
       source.client.run("SAVE");
     }

@@ -200,6 +200,8 @@ final class RandomSourceWrites {
         "HINCRBYFLOAT " + key + " g 0.1",
         random.oneOf("RENAME ", "RENAMENX ", "COPY ") + key + " " + random.key(),
         "COPY " + key + " " + random.key() + " REPLACE DB " + random.oneOf("0", "1"),
+        "EVAL redis.call('RESTORE',KEYS[1],90000000,redis.call('DUMP',KEYS[2]),'REPLACE') 2 "
+            + (key + " " + random.key()),
         "PUBLISH channel message",
         "FUNCTION DELETE " + library,
         "FUNCTION LOAD REPLACE #!lua\tname="
