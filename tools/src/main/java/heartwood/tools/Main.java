@@ -92,9 +92,11 @@ public final class Main implements Runnable {
    * Describing all subcommands takes picocli about half a second of CPU time. Those that move data
    * do without the others, because they often share the processors with a busy node.
    */
-  private static CommandLine commandLineFor(String[] arguments) {
+  public static CommandLine commandLineFor(String[] arguments) {
     return switch (arguments.length == 0 ? "" : arguments[0]) {
       case "backup" -> alone(new BackupCommand());
+      case "archive" -> alone(new ArchiveCommand());
+      case "restore" -> alone(new RestoreCommand());
       case "import" -> alone(new ImportCommand());
       default -> commandLine();
     };

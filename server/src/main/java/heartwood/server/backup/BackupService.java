@@ -126,7 +126,7 @@ public final class BackupService implements Backups, LogHold {
           }
         };
     raftLoop.execute(() -> node.readIndex(request));
-    return confirmed.thenApply(this::presentPoint);
+    return announced(confirmed.thenApply(this::presentPoint));
   }
 
   private Point presentPoint(long confirmedMillis) {
@@ -162,9 +162,9 @@ public final class BackupService implements Backups, LogHold {
   }
 
   /** Without this, an idle node would look at the held command only ten times a second. */
-  private CompletableFuture<byte[]> announced(CompletableFuture<byte[]> chunk) {
-    chunk.thenRunAsync(state.applied()::announce, apply);
-    return chunk;
+  private <T> CompletableFuture<T> announced(CompletableFuture<T> result) {
+    result.thenRunAsync(state.applied()::announce, apply);
+    return result;
   }
 
   @Override

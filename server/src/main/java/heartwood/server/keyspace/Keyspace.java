@@ -554,11 +554,6 @@ public final class Keyspace {
     return then;
   }
 
-  /** Whether this view of the past may lack keys that were excluded, trimmed or purged. */
-  public boolean mayHideKeys() {
-    return guard != null;
-  }
-
   Keyspace present() {
     return present;
   }

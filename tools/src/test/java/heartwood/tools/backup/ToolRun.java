@@ -6,7 +6,6 @@ import heartwood.tools.Main;
 import heartwood.tools.console.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** A run of {@code heartwood} in this JVM, and all that it printed. */
@@ -15,7 +14,7 @@ record ToolRun(int exitCode, String text) {
     StringWriter text = new StringWriter();
     PrintWriter writer = new PrintWriter(text, true);
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
-    int exitCode = Main.commandLine(List.of()).setOut(writer).setErr(writer).execute(arguments);
+    int exitCode = Main.commandLineFor(arguments).setOut(writer).setErr(writer).execute(arguments);
     return new ToolRun(exitCode, text.toString());
   }
 
