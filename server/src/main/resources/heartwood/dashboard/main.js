@@ -8,6 +8,7 @@ import { Events, eventsOf } from './events.js';
 import { Faults } from './faults.js';
 import { Lanes } from './lanes.js';
 import { Messages, TRAVEL_MILLIS } from './messages.js';
+import { TOKEN, askForToken } from './nodes.js';
 import { pictureOf } from './picture.js';
 import { Ring } from './ring.js';
 import { State } from './state.js';
@@ -18,14 +19,13 @@ import './theme.js';
 
 /** The nodes send ten frames a second; more pictures would show nothing new. */
 const PICTURE_MILLIS = 100;
-const TOKEN = 'heartwood-admin-token';
 
 const $ = id => document.getElementById(id);
 
 const cluster = new Cluster({
   onChange: () => { isChanged = true; },
   onMessages: (node, sent) => messages.show(node, sent),
-  onTokenNeeded: () => { $('token').hidden = false; }
+  onTokenNeeded: () => askForToken($('token'))
 }, () => sessionStorage.getItem(TOKEN));
 
 const state = new State($('title'), $('why'), $('todo'), $('figures'));

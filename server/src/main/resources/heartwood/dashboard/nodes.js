@@ -27,6 +27,14 @@ export class TooLarge extends Error {}
 
 export class TokenNeeded extends Error {}
 
+/** Shows the form for the admin-token, and says if the last one was wrong. */
+export function askForToken(form) {
+  if (sessionStorage.getItem(TOKEN)) {
+    form.querySelector('label').textContent = 'Wrong token. Enter the admin-token:';
+  }
+  form.hidden = false;
+}
+
 /** The name of the node that last reported its status; empty before the first report. */
 export let nodeName = '';
 

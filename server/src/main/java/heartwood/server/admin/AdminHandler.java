@@ -208,8 +208,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private void refuseWithoutToken(ChannelHandlerContext context, FullHttpRequest request) {
-    FullHttpResponse refusal =
-        response(HttpResponseStatus.UNAUTHORIZED, TEXT, "An admin-token is required.\n");
+    boolean isWrong = request.headers().contains(HttpHeaderNames.AUTHORIZATION);
+    String text = isWrong ? "Wrong admin-token.\n" : "An admin-token is required.\n";
+    FullHttpResponse refusal = response(HttpResponseStatus.UNAUTHORIZED, TEXT, text);
     // Not Basic: a browser would ask for a password, but the dashboard has its own form for it.
     refusal.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
     answer(context, request, refusal);

@@ -61,9 +61,7 @@ final class RedisDirectives {
   /** Directives that have some harmless values, with the message for all other values. */
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
-          Map.entry(
-              "rename-command",
-              "commands cannot be renamed or disabled here: any client could still run them"),
+          Map.entry("rename-command", "commands cannot be renamed or disabled here"),
           Map.entry("loadmodule", "there are no modules here"),
           Map.entry("replicaof", "a node replicates its own cluster only, see cluster-members"),
           Map.entry("slaveof", "a node replicates its own cluster only, see cluster-members"),
@@ -115,6 +113,11 @@ final class RedisDirectives {
   static @Nullable String refusal(
       String name, List<String> words, List<String> maxmemory, ServerConfig config) {
     String reason = REFUSED.get(name);
+    if (name.equals("rename-command") && !words.isEmpty()) {
+      reason +=
+          ": give each user, including default, the ACL rule -"
+              + words.get(0).toLowerCase(Locale.ROOT);
+    }
     return reason == null || isHarmless(name, words, maxmemory, config) ? null : reason;
   }
 

@@ -8,7 +8,7 @@
 import { quoted } from '../bytes.js';
 import { CommandBar } from '../commandbar.js';
 import { DATABASE_COUNT, callAll, selectDatabase, selectedDatabase, send } from '../commands.js';
-import { TOKEN, TokenNeeded, status } from '../nodes.js';
+import { TOKEN, TokenNeeded, askForToken, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
 import { byId, counted } from './elements.js';
 import { FlushOffer } from './flushes.js';
@@ -178,7 +178,11 @@ async function watchStatus() {
     flushOffer.draw(report);
     commandBar.drawLabel();
   } catch (error) {
-    byId('token').hidden = !(error instanceof TokenNeeded);
+    if (error instanceof TokenNeeded) {
+      askForToken(byId('token'));
+    } else {
+      byId('token').hidden = true;
+    }
     say(byId('home'), error instanceof TokenNeeded ? '' : 'No node answers. The page keeps trying.');
     set(byId('home'), { class: 'note alarm' });
   }

@@ -122,6 +122,12 @@ class RedisDirectivesTest {
   }
 
   @Test
+  void renamedCommandGetsTheRuleThatReplacesIt() {
+    assertThatThrownBy(() -> read("rename-command FLUSHALL \"\""))
+        .hasMessageContaining("the ACL rule -flushall");
+  }
+
+  @Test
   void directivesThatAreAlreadySatisfiedAreAccepted() throws Exception {
     read(
         """

@@ -3,6 +3,7 @@ package heartwood.tests.process;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.RequestEncoder;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RejectedException;
 import heartwood.tools.client.RespConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -66,7 +67,11 @@ public final class RawConnection implements AutoCloseable {
 
   /** The next reply. Throws an {@link IOException} if there are no more. */
   public Reply receive() throws IOException {
-    return connection.read();
+    try {
+      return connection.read();
+    } catch (RejectedException e) {
+      return connection.read(); // The server's own refusal, instead of the tools' advice.
+    }
   }
 
   /** The message of an error reply, or null. */

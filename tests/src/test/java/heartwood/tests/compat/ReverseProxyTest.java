@@ -79,6 +79,8 @@ class ReverseProxyTest {
     try (ReverseProxy nginx = ReverseProxy.nginx(cluster, dir);
         Browser browser = Browser.open("http://" + NAME + ":" + nginx.port() + "/heartwood/")) {
       await(browser, "document.querySelector('#token')?.hidden === false");
+      browser.enter("#token-text", "wrong");
+      await(browser, "document.querySelector('#token')?.innerText.includes('Wrong token')");
       browser.enter("#token-text", "sesame");
       await(browser, "document.querySelector('#token')?.hidden");
       for (String node : List.of("n1", "n2", "n3")) {

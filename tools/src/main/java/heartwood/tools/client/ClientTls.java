@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -138,6 +139,8 @@ public final class ClientTls {
         reason = "no trusted CA has signed the server's certificate. Name its CA with " + caOption;
       } else if (cause instanceof CertificateException) {
         reason = String.valueOf(cause.getMessage());
+      } else if (cause instanceof EOFException) {
+        reason = "the server closed the connection. Is TLS on at that port?";
       }
     }
     return "TLS handshake failed: " + reason;

@@ -26,6 +26,8 @@ public final class RawLines {
         line.write(next);
       }
     }
-    return line.toString(UTF_8);
+    String text = line.toString(UTF_8);
+    RejectedException.requireRespPort(text);
+    return text;
   }
 }

@@ -14,6 +14,7 @@ import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,6 +35,8 @@ public final class RespConnection implements AutoCloseable {
    * released.
    */
   private final ByteBuf arrived = Unpooled.buffer();
+
+  private boolean hasAnswered;
 
   private RespConnection(Socket socket, int readTimeoutMillis) {
     this.socket = socket;
@@ -141,6 +144,10 @@ public final class RespConnection implements AutoCloseable {
     arrived.discardReadBytes();
     if (arrived.writeBytes(socket.getInputStream(), READ_BYTES) < 0) {
       throw new EOFException("Server closed the connection");
+    }
+    if (!hasAnswered) {
+      hasAnswered = true;
+      RejectedException.requireRespPort(arrived.toString(StandardCharsets.ISO_8859_1));
     }
   }
 

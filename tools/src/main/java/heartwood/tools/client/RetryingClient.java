@@ -148,6 +148,8 @@ public final class RetryingClient implements AutoCloseable {
       }
       try {
         replies.addAll(exchange(database, commands.subList(replies.size(), end)));
+      } catch (RejectedException e) {
+        throw Failure.failed(this + ": " + e.getMessage());
       } catch (IOException e) {
         onTrouble(FileFault.told(e));
       }

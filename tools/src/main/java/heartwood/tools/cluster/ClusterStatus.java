@@ -117,12 +117,12 @@ record ClusterStatus(
         .orElse(null);
   }
 
-  /** Whether no leader was found and some members require a password. */
+  /** Whether no leader was found and some members reject this tool. */
   boolean isLocked() {
     return leader() == null && members.stream().anyMatch(MemberStatus::isLocked);
   }
 
-  /** Fails if members require a password, because waiting for a leader would not help. */
+  /** Fails if members reject this tool, because waiting for a leader would not help. */
   ClusterStatus requireLogin() {
     if (isLocked()) {
       throw Failure.failed(sentence());
@@ -144,7 +144,7 @@ record ClusterStatus(
       return members.stream()
           .filter(MemberStatus::isLocked)
           .findFirst()
-          .map(member -> "unknown: " + member.address() + " " + member.problem() + ".")
+          .map(member -> "unknown: " + member.address() + ": " + member.problem() + ".")
           .orElseThrow();
     }
     if (leader == null) {

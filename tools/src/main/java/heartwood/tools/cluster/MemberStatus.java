@@ -6,6 +6,7 @@ import heartwood.server.report.NodeReport.Member;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RejectedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The status of one member, from its report at the admin port or from its INFO. Immutable.
  *
  * @param problem why there is no status; empty if the member replied
+ * @param isLocked whether the member is up, but rejects the password, TLS settings or protocol
  * @param hasLeader whether the member knows a leader
  * @param members the addresses of all members that this one knows
  */
@@ -26,6 +28,7 @@ record MemberStatus(
     String host,
     int port,
     String problem,
+    boolean isLocked,
     String role,
     long term,
     long commitIndex,
@@ -47,11 +50,11 @@ record MemberStatus(
       if (reply instanceof Reply.SimpleError error) {
         boolean isLocked = error.message().startsWith("NOAUTH");
         String locked = options.password().isEmpty() ? WANTS_PASSWORD : REFUSES_PASSWORD;
-        return unreachable(options, isLocked ? locked : error.message());
+        return unreachable(options, isLocked ? locked : error.message(), isLocked);
       }
       return of(options.host(), options.port(), fields(reply));
     } catch (IOException e) {
-      return unreachable(options, FileFault.told(e));
+      return unreachable(options, FileFault.told(e), RejectedException.isCauseOf(e));
     }
   }
 
@@ -78,9 +81,18 @@ record MemberStatus(
     return reply instanceof Reply.VerbatimString string ? string.text().utf8() : "";
   }
 
-  static MemberStatus unreachable(ClientOptions options, String problem) {
+  static MemberStatus unreachable(ClientOptions options, String problem, boolean isLocked) {
     return new MemberStatus(
-        options.host(), options.port(), problem, "unreachable", 0, 0, 0, false, List.of());
+        options.host(),
+        options.port(),
+        problem,
+        isLocked,
+        "unreachable",
+        0,
+        0,
+        0,
+        false,
+        List.of());
   }
 
   /**
@@ -104,6 +116,7 @@ record MemberStatus(
         address,
         port,
         "",
+        false,
         report.raft().role(),
         report.raft().term(),
         report.log().committed(),
@@ -127,6 +140,7 @@ record MemberStatus(
         host,
         port,
         isMember ? "" : "does not reply like a Heartwood server",
+        false,
         fields.getOrDefault("raft_role", "unreachable"),
         number(fields, "raft_term"),
         number(fields, "raft_commit_index"),
@@ -154,11 +168,6 @@ record MemberStatus(
       }
     }
     return fields;
-  }
-
-  /** Whether the member requires a password. */
-  boolean isLocked() {
-    return problem.equals(WANTS_PASSWORD) || problem.equals(REFUSES_PASSWORD);
   }
 
   boolean isReachable() {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import heartwood.storage.Directories;
+import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -64,8 +65,18 @@ public final class OutputFile implements Output {
 
   /** Standard output. Unlike {@code System.out}, it reports a closed pipe or a full disk. */
   public static Output standard() {
-    OutputStream out =
-        new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES);
+    OutputStream raw =
+        new FileOutputStream(FileDescriptor.out) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            try {
+              super.write(bytes, offset, length);
+            } catch (IOException e) {
+              throw writeFailure("standard output", e);
+            }
+          }
+        };
+    OutputStream out = new BufferedOutputStream(raw, BUFFER_BYTES);
     return new Output() {
       @Override
       public OutputStream stream() {
@@ -82,6 +93,12 @@ public final class OutputFile implements Output {
     };
   }
 
+  /** Names the target of a failed write, so that the user does not suspect the node's disk. */
+  public static IOException writeFailure(String target, IOException cause) {
+    return new IOException(
+        "cannot write to " + target + " on this machine: " + FileFault.told(cause), cause);
+  }
+
   private static void requireFree(Path file, boolean mayReplace) {
     if (!mayReplace && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw Failure.failed(file + " exists. Choose another name, or replace it with --force.");
@@ -96,7 +113,11 @@ public final class OutputFile implements Output {
   @Override
   public void commit() throws IOException {
     stream.flush();
-    channel.force(true);
+    try {
+      channel.force(true);
+    } catch (IOException e) {
+      throw writeFailure(file.toString(), e);
+    }
     requireFree(file, mayReplace); // The work may have taken hours.
     Directories.rename(partial, file);
   }
@@ -123,13 +144,17 @@ public final class OutputFile implements Output {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, length);
-      while (buffer.hasRemaining()) {
-        channel.write(buffer);
-      }
-      unsyncedBytes += length;
-      if (unsyncedBytes >= SYNC_BYTES) {
-        channel.force(false);
-        unsyncedBytes = 0;
+      try {
+        while (buffer.hasRemaining()) {
+          channel.write(buffer);
+        }
+        unsyncedBytes += length;
+        if (unsyncedBytes >= SYNC_BYTES) {
+          channel.force(false);
+          unsyncedBytes = 0;
+        }
+      } catch (IOException e) {
+        throw writeFailure(file.toString(), e);
       }
     }
   }

@@ -12,6 +12,7 @@ import heartwood.tools.client.ClientTls;
 import heartwood.tools.status.ClusterReports.NodeSight;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -133,6 +134,9 @@ public final class StatusSource {
     }
     if (cause instanceof SSLException handshake) {
       return ClientTls.explain(handshake);
+    }
+    if (cause instanceof ProtocolException) {
+      return "does not answer in HTTP. Is this an admin port?";
     }
     return cause instanceof IOException fault ? FileFault.told(fault) : String.valueOf(cause);
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * same base, because the base port itself, which no node uses, stays bound until this JVM ends. Any
  * thread.
  */
-final class FreeBasePort {
+public final class FreeBasePort {
   /** Below the range of ephemeral ports, so that outgoing connections do not take them. */
   private static final int LOWEST = 10_000;
 
@@ -26,7 +26,7 @@ final class FreeBasePort {
 
   private FreeBasePort() {}
 
-  static int find(int nodeCount) {
+  public static int find(int nodeCount) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     while (true) {
       int thousand = random.nextInt(LOWEST / 1000, HIGHEST / 1000) * 1000;

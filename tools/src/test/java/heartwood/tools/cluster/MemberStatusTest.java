@@ -46,7 +46,7 @@ class MemberStatusTest {
   @Test
   void aSilentMemberMakesTheClusterDegraded() {
     MemberStatus silent =
-        MemberStatus.unreachable(ClientOptions.of("127.0.0.1", 7002), "Connection refused");
+        MemberStatus.unreachable(ClientOptions.of("127.0.0.1", 7002), "Connection refused", false);
 
     ClusterStatus status = status(member(7001, "leader", 7, 120, 120), silent);
 

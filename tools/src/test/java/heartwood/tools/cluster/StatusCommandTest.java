@@ -54,6 +54,14 @@ class StatusCommandTest {
     }
   }
 
+  @Test
+  void aWrongKindOfPortIsNotReportedAsAClusterThatIsDown() throws Exception {
+    int adminPort = FreeBasePort.find(1) + 1;
+    try (ServerNode node = node("--admin-port", String.valueOf(adminPort))) {
+      awaitStatus(ExitCode.FAILED, List.of(node.adminPort()));
+    }
+  }
+
   /** Without a password INFO tells nothing, so what is known comes from the admin port. */
   @Test
   void adminPortReportsMoreThanInfo() throws Exception {

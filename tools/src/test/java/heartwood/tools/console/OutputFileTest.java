@@ -32,6 +32,16 @@ class OutputFileTest {
   }
 
   @Test
+  void failedWriteNamesTheFile(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("out");
+    Output output = OutputFile.create(file, false);
+    output.close();
+
+    assertThatThrownBy(() -> output.stream().write(new byte[100_000]))
+        .hasMessageStartingWith("cannot write to " + file + " on this machine");
+  }
+
+  @Test
   void existingFileIsReplacedOnlyOnRequest(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("out");
     try (Output late = OutputFile.create(file, false)) {
