@@ -105,6 +105,8 @@ s3:
   region: us-east-1
   # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   existingSecret: ""
+  # A Secret with the key ca.crt, if a private CA has signed the endpoint's certificate.
+  caSecret: ""
 
 # Time for the replay of the log, and for the pod's name to appear in DNS. Then the kubelet restarts the node.
 startupSeconds: 1800

@@ -95,6 +95,18 @@ sentinel-replica-port: {{ $ports.replica }}
 {{- with .Values.s3.endpoint }}
 - {{ printf "--s3-endpoint=%s" . | quote }}
 {{- end }}
+{{- if .Values.s3.caSecret }}
+- --s3-cacert=/etc/heartwood/s3/ca.crt
+{{- end }}
+{{- end -}}
+
+{{/* The volume for s3.caSecret, as a YAML list. The Secret may also hold the CA's key. */}}
+{{- define "heartwood.s3CaVolume" -}}
+- name: s3-ca
+  secret:
+    secretName: {{ .Values.s3.caSecret | quote }}
+    items:
+      - {key: ca.crt, path: ca.crt}
 {{- end -}}
 
 {{/* What the containers of archive and restore have in common, as YAML. */}}

@@ -75,6 +75,11 @@ spec:
           volumeMounts:
             - name: tmp
               mountPath: /tmp
+            {{- if .Values.s3.caSecret }}
+            - name: s3-ca
+              mountPath: /etc/heartwood/s3
+              readOnly: true
+            {{- end }}
             {{- if $hasTls }}
             - name: tls
               mountPath: /etc/heartwood/tls
@@ -83,6 +88,9 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- if .Values.s3.caSecret }}
+        {{- include "heartwood.s3CaVolume" . | nindent 8 }}
+        {{- end }}
         {{- if $hasTls }}
         - name: tls
           secret:

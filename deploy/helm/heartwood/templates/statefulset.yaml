@@ -131,6 +131,11 @@ spec:
               mountPath: /data
             - name: tmp
               mountPath: /tmp
+            {{- if and .Values.restore.from .Values.s3.caSecret }}
+            - name: s3-ca
+              mountPath: /etc/heartwood/s3
+              readOnly: true
+            {{- end }}
             {{- if .Values.tls.existingSecret }}
             # The kubelet updates these files, and the node reloads them. A subPath would prevent that.
             - name: tls
@@ -165,6 +170,9 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- if and .Values.restore.from .Values.s3.caSecret }}
+        {{- include "heartwood.s3CaVolume" . | nindent 8 }}
+        {{- end }}
         {{- with .Values.tls.existingSecret }}
         - name: tls
           secret:

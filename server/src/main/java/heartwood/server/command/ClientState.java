@@ -32,6 +32,7 @@ public final class ClientState {
   private volatile int database;
   private volatile boolean isReadonly;
   private volatile boolean isMonitoring;
+  private volatile boolean isBackingUp;
   private volatile boolean isNoEvict;
   private volatile boolean isNoTouch;
   private volatile String name = "";
@@ -168,6 +169,15 @@ public final class ClientState {
 
   public void monitoring(boolean isNow) {
     isMonitoring = isNow;
+  }
+
+  /** Whether the client has sent RAFT COPY. It is idle while its upload is slow or retried. */
+  public boolean isBackingUp() {
+    return isBackingUp;
+  }
+
+  public void beginBackup() {
+    isBackingUp = true;
   }
 
   public boolean isNoEvict() {

@@ -406,6 +406,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     if (idleMillis > 0
         && !state.subscriptions().isAny()
         && !state.isMonitoring()
+        && !state.isBackingUp()
         && nowMillis - Math.max(lastRequestMillis, lastOwedMillis) > idleMillis) {
       cut("it was idle");
     }

@@ -9,6 +9,7 @@ import heartwood.server.config.PasswordChange;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RejectedException;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
@@ -38,6 +39,9 @@ final class NodeSource implements AutoCloseable {
     /** The code if the connection has failed. */
     static final String UNREACHABLE = "UNREACHABLE";
 
+    /** The code if the tool's TLS settings or protocol do not fit the port. */
+    private static final String REJECTED = "REJECTED";
+
     private final String code;
 
     Refusal(String code, String message) {
@@ -53,6 +57,11 @@ final class NodeSource implements AutoCloseable {
     /** Whether the node no longer has the entries that were requested. */
     boolean isCompacted() {
       return code.equals("COMPACTED");
+    }
+
+    /** Whether the node rejects the tool's login, rights or TLS settings. */
+    boolean isRejection() {
+      return List.of(REJECTED, "NOAUTH", "NOPERM", "DENIED").contains(code);
     }
 
     /** Whether the cluster is unhealthy, and the request itself is fine. */
@@ -137,6 +146,7 @@ final class NodeSource implements AutoCloseable {
    */
   long save(Manifest manifest, Output output, Throttle throttle, Consumer<byte[]> onEntries)
       throws IOException {
+    output.expect(manifest.stateBytes());
     BackupWriter writer = new BackupWriter(output.stream(), manifest);
     transferLog(manifest, writer, throttle, onEntries);
     transferState(manifest.stateBytes(), writer, throttle);
@@ -231,7 +241,8 @@ final class NodeSource implements AutoCloseable {
       connection = client.connection();
       reply = client.call(words);
     } catch (IOException e) {
-      throw refusal(Refusal.UNREACHABLE, FileFault.told(e));
+      String code = RejectedException.isCauseOf(e) ? Refusal.REJECTED : Refusal.UNREACHABLE;
+      throw refusal(code, FileFault.told(e));
     }
     if (reply instanceof Reply.SimpleError error) {
       throw refusal(error.message().split(" ", 2)[0], explained(error.message()));

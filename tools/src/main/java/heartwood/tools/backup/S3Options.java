@@ -1,16 +1,32 @@
 package heartwood.tools.backup;
 
+import heartwood.server.net.tls.Authorities;
+import heartwood.server.net.tls.UnusableTlsException;
+import heartwood.tools.console.DurationText;
 import heartwood.tools.console.Failure;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** The options for locations in S3. A picocli mixin. */
 final class S3Options {
   private static final Pattern ADDRESS = Pattern.compile("s3://([^/]+)/?(.*?)/*");
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec spec;
 
   @Option(
       names = "--s3-endpoint",
@@ -32,6 +48,19 @@ final class S3Options {
           "Put the bucket into the path instead of the host name. Default: true with --s3-endpoint.")
   private @Nullable Boolean isPathStyle;
 
+  @Option(
+      names = "--s3-cacert",
+      paramLabel = "FILE",
+      description = "The CA certificates to trust for S3. Default: AWS_CA_BUNDLE, or the system's.")
+  private String caFile = System.getenv().getOrDefault("AWS_CA_BUNDLE", "");
+
+  @Option(
+      names = "--s3-retry-time",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description = "How long to retry a request to S3 that fails. Default: 5m.")
+  private Duration retryTime = Duration.ofMinutes(5);
+
   /** The storage for a path, or for {@code s3://BUCKET/KEY}. */
   Storage storage(String location) {
     if (!location.contains("://")) {
@@ -50,7 +79,36 @@ final class S3Options {
       throw Failure.usage(
           "--s3-endpoint '" + url + "' (expected: http://HOST:PORT or https://HOST)");
     }
-    boolean usesPath = isPathStyle == null ? url != null : isPathStyle;
-    return S3Storage.connect(address.group(1), address.group(2), url, region, usesPath);
+    PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+    S3Retries retries =
+        new S3Retries(retryTime, FIRST_PAUSE, notice -> err.println("heartwood: " + notice));
+    return new S3Storage(client(), address.group(1), address.group(2), retries, new S3PartSizes());
+  }
+
+  /** The client uses the credentials that the SDK finds. */
+  private S3Client client() {
+    try {
+      S3ClientBuilder builder =
+          S3Storage.builder(
+              isPathStyle == null ? endpoint != null : isPathStyle,
+              Authorities.read(caFile, "").trustManager());
+      if (endpoint != null) {
+        builder.endpointOverride(endpoint);
+        builder.region(Region.of(System.getenv().getOrDefault("AWS_REGION", "us-east-1")));
+      }
+      if (region != null) {
+        builder.region(Region.of(region));
+      }
+      return builder.build();
+    } catch (UnusableTlsException e) {
+      throw Failure.failed("--s3-cacert or AWS_CA_BUNDLE: " + e.getMessage());
+    } catch (SdkException e) {
+      String message = String.valueOf(e.getMessage());
+      throw Failure.failed(
+          "S3: "
+              + (message.startsWith("Unable to load region")
+                  ? "no region found: give --s3-region"
+                  : message));
+    }
   }
 }

@@ -2,27 +2,26 @@ package heartwood.tools.backup;
 
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Supplier;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Objects in a bucket of Amazon S3, or of a compatible service. Thread-safe. */
 final class S3Storage implements Storage {
-  private static final int FORBIDDEN = 403;
-  private static final int NOT_FOUND = 404;
+  static final int NOT_FOUND = 404;
 
   private final S3Client client;
   private final String bucket;
@@ -30,42 +29,29 @@ final class S3Storage implements Storage {
   /** Without a slash at the end; empty for the whole bucket. */
   private final String root;
 
-  S3Storage(S3Client client, String bucket, String root) {
+  private final String region;
+  private final S3Retries retries;
+  private final S3PartSizes partSizes;
+
+  S3Storage(S3Client client, String bucket, String root, S3Retries retries, S3PartSizes partSizes) {
     this.client = client;
     this.bucket = bucket;
     this.root = root;
-  }
-
-  /** Uses the credentials that the SDK finds. */
-  static S3Storage connect(
-      String bucket,
-      String root,
-      @Nullable URI endpoint,
-      @Nullable String region,
-      boolean isPathStyle) {
-    S3ClientBuilder builder = builder(isPathStyle);
-    if (endpoint != null) {
-      builder.endpointOverride(endpoint);
-      builder.region(
-          Region.of(Objects.requireNonNullElse(System.getenv("AWS_REGION"), "us-east-1")));
-    }
-    if (region != null) {
-      builder.region(Region.of(region));
-    }
-    try {
-      return new S3Storage(builder.build(), bucket, root);
-    } catch (SdkException e) {
-      throw Failure.failed("S3: " + reason(e));
-    }
+    region = client.serviceClientConfiguration().region().id();
+    this.retries = retries;
+    this.partSizes = partSizes;
   }
 
   /**
    * Many compatible services refuse the SDK's newer checksums and its chunked uploads. Uploads
-   * carry Content-MD5 instead.
+   * carry Content-MD5 instead. The SDK does not retry, because {@link S3Retries} does.
    */
-  static S3ClientBuilder builder(boolean isPathStyle) {
+  static S3ClientBuilder builder(boolean isPathStyle, TrustManager trust) {
     return S3Client.builder()
-        .httpClientBuilder(UrlConnectionHttpClient.builder())
+        .httpClientBuilder(
+            UrlConnectionHttpClient.builder()
+                .tlsTrustManagersProvider(() -> new TrustManager[] {trust}))
+        .overrideConfiguration(settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry()))
         .serviceConfiguration(
             s3 -> s3.pathStyleAccessEnabled(isPathStyle).chunkedEncodingEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -74,42 +60,64 @@ final class S3Storage implements Storage {
 
   @Override
   public boolean exists(String name) throws IOException {
-    if (key(name).isEmpty()) {
-      return false;
+    return !key(name).isEmpty() && call(name, () -> head(name) != null);
+  }
+
+  /** Asks once for the description of an object. Null if it does not exist. */
+  @Nullable HeadObjectResponse head(String name) {
+    try {
+      return client.headObject(request -> request.bucket(bucket).key(key(name)));
+    } catch (S3Exception e) {
+      if (e.statusCode() != NOT_FOUND) {
+        throw e;
+      }
+      return null;
     }
-    return call(
-        name,
-        () -> {
-          try {
-            client.headObject(request -> request.bucket(bucket).key(key(name)));
-            return true;
-          } catch (S3Exception e) {
-            if (e.statusCode() != NOT_FOUND) {
-              throw e;
-            }
-            return false;
-          }
-        });
   }
 
   @Override
   public Map<String, Long> list() throws IOException {
     String prefix = root.isEmpty() ? "" : root + "/";
+    Map<String, Long> sizes = new HashMap<>();
+    for (String token = null; ; ) {
+      ListObjectsV2Response page = page(prefix, token);
+      page.contents()
+          .forEach(each -> sizes.put(each.key().substring(prefix.length()), each.size()));
+      if (!page.isTruncated()) {
+        return sizes;
+      }
+      token = page.nextContinuationToken();
+      if (token == null) {
+        throw new IOException(describe("") + ": the service lists only some of the objects");
+      }
+    }
+  }
+
+  private ListObjectsV2Response page(String prefix, @Nullable String token) throws IOException {
     return call(
         "",
         () -> {
-          Map<String, Long> sizes = new HashMap<>();
-          client
-              .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix))
-              .contents()
-              .forEach(each -> sizes.put(each.key().substring(prefix.length()), each.size()));
-          return sizes;
+          ListObjectsV2Response page =
+              client.listObjectsV2(
+                  list -> list.bucket(bucket).prefix(prefix).continuationToken(token));
+          requireAnswered(page.isTruncated());
+          return page;
         });
   }
 
+  /**
+   * Returns a field that every answer has. The SDK takes an answer that broke off for an empty one.
+   */
+  static <T> T requireAnswered(@Nullable T field) throws EOFException {
+    if (field == null) {
+      throw new EOFException("the answer broke off");
+    }
+    return field;
+  }
+
   @Override
-  public InputStream open(String name) throws IOException {
-    return call(name, () -> client.getObject(request -> request.bucket(bucket).key(key(name))));
+  public InputStream open(String name) {
+    return new S3Download(this, name);
   }
 
   @Override
@@ -120,7 +128,7 @@ final class S3Storage implements Storage {
     if (!mayReplace) {
       requireFree(name);
     }
-    return new S3Upload(this, name, mayReplace);
+    return new S3Upload(this, name, mayReplace, partSizes);
   }
 
   void requireFree(String name) throws IOException {
@@ -152,31 +160,9 @@ final class S3Storage implements Storage {
     return root.isEmpty() || name.isEmpty() ? root + name : root + "/" + name;
   }
 
-  /** Sends a request about a file, and translates the SDK's exceptions. */
-  <T> T call(String name, Supplier<T> request) throws IOException {
-    try {
-      return request.get();
-    } catch (SdkException e) {
-      throw new IOException(describe(name) + ": " + reason(e), e);
-    }
-  }
-
-  private static String reason(SdkException failure) {
-    String message = String.valueOf(failure.getMessage());
-    if (failure instanceof S3Exception refusal) {
-      String detail = refusal.awsErrorDetails().errorMessage();
-      String fallback =
-          refusal.statusCode() == FORBIDDEN
-              ? "access denied: check the keys and their rights"
-              : "the request failed";
-      return Objects.requireNonNullElse(detail, fallback) + " (HTTP " + refusal.statusCode() + ")";
-    }
-    if (message.startsWith("Unable to load credentials")) {
-      return "no credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
-    }
-    return message.startsWith("Unable to load region")
-        ? "no region found: give --s3-region"
-        : message;
+  /** Sends a request about a file, with retries, and translates the SDK's exceptions. */
+  <T> T call(String name, S3Retries.Request<T> request) throws IOException {
+    return retries.send(describe(name), region, request);
   }
 
   @Override

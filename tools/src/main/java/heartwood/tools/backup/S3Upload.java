@@ -5,6 +5,8 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import heartwood.tools.console.Output;
+import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Progress;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -20,21 +22,25 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /**
- * Uploads an object of unknown size: in one request if it is small, otherwise in parts. S3 shows
- * the object only when it is complete. A part is collected in a temporary file, because the SDK
- * reads it again for a retry. Confined to one thread.
+ * Uploads an object of unknown size: in one request if it is small, otherwise in equal parts. S3
+ * shows the object only when it is complete. A part is collected in a temporary file, because the
+ * SDK reads it again for a retry. Confined to one thread.
  */
 final class S3Upload implements Output {
-  static final long FIRST_PART_BYTES = 8 << 20;
-
-  /** S3 takes 10,000 parts of up to 5 GB. Doubling their size this often reaches 8 TB. */
-  private static final int PARTS_PER_SIZE = 1000;
+  /** The name of the metadata by which an upload recognizes its own object. */
+  private static final String MARK = "heartwood-upload";
 
   private final S3Storage storage;
   private final S3Client client;
@@ -42,18 +48,27 @@ final class S3Upload implements Output {
   private final String bucket;
   private final String key;
   private final boolean mayReplace;
+  private final S3PartSizes sizes;
+  private final String mark = UUID.randomUUID().toString();
   private final MessageDigest md5 = md5();
   private final FileChannel part;
   private final OutputStream stream = new BufferedOutputStream(new PartStream());
   private final List<CompletedPart> parts = new ArrayList<>();
+  private long partBytes;
+
+  /** Whether a request has failed for good. Then the abort is tried only once. */
+  private boolean hasFailed;
 
   /** Null unless an upload in parts has begun and is not complete. */
   private @Nullable String uploadId;
 
-  S3Upload(S3Storage storage, String name, boolean mayReplace) throws IOException {
+  S3Upload(S3Storage storage, String name, boolean mayReplace, S3PartSizes sizes)
+      throws IOException {
     this.storage = storage;
     this.name = name;
     this.mayReplace = mayReplace;
+    this.sizes = sizes;
+    partBytes = sizes.partBytes(0);
     client = storage.client();
     bucket = storage.bucket();
     key = storage.key(name);
@@ -76,60 +91,92 @@ final class S3Upload implements Output {
   }
 
   @Override
+  public void expect(long bytes) {
+    partBytes = sizes.partBytes(bytes);
+  }
+
+  @Override
   public void commit() throws IOException {
     stream.flush();
     String id = uploadId;
     if (id == null) {
       RequestBody body = body();
       String checksum = checksum();
-      storage.call(
-          name,
-          () -> client.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum), body));
+      call(() -> client.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum), body));
       return;
     }
     uploadPart();
     if (!mayReplace) {
       storage.requireFree(name); // The upload may have taken hours.
     }
-    storage.call(
-        name,
-        () ->
-            client.completeMultipartUpload(
-                end ->
-                    end.bucket(bucket)
-                        .key(key)
-                        .uploadId(id)
-                        .multipartUpload(all -> all.parts(parts))));
+    call(() -> complete(id));
     uploadId = null;
   }
 
-  private void uploadPart() throws IOException {
-    if (uploadId == null) {
-      uploadId =
-          storage
-              .call(
-                  name, () -> client.createMultipartUpload(begin -> begin.bucket(bucket).key(key)))
-              .uploadId();
+  /** Returns the object's ETag. An earlier attempt may have succeeded without an answer. */
+  private String complete(String id) throws IOException {
+    try {
+      return S3Storage.requireAnswered(
+          client
+              .completeMultipartUpload(
+                  end ->
+                      end.bucket(bucket)
+                          .key(key)
+                          .uploadId(id)
+                          .multipartUpload(all -> all.parts(parts)))
+              .eTag());
+    } catch (S3Exception e) {
+      HeadObjectResponse object = e.statusCode() == S3Storage.NOT_FOUND ? storage.head(name) : null;
+      if (object == null || !mark.equals(object.metadata().get(MARK))) {
+        throw e;
+      }
+      return object.eTag();
     }
+  }
+
+  private String begin() throws IOException {
+    return S3Storage.requireAnswered(
+        client
+            .createMultipartUpload(
+                begin -> begin.bucket(bucket).key(key).metadata(Map.of(MARK, mark)))
+            .uploadId());
+  }
+
+  private void uploadPart() throws IOException {
     int number = parts.size() + 1;
+    if (number > sizes.maxCount()) {
+      sizes.onTooSmall(partBytes);
+      throw new IOException(
+          storage.describe(name)
+              + " is far larger than expected: it exceeds "
+              + sizes.maxCount()
+              + " parts of "
+              + Progress.bytesText(partBytes));
+    }
+    if (uploadId == null) {
+      uploadId = call(this::begin);
+    }
+    UploadPartRequest request =
+        UploadPartRequest.builder()
+            .bucket(bucket)
+            .key(key)
+            .uploadId(uploadId)
+            .partNumber(number)
+            .contentMD5(checksum())
+            .build();
     RequestBody body = body();
-    String checksum = checksum();
-    String tag =
-        storage
-            .call(
-                name,
-                () ->
-                    client.uploadPart(
-                        put ->
-                            put.bucket(bucket)
-                                .key(key)
-                                .uploadId(uploadId)
-                                .partNumber(number)
-                                .contentMD5(checksum),
-                        body))
-            .eTag();
+    String tag = call(() -> S3Storage.requireAnswered(client.uploadPart(request, body).eTag()));
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     part.truncate(0);
+  }
+
+  private <T> T call(S3Retries.Request<T> request) throws IOException {
+    try {
+      return storage.call(name, request);
+    } catch (IOException e) {
+      hasFailed = true;
+      throw e;
+    }
   }
 
   private String checksum() {
@@ -156,10 +203,15 @@ final class S3Upload implements Output {
     part.close();
     String id = uploadId;
     uploadId = null;
-    if (id != null) {
-      storage.call(
-          name,
-          () -> client.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(id)));
+    if (id == null) {
+      return;
+    }
+    S3Retries.Request<?> abort =
+        () -> client.abortMultipartUpload(end -> end.bucket(bucket).key(key).uploadId(id));
+    try {
+      var unused = hasFailed ? abort.send() : call(abort);
+    } catch (SdkException e) {
+      throw new IOException(storage.describe(name) + ": the upload was not aborted", e);
     }
   }
 
@@ -169,20 +221,28 @@ final class S3Upload implements Output {
       write(new byte[] {(byte) value}, 0, 1);
     }
 
-    /** All parts of one size are equal, because some services require that. */
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       for (int done = 0; done < length; ) {
-        long room = (FIRST_PART_BYTES << (parts.size() / PARTS_PER_SIZE)) - part.size();
-        if (room == 0) {
+        long freeBytes = partBytes - part.size();
+        if (freeBytes == 0) {
           uploadPart();
         } else {
           int count =
-              part.write(
-                  ByteBuffer.wrap(bytes, offset + done, (int) Math.min(room, length - done)));
+              append(
+                  ByteBuffer.wrap(bytes, offset + done, (int) Math.min(freeBytes, length - done)));
           md5.update(bytes, offset + done, count);
           done += count;
         }
+      }
+    }
+
+    private int append(ByteBuffer bytes) throws IOException {
+      try {
+        return part.write(bytes);
+      } catch (IOException e) {
+        throw OutputFile.writeFailure(
+            "a temporary file in " + System.getProperty("java.io.tmpdir"), e);
       }
     }
   }

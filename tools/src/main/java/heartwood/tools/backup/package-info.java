@@ -5,8 +5,8 @@
  *   NodeSource ─► BackupWriter ─► Storage: folder or S3 ─► BackupReader ─► Restorer ─► server.recovery
  * </pre>
  *
- * <p>Only {@code S3Storage}, {@code S3Upload} and {@code S3Options} know the AWS SDK. Everything
- * runs on the main thread, except an archive's base backups. Begin with {@link
+ * <p>Only the classes whose names begin with {@code S3} know the AWS SDK. Everything runs on the
+ * main thread, except an archive's base backups. Begin with {@link
  * heartwood.tools.backup.BackupCommand}.
  */
 @NullMarked

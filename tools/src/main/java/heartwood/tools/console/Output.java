@@ -11,6 +11,9 @@ public interface Output extends AutoCloseable {
   /** The stream for the contents. The caller does not close it. */
   OutputStream stream();
 
+  /** Announces the approximate size of the contents, before the first byte is written. */
+  default void expect(long bytes) {}
+
   /** Publishes the contents. They are durable on return. */
   void commit() throws IOException;
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,29 +13,62 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** The bucket {@code bucket} on loopback. A page of its listing has one object. */
 final class FakeS3 implements AutoCloseable {
+  /** What its token service says to every request. */
+  static final String STS_REFUSAL = "Not authorized to perform sts:AssumeRoleWithWebIdentity";
+
+  private static final String STS_ERROR =
+      "<ErrorResponse><Error><Code>AccessDenied</Code><Message>"
+          + STS_REFUSAL
+          + "</Message></Error></ErrorResponse>";
+  private static final String MARK = "x-amz-meta-heartwood-upload";
+
   final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
 
   /** The parts so far of each unfinished upload, by key. */
   final Map<String, ByteArrayOutputStream> uploads = new ConcurrentHashMap<>();
 
-  /** How many of the next PUT requests fail. */
-  final AtomicInteger failingPuts = new AtomicInteger();
+  /** The sizes of the parts that have arrived. */
+  final List<Integer> partSizes = new CopyOnWriteArrayList<>();
+
+  /** The Range header of each download; empty if it had none. */
+  final List<String> ranges = new CopyOnWriteArrayList<>();
+
+  /** How many times each request gets 503 before it is served. */
+  volatile int failuresPerRequest;
+
+  /** Which of the next responses to a method end early, and after how many bytes of their body. */
+  final Map<String, Queue<Integer>> cuts = new ConcurrentHashMap<>();
+
+  /** If it is not empty, all requests are told that the bucket is in this region. */
+  volatile String otherRegion = "";
+
+  volatile boolean ignoresRanges;
+  volatile boolean rejectsKeys;
+  private final Map<String, String> uploadMarks = new ConcurrentHashMap<>();
+  private int failures;
 
   /** Amazon answers 403 for a missing object that the caller's rights do not cover. */
   final AtomicInteger missingStatus = new AtomicInteger(404);
@@ -41,26 +76,53 @@ final class FakeS3 implements AutoCloseable {
   private final HttpServer server;
 
   FakeS3() throws IOException {
-    server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0), 0);
+    this(HttpServer.create());
+  }
+
+  FakeS3(HttpServer server) throws IOException {
+    this.server = server;
+    server.bind(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0), 0);
     server.createContext("/bucket", this::handle);
+    server.createContext(
+        "/",
+        exchange -> {
+          boolean isSts = exchange.getRequestMethod().equals("POST");
+          send(
+              exchange,
+              isSts ? 403 : 404,
+              isSts ? STS_ERROR.getBytes(UTF_8) : error("NoSuchBucket"));
+        });
     server.start();
   }
 
+  String endpoint() {
+    String scheme = server instanceof HttpsServer ? "https" : "http";
+    return scheme + "://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  void cut(String method, Integer... bodyBytes) {
+    cuts.put(method, new ConcurrentLinkedQueue<>(List.of(bodyBytes)));
+  }
+
+  S3Storage storage(String bucket, String root, S3Retries retries, S3PartSizes sizes) {
+    return new S3Storage(client(endpoint()), bucket, root, retries, sizes);
+  }
+
   /** The SDK gets all its settings here, so it looks for none. */
-  S3Storage storage(String bucket, String root) {
-    return new S3Storage(
-        S3Storage.builder(true)
-            .endpointOverride(URI.create("http://127.0.0.1:" + server.getAddress().getPort()))
-            .region(Region.US_EAST_1)
-            .defaultsMode(DefaultsMode.LEGACY)
-            .overrideConfiguration(
-                settings -> settings.defaultProfileFile(ProfileFile.aggregator().build()))
-            .credentialsProvider(
-                StaticCredentialsProvider.create(AwsBasicCredentials.create("made-up", "made-up")))
-            .build(),
-        bucket,
-        root);
+  static S3Client client(String endpoint) {
+    S3ClientBuilder builder =
+        S3Storage.builder(true, InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0]);
+    return builder
+        .endpointOverride(URI.create(endpoint))
+        .region(Region.US_EAST_1)
+        .defaultsMode(DefaultsMode.LEGACY)
+        .overrideConfiguration(
+            builder.overrideConfiguration().toBuilder()
+                .defaultProfileFile(ProfileFile.aggregator().build())
+                .build())
+        .credentialsProvider(
+            StaticCredentialsProvider.create(AwsBasicCredentials.create("made-up", "made-up")))
+        .build();
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -74,18 +136,32 @@ final class FakeS3 implements AutoCloseable {
     byte[] body = exchange.getRequestBody().readAllBytes();
     byte[] object = objects.get(key);
     boolean isPart = query.containsKey("uploadId");
+    if (refuses(exchange)) {
+      return;
+    }
+    exchange.getResponseHeaders().set("ETag", "\"" + md5(object == null ? body : object) + "\"");
+    exchange.getResponseHeaders().set(MARK, uploadMarks.getOrDefault(key, ""));
     switch (exchange.getRequestMethod()) {
       case "HEAD" -> send(exchange, object == null ? missingStatus.get() : 200, new byte[0]);
-      case "GET" ->
-          send(exchange, 200, key.isEmpty() ? page(query) : Objects.requireNonNull(object));
+      case "GET" -> {
+        if (key.isEmpty()) {
+          send(exchange, 200, page(query));
+        } else {
+          download(exchange, Objects.requireNonNull(object));
+        }
+      }
       case "PUT" -> send(exchange, put(exchange, key, isPart, body), new byte[0]);
       case "POST" -> {
-        if (isPart) {
-          objects.put(key, Objects.requireNonNull(uploads.remove(key)).toByteArray());
-        } else {
+        if (!isPart) {
           uploads.put(key, new ByteArrayOutputStream());
+          uploadMarks.put(key, String.valueOf(exchange.getRequestHeaders().getFirst(MARK)));
+          send(exchange, 200, "<Result><UploadId>1</UploadId></Result>".getBytes(UTF_8));
+        } else if (uploads.containsKey(key)) {
+          objects.put(key, Objects.requireNonNull(uploads.remove(key)).toByteArray());
+          send(exchange, 200, "<Result><ETag>1</ETag></Result>".getBytes(UTF_8));
+        } else {
+          send(exchange, 404, error("NoSuchUpload"));
         }
-        send(exchange, 200, "<Result><UploadId>1</UploadId></Result>".getBytes(UTF_8));
       }
       default -> {
         (isPart ? uploads : objects).remove(key);
@@ -94,15 +170,46 @@ final class FakeS3 implements AutoCloseable {
     }
   }
 
-  private int put(HttpExchange exchange, String key, boolean isPart, byte[] body) {
-    if (failingPuts.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
-      return 503;
+  private boolean refuses(HttpExchange exchange) throws IOException {
+    if (!otherRegion.isEmpty()) {
+      exchange.getResponseHeaders().set("x-amz-bucket-region", otherRegion);
+      send(exchange, 301, new byte[0]);
+    } else if (rejectsKeys) {
+      send(exchange, 403, error("InvalidAccessKeyId"));
+    } else if (failures++ < failuresPerRequest) {
+      send(exchange, 503, error("SlowDown"));
+    } else {
+      failures = 0;
+      return false;
     }
+    return true;
+  }
+
+  private static byte[] error(String code) {
+    return ("<Error><Code>" + code + "</Code><Message>" + code + "</Message></Error>")
+        .getBytes(UTF_8);
+  }
+
+  private void download(HttpExchange exchange, byte[] object) throws IOException {
+    String range = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Range"), "");
+    ranges.add(range);
+    if (range.isEmpty() || ignoresRanges) {
+      send(exchange, 200, object);
+      return;
+    }
+    int from = Integer.parseInt(range.replaceAll("\\D", ""));
+    String sent = "bytes " + from + "-" + (object.length - 1) + "/" + object.length;
+    exchange.getResponseHeaders().set("Content-Range", sent);
+    send(exchange, 206, Arrays.copyOfRange(object, from, object.length));
+  }
+
+  private int put(HttpExchange exchange, String key, boolean isPart, byte[] body) {
     if (!md5(body).equals(exchange.getRequestHeaders().getFirst("Content-MD5"))) {
       return 400;
     }
     if (isPart) {
       Objects.requireNonNull(uploads.get(key)).writeBytes(body);
+      partSizes.add(body.length);
     } else {
       objects.put(key, body);
     }
@@ -123,16 +230,26 @@ final class FakeS3 implements AutoCloseable {
         objects.higherEntry(query.getOrDefault("continuation-token", prefix));
     String contents =
         next == null || !next.getKey().startsWith(prefix)
-            ? ""
+            ? "<IsTruncated>false</IsTruncated>"
             : String.format(
                 "<IsTruncated>true</IsTruncated><NextContinuationToken>%s</NextContinuationToken><Contents><Key>%s</Key><Size>%d</Size></Contents>",
                 next.getKey(), next.getKey(), next.getValue().length);
     return ("<ListBucketResult>" + contents + "</ListBucketResult>").getBytes(UTF_8);
   }
 
-  private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
-    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-    exchange.getResponseBody().write(body);
+  private void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+    String method = exchange.getRequestMethod();
+    if (body.length == 0 || method.equals("HEAD")) {
+      exchange.sendResponseHeaders(status, -1);
+    } else {
+      Integer cut = cuts.containsKey(method) ? cuts.get(method).poll() : null;
+      exchange.sendResponseHeaders(status, body.length);
+      exchange.getResponseBody().write(body, 0, cut == null ? body.length : cut);
+      exchange.getResponseBody().flush();
+      if (cut != null) {
+        throw new IOException("cut"); // The server closes the connection.
+      }
+    }
     exchange.close();
   }
 

@@ -3,17 +3,25 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.tools.client.RejectedException;
 import heartwood.tools.console.Output;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class S3StorageTest {
+  private static final int PART_BYTES = 1000;
+  private static final int MAX_PARTS = 20;
+
   private final FakeS3 s3 = new FakeS3();
-  private final Storage storage = s3.storage("bucket", "shop");
+  private final List<String> notices = new ArrayList<>();
+  private final Storage storage = storage("bucket", Duration.ofMinutes(1));
 
   S3StorageTest() throws IOException {}
 
@@ -40,10 +48,58 @@ class S3StorageTest {
   }
 
   @Test
-  void largeObjectIsUploadedInPartsWithARetry() throws IOException {
-    byte[] bytes = new byte[(int) S3Upload.FIRST_PART_BYTES + 10_000];
-    new Random(1).nextBytes(bytes);
-    s3.failingPuts.set(1);
+  void everyKindOfRequestIsRetried() throws IOException {
+    byte[] bytes = random(PART_BYTES + 10);
+    s3.failuresPerRequest = 5;
+
+    write("small", new byte[1]);
+    write("large", bytes);
+    try (Output abandoned = storage.create("abandoned", true)) {
+      abandoned.stream().write(bytes);
+      abandoned.stream().flush();
+    }
+    storage.delete("small");
+
+    assertThat(storage.list()).containsOnlyKeys("large");
+    assertThat(read("large")).isEqualTo(bytes);
+    assertThat(s3.uploads).isEmpty();
+    assertThat(notices).isNotEmpty().allMatch(each -> each.contains("(HTTP 503). Retrying"));
+  }
+
+  @Test
+  void retriesEndWithTheReason() {
+    s3.failuresPerRequest = Integer.MAX_VALUE;
+
+    try (Storage impatient = storage("bucket", Duration.ofMillis(20))) {
+      assertThatThrownBy(impatient::list).hasMessageContaining("SlowDown (HTTP 503). Gave up");
+    }
+  }
+
+  @Test
+  void rejectedKeysAreNotRetried() {
+    s3.rejectsKeys = true;
+
+    assertThatThrownBy(storage::list).isInstanceOf(RejectedException.class);
+    assertThat(notices).isEmpty();
+  }
+
+  @Test
+  void partsAreEqualEvenIfTheObjectIsLargerThanExpected() throws IOException {
+    try (Output output = storage.create("large", false)) {
+      output.expect(20_000);
+      output.stream().write(random(76_010));
+      output.commit();
+    }
+
+    assertThat(s3.partSizes).hasSize(20).endsWith(10);
+    assertThat(s3.partSizes.subList(0, 19)).containsOnly(4000);
+  }
+
+  @Test
+  void uploadWithTooManyPartsSucceedsTheNextTime() throws IOException {
+    byte[] bytes = random(PART_BYTES * MAX_PARTS + 1);
+    assertThatThrownBy(() -> write("large", bytes)).hasMessageContaining("exceeds 20 parts");
+    assertThat(s3.uploads).isEmpty();
 
     write("large", bytes);
 
@@ -51,9 +107,73 @@ class S3StorageTest {
   }
 
   @Test
+  void brokenDownloadIsResumed() throws IOException {
+    byte[] bytes = random(1000);
+    s3.objects.put("shop/a", bytes);
+    s3.cut("GET", 0, 300, 0, 200);
+
+    assertThat(read("a")).isEqualTo(bytes);
+    assertThat(s3.ranges).containsExactly("", "", "bytes=300-", "bytes=300-", "bytes=500-");
+  }
+
+  @Test
+  void brokenDownloadIsResumedFromAServiceWithoutRanges() throws IOException {
+    byte[] bytes = random(1000);
+    s3.objects.put("shop/a", bytes);
+    s3.ignoresRanges = true;
+    s3.cut("GET", 300, 200, 700);
+
+    assertThat(read("a")).isEqualTo(bytes);
+  }
+
+  @Test
+  void downloadDoesNotContinueInAnotherObject() throws IOException {
+    s3.objects.put("shop/a", random(1000));
+    s3.cut("GET", 300);
+
+    try (InputStream in = storage.open("a")) {
+      assertThat(in.readNBytes(300)).hasSize(300);
+      s3.objects.put("shop/a", new byte[1000]);
+
+      assertThatThrownBy(in::readAllBytes).hasMessageContaining("was replaced");
+    }
+  }
+
+  @Test
+  void brokenListingIsNotTakenForAnEmptyOne() throws IOException {
+    s3.objects.put("shop/a", new byte[1]);
+    s3.cut("GET", 0, 30);
+
+    assertThat(storage.list()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void uploadSurvivesLostAnswersToItsBeginningAndItsCompletion() throws IOException {
+    byte[] bytes = random(PART_BYTES + 10);
+    s3.cut("POST", 0);
+
+    try (Output output = storage.create("large", false)) {
+      output.stream().write(bytes);
+      output.stream().flush();
+      s3.cut("POST", 10);
+      output.commit();
+    }
+
+    assertThat(s3.objects.get("shop/large")).isEqualTo(bytes);
+  }
+
+  @Test
+  void wrongRegionNamesTheRightOne() {
+    s3.otherRegion = "eu-west-3";
+
+    assertThatThrownBy(() -> storage.exists("a")).hasMessageContaining("--s3-region eu-west-3");
+  }
+
+  @Test
   void unfinishedUploadLeavesNothing() throws IOException {
     try (Output output = storage.create("large", false)) {
-      output.stream().write(new byte[(int) S3Upload.FIRST_PART_BYTES + 1]);
+      output.stream().write(new byte[PART_BYTES + 1]);
+      output.stream().flush();
       assertThat(s3.uploads).hasSize(1);
     }
 
@@ -63,7 +183,7 @@ class S3StorageTest {
 
   @Test
   void failureNamesTheLocationAndTheStatus() {
-    try (Storage missing = s3.storage("other", "shop")) {
+    try (Storage missing = storage("other", Duration.ofMinutes(1))) {
       assertThatThrownBy(missing::list)
           .isInstanceOf(IOException.class)
           .hasMessageContainingAll("s3://other/shop", "HTTP 404");
@@ -78,6 +198,23 @@ class S3StorageTest {
     s3.objects.put("shop/" + new ArchiveFile("", true, 1, 2, 3, 4, 1).name(), new byte[1]);
 
     assertThat(Restorer.isFile(storage)).isFalse();
+  }
+
+  private Storage storage(String bucket, Duration retryTime) {
+    S3Retries retries = new S3Retries(retryTime, Duration.ofNanos(1000), notices::add);
+    return s3.storage(bucket, "shop", retries, new S3PartSizes(PART_BYTES, MAX_PARTS));
+  }
+
+  private static byte[] random(int length) {
+    byte[] bytes = new byte[length];
+    new Random(1).nextBytes(bytes);
+    return bytes;
+  }
+
+  private byte[] read(String name) throws IOException {
+    try (InputStream in = storage.open(name)) {
+      return in.readAllBytes();
+    }
   }
 
   private void write(String name, byte[] bytes) throws IOException {

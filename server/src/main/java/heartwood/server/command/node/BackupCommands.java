@@ -67,6 +67,7 @@ public final class BackupCommands {
   /** RAFT COPY: replies with the copy's index and size, or with null until it is ready. */
   private void copy(Arguments args, Connection connection, ReplySink reply) {
     Backups.Copy copy = backups.copy(connection.id());
+    connection.state().beginBackup();
     if (copy == null) {
       reply.nullArray();
     } else {

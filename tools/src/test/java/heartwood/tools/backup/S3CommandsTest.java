@@ -1,0 +1,140 @@
+package heartwood.tools.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import heartwood.server.net.tls.Identity;
+import heartwood.tools.Main;
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.console.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each command is a process of its own, because the AWS SDK reads the environment. */
+@Tag("slow")
+@Tag("long")
+class S3CommandsTest {
+  private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("s3.outage", 2));
+  private static final String OBJECT = "s3://bucket/shop";
+
+  private final Path directory;
+  private final Map<String, String> environment = new HashMap<>();
+
+  S3CommandsTest(@TempDir Path directory) {
+    this.directory = directory;
+    environment.put("AWS_EC2_METADATA_DISABLED", "true");
+    environment.put("AWS_REGION", "us-east-1");
+    environment.put("AWS_ACCESS_KEY_ID", "made-up");
+    environment.put("AWS_SECRET_ACCESS_KEY", "made-up");
+  }
+
+  @Test
+  void backupAndRestoreSurviveCutConnectionsAndAnOutage() throws Exception {
+    Path restored = directory.resolve("restored");
+    List<String> values = Stream.of(1, 2, 3, 4, 5).map(S3CommandsTest::fourMegabytes).toList();
+    try (SeaweedFs s3 = new SeaweedFs(directory.resolve("seaweed"));
+        FlakyProxy proxy = new FlakyProxy(s3.port);
+        TestNode node = new TestNode(directory.resolve("node"), "--timeout", "1")) {
+      s3.awaitBucket();
+      values.forEach(value -> node.call("RPUSH", "list", value));
+
+      proxy.planOutage(OUTAGE);
+      assertThat(run(proxy.endpoint(), "backup", "--to", OBJECT, "-p", node.port()).requireExit(0))
+          .contains("Retrying", "saved");
+      assertThat(proxy.refusalCount).hasPositiveValue();
+
+      proxy.planOutage(OUTAGE);
+      assertThat(run(proxy.endpoint(), "restore", OBJECT, "--dir", restored).requireExit(0))
+          .contains("(HTTP 503). Retrying", "1 keys");
+    }
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("LRANGE", "list", "0", "-1").equals(String.join(" ", values))).isTrue();
+    }
+  }
+
+  @Test
+  void privateAuthorityComesFromTheOptionOrTheEnvironment() throws Exception {
+    ToolRun.succeeding("certs", "--out", directory, "--name", "s3", "127.0.0.1");
+    String authority = directory + "/ca.crt";
+    HttpsServer https = HttpsServer.create();
+    Identity identity = Identity.read(directory + "/s3.crt", directory + "/s3.key", "");
+    https.setHttpsConfigurator(new HttpsConfigurator(new ClientTls(null, identity, "").context()));
+    try (FakeS3 s3 = new FakeS3(https)) {
+      assertThat(verify(s3)).contains("Name its CA with --s3-cacert").doesNotContain("Retrying");
+
+      assertThat(verify(s3, "--s3-cacert", authority)).contains("there is no backup");
+      environment.put("AWS_CA_BUNDLE", authority);
+      assertThat(verify(s3)).contains("there is no backup");
+    }
+  }
+
+  @Test
+  void missingCredentialsKeepTheReasonOfTheRole() throws Exception {
+    try (FakeS3 s3 = new FakeS3()) {
+      environment.remove("AWS_ACCESS_KEY_ID");
+      environment.put("AWS_ENDPOINT_URL_STS", s3.endpoint());
+      environment.put("AWS_ROLE_ARN", "arn:aws:iam::000000000000:role/made-up");
+      Path token = Files.writeString(directory.resolve("token"), "made-up");
+      environment.put("AWS_WEB_IDENTITY_TOKEN_FILE", token.toString());
+
+      assertThat(verify(s3))
+          .contains("no credentials found", "WebIdentityTokenFile: " + FakeS3.STS_REFUSAL)
+          .doesNotContain("SystemProperty", "Container", "Profile file");
+    }
+  }
+
+  private String verify(FakeS3 s3, String... options) throws Exception {
+    Object[] words = Stream.concat(Stream.of("verify", OBJECT), Stream.of(options)).toArray();
+    return run(s3.endpoint(), words).requireExit(ExitCode.FAILED);
+  }
+
+  /** The process sees no profile and resolves no host name, so it reaches only this test. */
+  private ToolRun run(String endpoint, Object... words) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
+    command.add("--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
+    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.add("-Duser.home=" + directory);
+    command.add("-Djdk.net.hosts.file=" + Files.writeString(directory.resolve("hosts"), ""));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    Stream.of(words).forEach(word -> command.add(word.toString()));
+    command.add("--s3-endpoint=" + endpoint);
+    Path output = directory.resolve("output");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    Process process = builder.start();
+    try {
+      process.waitFor(TestNode.BOUND.plus(OUTAGE).toSeconds(), TimeUnit.SECONDS);
+    } finally {
+      process.destroyForcibly();
+    }
+    ToolRun run = new ToolRun(process.waitFor(), Files.readString(output, UTF_8));
+    System.out.print(run.text());
+    return run;
+  }
+
+  private static String fourMegabytes(int seed) {
+    byte[] bytes = new byte[2 << 20];
+    new Random(seed).nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+}
