@@ -3,6 +3,7 @@ package heartwood.tools.backup;
 import heartwood.server.command.Timeline;
 import heartwood.storage.FileFault;
 import heartwood.tools.backup.NodeSource.Refusal;
+import heartwood.tools.client.RejectedException;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -65,11 +66,21 @@ public final class ArchiveCommand implements Callable<Integer> {
       description = "How far back moments stay restorable. Older files are deleted. Default: 7d.")
   private Duration retention = Duration.ofDays(7);
 
+  @Option(
+      names = "--login-retry-time",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description = "Exit when a node or S3 has rejected the login for this long. Default: 1m.")
+  private Duration loginRetryTime = Duration.ofMinutes(1);
+
   @Option(names = "--once", description = "Bring the archive up to date, and exit.")
   private boolean isOnce;
 
   @Mixin private SourceOptions source = new SourceOptions();
   @Mixin private S3Options s3 = new S3Options();
+
+  /** When a login was first rejected since the last successful round; null if none was. */
+  private @Nullable Long rejectedNanos;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -81,11 +92,12 @@ public final class ArchiveCommand implements Callable<Integer> {
     }
     Archiver.Settings settings =
         new Archiver.Settings(baseInterval, retention, source.bytesPerSecond());
+    Nodes nodes = source.nodes();
     try (Storage storage = s3.storage(target);
-        Archiver archiver = new Archiver(source.nodes(), storage, settings, this::print)) {
+        Archiver archiver = new Archiver(nodes, storage, settings, this::print)) {
       archiver.saveLog(); // A failure of the first round is probably a wrong option.
       if (!isOnce) {
-        follow(archiver);
+        follow(archiver, nodes);
       } else if (archiver.isBaseDue()) {
         archiver.saveBase();
       }
@@ -95,16 +107,17 @@ public final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs rounds until the process or the thread is interrupted. */
-  private void follow(Archiver archiver) throws InterruptedException {
-    FutureTask<Void> base = null;
+  /** Runs rounds until the process or the thread is interrupted, or logins keep failing. */
+  private void follow(Archiver archiver, Nodes nodes) throws InterruptedException {
+    FutureTask<Boolean> base = null;
     boolean isFailing = false;
     for (long began = System.nanoTime(); ; ) {
       if (base != null && base.isDone()) {
-        requireEnded(base);
+        if (!hasSucceeded(base)) {
+          archiver.close(); // The old connection would hide that new ones are rejected.
+        }
         base = null;
-      }
-      if (base == null && !isFailing && archiver.isBaseDue()) {
+      } else if (base == null && !isFailing && archiver.isBaseDue()) {
         base = beginBase(archiver);
       }
       TimeUnit.NANOSECONDS.sleep(began + interval.toNanos() - System.nanoTime());
@@ -115,24 +128,49 @@ public final class ArchiveCommand implements Callable<Integer> {
           print("the archive is up to date again");
         }
         isFailing = false;
+        rejectedNanos = null;
       } catch (IOException | UncheckedIOException | Failure e) {
+        failIfLockedOut(e);
         print("cannot save the log, will retry: " + FileFault.told(e));
         isFailing = true;
+        renewTls(nodes);
       }
     }
   }
 
-  private FutureTask<Void> beginBase(Archiver archiver) {
-    FutureTask<Void> task =
+  /** Only a restart reads new passwords and keys, and only an exit alerts a supervisor. */
+  private void failIfLockedOut(Exception failure) {
+    if (failure instanceof Refusal refusal
+        ? refusal.isRejection()
+        : RejectedException.isCauseOf(failure)) {
+      long now = System.nanoTime();
+      rejectedNanos = Objects.requireNonNullElse(rejectedNanos, now);
+      if (now - rejectedNanos >= loginRetryTime.toNanos()) {
+        throw Failure.failed("cannot log in any more: " + FileFault.told(failure));
+      }
+    }
+  }
+
+  private void renewTls(Nodes nodes) {
+    try {
+      nodes.renewTls(source.nodes());
+    } catch (Failure e) {
+      print("keeping the old certificates: " + e.getMessage());
+    }
+  }
+
+  private FutureTask<Boolean> beginBase(Archiver archiver) {
+    FutureTask<Boolean> task =
         new FutureTask<>(
             () -> {
               try {
                 archiver.saveBase();
+                return true;
               } catch (IOException | UncheckedIOException | Failure e) {
                 print("cannot make a base backup, will retry in a minute: " + FileFault.told(e));
                 TimeUnit.NANOSECONDS.sleep(BASE_RETRY_NANOS);
+                return false;
               }
-              return null;
             });
     Thread thread = new Thread(task, "base-backup");
     thread.setDaemon(true);
@@ -140,9 +178,9 @@ public final class ArchiveCommand implements Callable<Integer> {
     return task;
   }
 
-  private static void requireEnded(FutureTask<Void> base) throws InterruptedException {
+  private static boolean hasSucceeded(FutureTask<Boolean> base) throws InterruptedException {
     try {
-      base.get();
+      return base.get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("the base backup has failed", e);
     }

@@ -2,6 +2,7 @@ package heartwood.tools.backup;
 
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Nodes {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private final List<ClientOptions> named;
+  private volatile List<ClientOptions> named;
   private final Duration timeout;
 
   /** Members that a node has reported; tried if no named node can serve. */
@@ -33,6 +34,13 @@ final class Nodes {
   void learnFrom(NodeSource node) throws Refusal {
     List<String> known = named.stream().map(ClientOptions::address).toList();
     learned = node.members().stream().filter(each -> !known.contains(each.address())).toList();
+  }
+
+  /** Makes new connections use the certificates of a newer reading of the same options. */
+  void renewTls(Nodes newer) {
+    ClientTls tls = newer.named.get(0).tls();
+    named = newer.named;
+    learned = learned.stream().map(each -> each.withTls(tls)).toList();
   }
 
   /**
