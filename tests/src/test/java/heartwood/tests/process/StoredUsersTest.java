@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,8 @@ import heartwood.server.auth.ConfiguredUsers;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,6 +128,28 @@ class StoredUsersTest {
       assertThat(errorOf(port, "AUTH gone pw")).startsWith("WRONGPASS");
     } finally {
       logger.detachAppender(log);
+    }
+  }
+
+  @Test
+  void emptyNodeCannotSetTheClustersPassword() {
+    try (LocalCluster cluster = LocalCluster.firstOf(3)) {
+      assertThat(errorOf(cluster.address(1).proxyPort(), "CONFIG SET requirepass mine"))
+          .startsWith("LOADING");
+    }
+  }
+
+  @Test
+  void removingTheOnlyLineOpensANodeWithAnEvent() throws IOException {
+    try (LocalCluster cluster = LocalCluster.withAdminPorts(1, "--requirepass", "pw")) {
+      cluster.stop(1);
+      cluster.start(1, "--requirepass", "");
+
+      cluster.call(1, "SET", "k", "v");
+      URI status = URI.create("http://127.0.0.1:" + cluster.address(1).adminPort() + "/v1/status");
+      try (InputStream in = status.toURL().openStream()) {
+        assertThat(in).asString(UTF_8).contains("n1 needs NO PASSWORD now");
+      }
     }
   }
 
