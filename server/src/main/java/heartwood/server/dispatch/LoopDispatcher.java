@@ -112,7 +112,7 @@ public final class LoopDispatcher {
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
   public Outcome dispatch(DispatchedClient client, Request request) {
     if (client.isGone()) {
-      // Nothing resumes it. If its link has closed, its node may conclude that it never runs.
+      // The command never runs. After a broken link, the client's node may send it again.
       return Outcome.HELD;
     }
     if (admission.mustHold(client)

@@ -139,7 +139,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
           context.tickCount() - lastTrafficTick >= GIVE_UP_TICKS && from.replyBytes() == 0;
       if (isPausedAtLeader || (hasTimedOut && context.forwarder().hasPendingEffects(from))) {
         ctx.flush().close(); // The leader then drops the commands that it holds.
-      } else if (hasTimedOut) {
+      } else if (hasTimedOut && !from.isClosing()) {
         from.onGaveUp();
       } else {
         resume(); // Finds out whether a held request is paused.

@@ -122,7 +122,9 @@ class AdminCommandTest {
         .matches("\\{\"results\":\\[\\{\"error\":\"WRONGTYPE[^{]*\n");
     assertThat(batch("word=GET&word=n").body()).isEqualTo("{\"results\":[{\"reply\":\"1\"}]}\n");
     assertThat(batch("word=PING&database=99").body()).startsWith("{\"error\":");
-    assertThat(batch("word=BLPOP&word=none&word=0&timeout=1").statusCode()).isEqualTo(503);
+    HttpResponse<String> late = batch("word=BLPOP&word=none&word=0&timeout=1");
+    assertThat(late.statusCode()).isEqualTo(503);
+    assertThat(late.headers().firstValue("heartwood-no-reply")).hasValue("lost");
     for (String bad : "length=1 length=3 length=0&length=2 length=x timeout=601".split(" ", -1)) {
       assertThat(batch("word=DEL&word=n&" + bad).statusCode()).as(bad).isEqualTo(400);
     }
@@ -130,6 +132,10 @@ class AdminCommandTest {
     post("word=SETRANGE&word=large&word=2200000&word=x");
     String threeReads = "&word=GET&word=large&length=2".repeat(3).substring(1);
     assertThat(batch(threeReads).body().split("reply", -1)).hasSize(1 + 2);
+
+    post("word=SETRANGE&word=large&word=4400000&word=x");
+    assertThat(batch("word=GET&word=large").headers().firstValue("heartwood-no-reply"))
+        .hasValue("too-large");
   }
 
   private HttpResponse<String> post(String form, String... headers)

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client for commands that may be repeated. It repeats them after a lost connection or a passing
- * error, at the next address that it knows. Confined to one thread.
+ * error, at the next address that it knows. It must not be given scripts, which can return any
+ * error after they have written. Confined to one thread.
  */
 public final class RetryingClient implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -84,7 +85,7 @@ public final class RetryingClient implements AutoCloseable {
       return;
     }
     if (error != null) {
-      boolean isOther = error.startsWith("ERR unknown command");
+      boolean isOther = error.startsWith("ERR ");
       throw Failure.failed(this + (isOther ? " is not a Heartwood node." : " replies: " + error));
     }
     isCluster = true;
@@ -210,8 +211,7 @@ public final class RetryingClient implements AutoCloseable {
 
   /** Whether a command may succeed if it is sent again. */
   public static boolean isPassing(String error) {
-    return PASSING_ERRORS.contains(error.split(" ", 2)[0])
-        || error.startsWith("ERR REWIND was interrupted");
+    return PASSING_ERRORS.contains(error.split(" ", 2)[0]);
   }
 
   /** Drops the connection and waits a little. Fails once the trouble has lasted too long. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.dispatch.ErrorReplies;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,12 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RetryingClientTest {
-  @Test
-  void rewindThatAChangeOfLeaderInterruptedIsSentAgain() {
-    assertThat(RetryingClient.isPassing(ErrorReplies.INTERRUPTED)).isTrue();
-    assertThat(RetryingClient.isPassing("ERR syntax error")).isFalse();
-  }
-
   @Test
   void commandMayTakeLongerThanTheTimeoutWhileItsServerIsAlive(@TempDir Path directory)
       throws Exception {
