@@ -190,11 +190,6 @@ final class NodeCore {
         System::nanoTime);
   }
 
-  private @Nullable String refusalOfData() {
-    String ofDisk = diskSpace.refusal();
-    return ofDisk != null ? ofDisk : quota.refusal();
-  }
-
   private NodeExports newExports() {
     return new NodeExports(
         data.directory(),
@@ -226,7 +221,7 @@ final class NodeCore {
         nodeClock,
         new EngineThreads(raftLoop, threads.apply(), threads.readers()),
         NodeSettings.dispatch(config, this::leaderWaitMillis),
-        new FreeSpace(this::refusalOfData, diskSpace::isTight),
+        new FreeSpace(diskSpace::refusal, quota::refusal, diskSpace::isTight),
         seed,
         this::onStateFailure);
   }

@@ -140,7 +140,6 @@ public final class CommandEngine {
             threads.apply(),
             logClock::millis,
             () -> state.store().isFull(),
-            room.refusal(),
             state.applied()::clusterVersion,
             ends,
             seed);
@@ -198,7 +197,7 @@ public final class CommandEngine {
             new SliceQueue(
                 table.requireId(SlicedRewind.SLICE),
                 step -> raftLoop.execute(() -> writes.submit(step)),
-                room.refusal()),
+                room::refusal),
             new MembershipRequests(newNode, self, apply, ends),
             ends,
             state.applied());
@@ -253,6 +252,10 @@ public final class CommandEngine {
       asksForSweep = true;
       threads.apply().execute(this::maybeSweep);
     }
+  }
+
+  FreeSpace freeSpace() {
+    return room;
   }
 
   /** On the apply thread, so it runs after the last sweep. */

@@ -1,17 +1,70 @@
 package heartwood.server.dispatch;
 
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CarriedCommands;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.OnceRequest;
+import heartwood.server.command.spec.CommandTrait;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports how much room for data this node's disk has left. Thread-safe.
+ * Reports whether there is space for more data, and which writes are refused if not. Thread-safe.
  *
- * @param refusal the error for commands that may add data; null while there is room for it
+ * @param ofDisk the error while this node's disk is nearly full, else null
+ * @param ofQuota the error while {@code max-data-bytes} is exceeded, else null
  * @param isTight whether there is so little room that each sweep must reach the disk before the
  *     next one starts
  */
-public record FreeSpace(Supplier<@Nullable String> refusal, BooleanSupplier isTight) {
+public record FreeSpace(
+    Supplier<@Nullable String> ofDisk, Supplier<@Nullable String> ofQuota, BooleanSupplier isTight) {
   /** A disk that is never full. */
-  public static final FreeSpace ENDLESS = new FreeSpace(() -> null, () -> false);
+  public static final FreeSpace ENDLESS = new FreeSpace(() -> null, () -> null, () -> false);
+
+  /** ONCE stores the reply, which can have an element for each argument of a delete. */
+  private static final int MAX_ARGUMENTS_WITH_TOKEN = 32;
+
+  /** The error for a command that adds data; null while there is space for it. */
+  @Nullable String refusal() {
+    String refusal = ofDisk.get();
+    return refusal != null ? refusal : ofQuota.get();
+  }
+
+  /** The error that refuses a write; null if it may be logged. */
+  @Nullable String refusal(CommandSpec write, Request request) {
+    String refusal = refusal();
+    if (refusal == null || write.mayAddData()) {
+      return refusal;
+    }
+    Contents contents = new Contents();
+    contents.command(write, Arguments.from(request), 0);
+    boolean storesLongReply =
+        OnceRequest.tokenOf(request) != null
+            && (contents.reads || contents.argumentCount > MAX_ARGUMENTS_WITH_TOKEN);
+    if (storesLongReply) {
+      return refusal;
+    }
+    return contents.rewrites ? ofQuota.get() : null;
+  }
+
+  /** What a command does, or the commands that it carries. */
+  private static final class Contents implements CarriedCommands.Visitor {
+    boolean reads;
+    boolean rewrites;
+    long argumentCount;
+
+    @Override
+    public void command(CommandSpec spec, Arguments args, int database) {
+      CarriedCommands carried = spec.carried();
+      if (carried != null) {
+        carried.forEach(args, this);
+      } else {
+        reads |= spec.isRead();
+        rewrites |= spec.has(CommandTrait.REWRITES);
+        argumentCount += args.count();
+      }
+    }
+  }
 }

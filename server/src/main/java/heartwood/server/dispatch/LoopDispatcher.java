@@ -54,6 +54,7 @@ public final class LoopDispatcher {
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final Routes routes;
+  private final FreeSpace space;
   private final Forwarding forwarding;
   private final PendingBytes backlog;
 
@@ -88,6 +89,7 @@ public final class LoopDispatcher {
     this.leadership = engine.leadership();
     this.leaderWait = engine.leaderWait();
     this.routes = engine.routes();
+    this.space = engine.freeSpace();
     this.forwarding = forwarding;
     this.backlog = backlog;
     accumulator = new BatchAccumulator(threads, routes);
@@ -102,7 +104,7 @@ public final class LoopDispatcher {
     local = new LocalCommands(engine, slots, answers, held, past);
     transactions =
         new TransactionPath(engine, slots, answers, local, tracking, backlog, this::route);
-    exemptions = new ScriptExemptions(engine.state(), threads.apply());
+    exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
     userChanges = new UserChangePath(engine, answers, held, this::route);
     logins = engine.logins();
     AccessCheck access = new AccessCheck(engine, held, answers, transactions, userChanges);
@@ -311,9 +313,9 @@ public final class LoopDispatcher {
   }
 
   private Outcome write(DispatchedClient client, CommandSpec spec, Request request) {
-    String refusal = routes.writes().refusal(spec);
+    String refusal = space.refusal(spec, request);
     if (refusal != null) {
-      Verdict verdict = exemptions.fromFullDisk(client, spec, request);
+      Verdict verdict = exemptions.fromLackOfSpace(client, spec, request);
       if (verdict != Verdict.EXEMPT) {
         return verdict == Verdict.PENDING ? Outcome.HELD : reject(client, spec, refusal);
       }

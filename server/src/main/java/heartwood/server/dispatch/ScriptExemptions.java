@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.OnceRequest;
 import heartwood.server.command.script.ScriptFlags;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -39,10 +40,12 @@ final class ScriptExemptions {
   }
 
   private final ReplicatedKeyspace state;
+  private final FreeSpace space;
   private final Executor apply;
 
-  ScriptExemptions(ReplicatedKeyspace state, Executor apply) {
+  ScriptExemptions(ReplicatedKeyspace state, FreeSpace space, Executor apply) {
     this.state = state;
+    this.space = space;
     this.apply = apply;
   }
 
@@ -50,8 +53,14 @@ final class ScriptExemptions {
     return verdict(client, spec, request, ScriptFlags::isReadOnly);
   }
 
-  Verdict fromFullDisk(DispatchedClient client, CommandSpec spec, Request request) {
-    return verdict(client, spec, request, flags -> flags.isReadOnly() || flags.allowsOom());
+  /** Above {@code max-data-bytes}, a script may store nothing: not even its text or its reply. */
+  Verdict fromLackOfSpace(DispatchedClient client, CommandSpec spec, Request request) {
+    if (space.ofQuota().get() == null) {
+      return verdict(client, spec, request, flags -> flags.isReadOnly() || flags.allowsOom());
+    }
+    return OnceRequest.tokenOf(request) != null
+        ? Verdict.NOT_EXEMPT
+        : verdict(client, spec, request, flags -> flags.isReadOnly() && flags.isStored());
   }
 
   /** Whether the flags of the client's held script are still unknown. */

@@ -52,7 +52,7 @@ final class TransactionPath {
 
   private final CommandSpec versions;
   private final LocalReplies answers;
-  private final WritePath writes;
+  private final FreeSpace space;
   private final SlotRules slots;
   private final LeadershipView leadership;
   private final PendingBytes backlog;
@@ -69,7 +69,7 @@ final class TransactionPath {
       PendingBytes backlog,
       Route route) {
     this.versions = TransactionCommands.of(engine.table()).versions();
-    this.writes = engine.routes().writes();
+    this.space = engine.freeSpace();
     this.applied = engine.routes().applied();
     this.leadership = engine.leadership();
     this.slots = slots;
@@ -226,7 +226,7 @@ final class TransactionPath {
       refusal = redirection(client, spec, slot);
     }
     boolean isWriteHere = leadership.present().isSelf() && spec.isWrite();
-    return refusal == null && isWriteHere ? writes.refusal(spec) : refusal;
+    return refusal == null && isWriteHere ? space.refusal(spec, request) : refusal;
   }
 
   /** The error if there is no room to keep a command or a watched key until EXEC. */

@@ -42,7 +42,6 @@ final class WritePath {
   private final Executor apply;
   private final LongSupplier clockMillis;
   private final BooleanSupplier isStateFull;
-  private final Supplier<@Nullable String> refusalOfData;
   private final IntSupplier clusterVersion;
   private final BatchCompletion ends;
   private final SplitMix64 seeds;
@@ -65,7 +64,6 @@ final class WritePath {
 
   /**
    * @param isStateFull whether the state has no memory for more entries: then proposals wait
-   * @param refusalOfData the error for commands that may add data; null while there is room for it
    * @param clusterVersion the version of the applied state, see {@code ClusterVersion}
    */
   @SuppressWarnings("NullAway") // attachTo() is called before any other method.
@@ -73,14 +71,12 @@ final class WritePath {
       Executor apply,
       LongSupplier clockMillis,
       BooleanSupplier isStateFull,
-      Supplier<@Nullable String> refusalOfData,
       IntSupplier clusterVersion,
       BatchCompletion ends,
       long seed) {
     this.apply = apply;
     this.clockMillis = clockMillis;
     this.isStateFull = isStateFull;
-    this.refusalOfData = refusalOfData;
     this.clusterVersion = clusterVersion;
     this.ends = ends;
     this.seeds = new SplitMix64(seed);
@@ -95,11 +91,6 @@ final class WritePath {
   void attachTo(RaftNode raftNode, BlockedClients blockedClients) {
     node = raftNode;
     blocked = blockedClients;
-  }
-
-  /** The error that refuses a write; null if it may be submitted. Any thread. */
-  @Nullable String refusal(CommandSpec write) {
-    return write.mayAddData() ? refusalOfData.get() : null;
   }
 
   /** Takes a batch of an event loop: writes, and commands that must stay behind them. */

@@ -40,6 +40,10 @@ public final class RandomRequests {
         words.add(token);
       }
       List<ArgumentDoc> parts = argument.parts();
+      if (argument.name().equals("timeout") || "BLOCK".equals(token)) { // 0 would wait for ever.
+        words.add(argument.type() == ArgumentDoc.Type.DOUBLE ? "0.001" : "1");
+        continue;
+      }
       switch (argument.type()) {
         case PURE_TOKEN -> {}
         case BLOCK -> parts.forEach(part -> add(part, words));

@@ -102,6 +102,9 @@ final class DispatchRig implements NodeListener {
   /** What commands hear that may add data, if they must not. */
   @Nullable String refusalOfData;
 
+  /** The same, for {@code max-data-bytes}. */
+  @Nullable String refusalOfQuota;
+
   boolean allowsCrossSlot;
   boolean readsAtFollower;
   boolean isLeaseWanted;
@@ -193,7 +196,7 @@ final class DispatchRig implements NodeListener {
                 () -> maxTrackedKeys,
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes),
-            new FreeSpace(() -> refusalOfData, () -> false),
+            new FreeSpace(() -> refusalOfData, () -> refusalOfQuota, () -> false),
             1,
             failure -> {
               throw new AssertionError("the state has failed", failure);

@@ -15,9 +15,10 @@ import java.nio.ByteBuffer;
  *
  * @param isReadOnly whether it has {@code no-writes}
  * @param allowsOom whether it has {@code allow-oom}
+ * @param isStored whether the cluster has its text already. Otherwise EVAL stores it
  */
-public record ScriptFlags(boolean isReadOnly, boolean allowsOom) {
-  private static final ScriptFlags NONE = new ScriptFlags(false, false);
+public record ScriptFlags(boolean isReadOnly, boolean allowsOom, boolean isStored) {
+  private static final ScriptFlags NONE = new ScriptFlags(false, false, false);
 
   /**
    * The flags of what EVAL, EVALSHA or FCALL would run; none if that is unknown or invalid.
@@ -26,20 +27,23 @@ public record ScriptFlags(boolean isReadOnly, boolean allowsOom) {
    */
   public static ScriptFlags find(CommandSpec command, byte[] subject, Keyspace keyspace) {
     return switch (command.name()) {
-      case "eval" -> ofScript(subject);
+      case "eval" -> {
+        byte[] sha1 = Sha1.of(subject, 0, subject.length);
+        yield ofScript(subject, new ScriptBodies(keyspace).find(sha1) != null);
+      }
       case "evalsha" -> {
         byte[] sha1 = Sha1.parse(subject, 0, subject.length);
         ByteBuffer text = sha1 == null ? null : new ScriptBodies(keyspace).find(sha1);
-        yield text == null ? NONE : ofScript(CompiledScripts.copyOf(text));
+        yield text == null ? NONE : ofScript(CompiledScripts.copyOf(text), true);
       }
       case "fcall" -> ofFunction(FunctionCommands.nameAt(Arguments.of(subject), 0), keyspace);
       default -> NONE;
     };
   }
 
-  private static ScriptFlags ofScript(byte[] text) {
+  private static ScriptFlags ofScript(byte[] text, boolean isStored) {
     try {
-      return Script.hasShebang(text) ? ofBits(Script.flagsOf(text)) : NONE;
+      return Script.hasShebang(text) ? ofBits(Script.flagsOf(text), isStored) : NONE;
     } catch (CommandException invalid) {
       return NONE;
     }
@@ -52,12 +56,12 @@ public record ScriptFlags(boolean isReadOnly, boolean allowsOom) {
         ? NONE
         : requireNonNull(libraries.find(library)).functions().stream()
             .filter(each -> each.name().equalsIgnoreCase(name))
-            .map(each -> ofBits(each.flags()))
+            .map(each -> ofBits(each.flags(), true))
             .findAny()
             .orElse(NONE);
   }
 
-  private static ScriptFlags ofBits(int bits) {
-    return new ScriptFlags((bits & Script.NO_WRITES_BIT) != 0, (bits & Script.ALLOW_OOM_BIT) != 0);
+  private static ScriptFlags ofBits(int bits, boolean isStored) {
+    return new ScriptFlags((bits & Script.NO_WRITES_BIT) != 0, (bits & Script.ALLOW_OOM_BIT) != 0, isStored);
   }
 }

@@ -16,6 +16,11 @@ public enum CommandTrait {
   LOGGED,
   /** A write that a full disk refuses, although Redis shows it without {@code denyoom}. */
   ADDS_DATA,
+  /**
+   * A write without {@code denyoom} that is no delete. Each repeat can add a version or a row, so
+   * {@code max-data-bytes} refuses it.
+   */
+  REWRITES,
   /** A write that the leader logs as a job, in slices. */
   SLICED,
   /** A dangerous write that is too frequent for the audit log. */
