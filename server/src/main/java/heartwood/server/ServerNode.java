@@ -8,6 +8,7 @@ import heartwood.raft.node.DivergenceException;
 import heartwood.server.auth.ConfiguredUsers;
 import heartwood.server.auth.PasswordSharing;
 import heartwood.server.auth.UserSharing;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserTable;
 import heartwood.server.command.node.NodeCommands;
@@ -292,6 +293,10 @@ public final class ServerNode implements AutoCloseable {
 
   public int peerPort() {
     return core.network.peerPort();
+  }
+
+  CommandTable sentinelCommands() {
+    return sentinel.clients().commands();
   }
 
   /** The port that answers like Redis Sentinel, or 0 if there is none. */

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     next one starts
  */
 public record FreeSpace(
-    Supplier<@Nullable String> ofDisk, Supplier<@Nullable String> ofQuota, BooleanSupplier isTight) {
+    Supplier<@Nullable String> ofDisk,
+    Supplier<@Nullable String> ofQuota,
+    BooleanSupplier isTight) {
   /** A disk that is never full. */
   public static final FreeSpace ENDLESS = new FreeSpace(() -> null, () -> null, () -> false);
 

@@ -2,7 +2,6 @@ package heartwood.server.dispatch;
 
 import heartwood.raft.core.SplitMix64;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryFormat;
@@ -17,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

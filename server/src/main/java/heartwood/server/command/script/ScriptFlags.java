@@ -62,6 +62,7 @@ public record ScriptFlags(boolean isReadOnly, boolean allowsOom, boolean isStore
   }
 
   private static ScriptFlags ofBits(int bits, boolean isStored) {
-    return new ScriptFlags((bits & Script.NO_WRITES_BIT) != 0, (bits & Script.ALLOW_OOM_BIT) != 0, isStored);
+    return new ScriptFlags(
+        (bits & Script.NO_WRITES_BIT) != 0, (bits & Script.ALLOW_OOM_BIT) != 0, isStored);
   }
 }
