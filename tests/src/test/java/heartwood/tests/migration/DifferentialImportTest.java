@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * compares an export with its data. {@code -Dimport.commands=…} makes the run longer, and {@code
  * -Dseed=…} replays one import.
  */
+@Tag("slow")
 @Tag("long")
 class DifferentialImportTest extends MigrationRig {
   @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);

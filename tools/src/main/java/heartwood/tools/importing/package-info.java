@@ -8,6 +8,9 @@
  *   append-only file, replication stream ─► CommandReplay ─────────┘
  * </pre>
  *
+ * <p>{@code ReplicatedForms} translates the commands of a source. {@code SourceCheck} tries them
+ * beforehand in a {@code DryRun}, and {@code Comparison} checks the result.
+ *
  * <p>The cluster stores the {@code Position} with each batch, so an import resumes exactly where it
  * stopped. The main thread does all the work, except that a {@code ReplicationLink} receives its
  * source's bytes into a {@code Spool}. Begin with {@code ImportCommand}.
