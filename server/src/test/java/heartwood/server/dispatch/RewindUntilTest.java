@@ -126,7 +126,10 @@ class RewindUntilTest {
     assertThat(results("MATCH s:? " + interval + " WITHMISSING DRYRUN"))
         .contains("s:1 excluded")
         .doesNotContain("counter trimmed");
+    List<String> preview = results("MATCH * " + interval + " WITHMISSING DRYRUN");
+    rig.state.store().checkpoint(); // Each node drops the hidden rows in its own time.
     assertThat(results("MATCH * " + interval + " WITHMISSING"))
+        .isEqualTo(preview)
         .containsOnly(
             "large restored",
             "counter trimmed",

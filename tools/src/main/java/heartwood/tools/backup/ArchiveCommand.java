@@ -4,6 +4,7 @@ import heartwood.server.command.Timeline;
 import heartwood.storage.FileFault;
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.RejectedException;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -92,7 +93,7 @@ public final class ArchiveCommand implements Callable<Integer> {
     }
     Archiver.Settings settings =
         new Archiver.Settings(baseInterval, retention, source.bytesPerSecond());
-    Nodes nodes = source.nodes();
+    Nodes nodes = source.nodes(ToolRights.ARCHIVE);
     try (Storage storage = s3.storage(target);
         Archiver archiver = new Archiver(nodes, storage, settings, this::print)) {
       archiver.saveLog(); // A failure of the first round is probably a wrong option.
@@ -153,7 +154,7 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   private void renewTls(Nodes nodes) {
     try {
-      nodes.renewTls(source.nodes());
+      nodes.renewTls(source.nodes(ToolRights.ARCHIVE));
     } catch (Failure e) {
       print("keeping the old certificates: " + e.getMessage());
     }

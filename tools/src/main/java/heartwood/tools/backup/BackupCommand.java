@@ -3,6 +3,7 @@ package heartwood.tools.backup;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.node.Backups.Point;
 import heartwood.tools.backup.NodeSource.Refusal;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
@@ -48,7 +49,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Throttle throttle = new Throttle(source.bytesPerSecond());
-    Nodes nodes = source.nodes();
+    Nodes nodes = source.nodes(ToolRights.BACKUP);
     boolean isPiped = target.equals("-");
     try (Storage storage = s3.storage(target);
         Output output = isPiped ? OutputFile.standard() : storage.create("", mayReplace);

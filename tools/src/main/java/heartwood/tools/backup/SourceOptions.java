@@ -2,6 +2,7 @@ package heartwood.tools.backup;
 
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.console.DurationText;
 import heartwood.tools.console.Failure;
@@ -44,7 +45,8 @@ final class SourceOptions {
 
   @Mixin private ConnectOptions connect = new ConnectOptions();
 
-  Nodes nodes() {
+  /** Fails if the user lacks one of the rights. */
+  Nodes nodes(ToolRights rights) {
     Path local = directory;
     if (local != null && !addresses.isEmpty()) {
       throw Failure.usage("give either --dir or -p");
@@ -54,6 +56,7 @@ final class SourceOptions {
         local == null
             ? named.stream().map(connect::to).toList()
             : ClusterFiles.open(local).with(connect).clients();
+    rights.require(clients);
     return new Nodes(clients, timeout);
   }
 

@@ -17,14 +17,17 @@ public final class MomentOption {
     }
   }
 
-  /** Called for a moment at which the cluster held no key. Only a revision can name it. */
-  public static void requireRevision(String option, String moment) {
-    if (!(Moment.parse(moment) instanceof Moment.Revision)) {
-      throw Failure.failed(
-          option
-              + ": the cluster held no key at "
-              + moment
-              + ". If you do mean an empty cluster, give that moment as a revision.");
-    }
+  /** Whether a valid moment is a revision. Only that may name a moment without keys. */
+  public static boolean isRevision(String moment) {
+    return Moment.parse(moment) instanceof Moment.Revision;
+  }
+
+  /** The refusal of a moment at which the cluster held no key. */
+  public static Failure withoutKeys(String option, String moment) {
+    return Failure.failed(
+        option
+            + ": the cluster held no key at "
+            + moment
+            + ". If you do mean an empty cluster, give that moment as a revision.");
   }
 }

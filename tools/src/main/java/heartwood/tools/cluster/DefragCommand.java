@@ -7,6 +7,7 @@ import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
@@ -61,6 +62,7 @@ public final class DefragCommand implements Callable<Integer> {
         directory == null
             ? List.of(connect.to(address))
             : ClusterFiles.open(directory).with(connect).clients();
+    ToolRights.DEFRAG.require(targets);
     if (directory == null && !isWholeCluster) {
       defragment(targets.get(0));
       return ExitCode.OK;

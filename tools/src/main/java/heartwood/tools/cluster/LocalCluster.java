@@ -5,6 +5,8 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.ToolRights;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.time.Duration;
@@ -107,6 +109,7 @@ final class LocalCluster {
   /** Restarts one node, and returns when it knows a leader. */
   void restart(int number) {
     NodeFiles node = files.node(number);
+    ToolRights.STATUS.require(files.clients());
     NodeProcess.of(node).ifPresent(process -> stop(node, process));
     requireFreePorts(node);
     NodeProcess.start(files, node, !files.isFormed());
@@ -123,6 +126,7 @@ final class LocalCluster {
 
   /** Adds a node. Returns its number once it is a voter. */
   int add() {
+    ToolRights.ADD.require(files.clients());
     Membership before = new Membership(files);
     before.requireLeader();
     NodeFiles node = files.createJoining();
@@ -148,6 +152,7 @@ final class LocalCluster {
 
   /** Removes a node from the cluster and stops it. Renames its directory. */
   void remove(int number) {
+    ToolRights.REMOVE.require(files.clients());
     NodeFiles node = files.node(number);
     Membership membership = new Membership(files);
     membership.requireLeader();
@@ -164,7 +169,8 @@ final class LocalCluster {
         started,
         "no leader",
         () -> {
-          MemberStatus leader = ClusterStatus.of(files).requireLogin().leader();
+          ClusterStatus status = ClusterStatus.of(files).requireLogin();
+          MemberStatus leader = StatusCommand.requireRights(status, files.clients()).leader();
           return leader != null && serves(leader) ? Optional.of(leader) : Optional.empty();
         });
   }
@@ -177,7 +183,9 @@ final class LocalCluster {
     ClientOptions options =
         files.clients().get(0).at(leader.host(), leader.port()).withTimeout(ASK_TIMEOUT);
     try (RedisClient client = new RedisClient(options)) {
-      return client.call("EXISTS", "heartwood") instanceof Reply.IntegerReply;
+      Reply reply = client.call("EXISTS", "heartwood");
+      String error = Words.error(reply);
+      return error == null || error.startsWith("NOPERM"); // This user cannot find out.
     } catch (IOException e) {
       return false;
     }

@@ -3,6 +3,7 @@ package heartwood.tools.cluster;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.ConnectOptions;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.status.ClusterReports;
@@ -98,13 +99,23 @@ public final class StatusCommand implements Callable<Integer> {
             .map(target -> MemberStatus.adminAddress(target.withTimeout(ClusterStatus.TIMEOUT)))
             .filter(Objects::nonNull)
             .toList();
-    return ClusterStatus.ask(targets, Map.of(), look(adminAddresses, targets.get(0).tls()));
+    return requireRights(
+        ClusterStatus.ask(targets, Map.of(), look(adminAddresses, targets.get(0).tls())), targets);
+  }
+
+  /** Members that refuse the user look like members that are down. */
+  static ClusterStatus requireRights(ClusterStatus status, List<ClientOptions> targets) {
+    if (status.members().stream().noneMatch(MemberStatus::isReachable)) {
+      ToolRights.STATUS.require(targets);
+    }
+    return status;
   }
 
   /** Shows the nodes of a local cluster. */
   static int show(ClusterFiles files, boolean isJson) {
     ClusterReports sight = look(files.adminAddresses(), files.adminTls());
-    return show(ClusterStatus.ask(files.clients(), files.numbers(), sight), isJson);
+    ClusterStatus status = ClusterStatus.ask(files.clients(), files.numbers(), sight);
+    return show(requireRights(status, files.clients()), isJson);
   }
 
   private static ClusterReports look(List<String> adminAddresses, @Nullable ClientTls tls) {

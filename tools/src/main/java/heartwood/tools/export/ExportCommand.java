@@ -11,6 +11,7 @@ import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RawLines;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Output;
@@ -100,6 +101,7 @@ public final class ExportCommand implements Callable<Integer> {
       throw Failure.usage("--for " + server + " (expected: redis, redis8.8, valkey or heartwood)");
     }
     MomentOption.requirePlausible("--at", moment);
+    ToolRights.EXPORT.require(addresses.stream().map(connect::to).toList());
     boolean isStandard = target.equals("-");
     long bytes;
     try (Output output =
@@ -109,8 +111,8 @@ public final class ExportCommand implements Callable<Integer> {
       connection.send(request());
       InputStream in = new BufferedInputStream(connection.rawInput());
       bytes = awaitFile(in);
-      if (keyCount == 0 && !moment.equalsIgnoreCase("now")) {
-        MomentOption.requireRevision("--at", moment);
+      if (keyCount == 0 && !moment.equalsIgnoreCase("now") && !MomentOption.isRevision(moment)) {
+        throw MomentOption.withoutKeys("--at", moment);
       }
       copy(in, bytes, output.stream());
       output.commit();

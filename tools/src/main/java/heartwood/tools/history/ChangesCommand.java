@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.Reply;
 import heartwood.server.command.feed.FeedName;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -81,8 +83,9 @@ public final class ChangesCommand implements Callable<Integer> {
     if (after != null && !after.matches("\\d+-\\d+")) {
       throw Failure.usage("--after '" + after + "' (expected: an id such as 48213-1)");
     }
-    try (RetryingClient cluster =
-        RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
+    List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
+    ToolRights.CHANGES.in(database).require(nodes);
+    try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       requireSameCluster(cluster);
       long now = revisionOf(cluster, "now");
       String id = after != null ? after : follows ? (now + 1) + "-0" : "0";

@@ -7,9 +7,11 @@ import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.MomentOption;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -96,16 +98,18 @@ public final class RewindCommand implements Callable<Integer> {
     List<Integer> databases = databases();
     MomentOption.requirePlausible("--to", to);
     MomentOption.requirePlausible("--until", until);
-    try (RetryingClient cluster =
-        RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
+    List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
+    rights(databases).require(nodes);
+    try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       cluster.waitWhileAlive(RetryingClient.TIMEOUT); // One large key may take minutes.
       long first = resolve(cluster, "--to", to);
       long last = resolve(cluster, "--until", until);
       if (first > last) {
         throw Failure.usage("--to is later than --until");
       }
-      if (allDatabases().stream().allMatch(each -> Rewind.isEmpty(cluster, each, first))) {
-        MomentOption.requireRevision("--to", to);
+      if (!MomentOption.isRevision(to)
+          && allDatabases().stream().allMatch(each -> Rewind.isEmpty(cluster, each, first))) {
+        throw MomentOption.withoutKeys("--to", to);
       }
       Rewind rewind =
           new Rewind(
@@ -132,6 +136,11 @@ public final class RewindCommand implements Callable<Integer> {
       throw Failure.usage("say which keys to rewind: --match PATTERN, --db N or --all");
     }
     return List.of(database == null ? 0 : database);
+  }
+
+  private ToolRights rights(List<Integer> databases) {
+    ToolRights rights = ToolRights.REWIND.in(databases.get(databases.size() - 1));
+    return MomentOption.isRevision(to) ? rights : rights.and("AT now DBSIZE");
   }
 
   private static List<Integer> allDatabases() {

@@ -2,8 +2,10 @@ package heartwood.tools.importing;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.ToolRights;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
@@ -113,8 +115,10 @@ public final class ImportCommand implements Callable<Integer> {
             batchBytes,
             spool,
             out);
-    try (RetryingClient cluster =
-        RetryingClient.connectToCluster(addresses.stream().map(connect::to).toList())) {
+    List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
+    (aborts ? ToolRights.IMPORT_ABORT : onlyChecks ? ToolRights.IMPORT_CHECK : ToolRights.IMPORT)
+        .require(nodes);
+    try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {
       if (aborts) {
         abort(cluster, settings);
         return ExitCode.OK;

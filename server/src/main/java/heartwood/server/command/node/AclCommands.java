@@ -2,6 +2,7 @@ package heartwood.server.command.node;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** ACL: shows this node's copy of the users, and prepares their changes for the log. */
@@ -56,6 +58,7 @@ final class AclCommands {
     table.connection("acl|getuser", this::getUser);
     table.connection("acl|cat", this::categories);
     table.connection("acl|dryrun", this::dryRun);
+    table.connection("acl|check", this::check);
     table.connection("acl|genpass", this::generatePassword);
     table.connection("acl|log", this::log);
     table.connection("acl|save", this::save);
@@ -159,6 +162,29 @@ final class AclCommands {
       reply.ok();
     } else {
       reply.bulk(denial.explanation(user.name()));
+    }
+  }
+
+  /**
+   * ACL CHECK command [arg ...]: a dry run for the connection's own user. Replies OK, or with the
+   * reason and the object of the denial, as ACL LOG names them. It needs no right, because it
+   * reveals only what sending the request would.
+   */
+  private void check(Arguments args, Connection connection, ReplySink reply) {
+    ClientState state = connection.state();
+    if (!state.isAuthenticated()) {
+      throw new CommandException("NOAUTH Authentication required.");
+    }
+    Arguments request = args.part(2, args.count() - 2);
+    if (table.lookup(request) == null) {
+      throw new CommandException("ERR Command '" + args.text(2) + "' not found");
+    }
+    User user = logins.users().numbered(state.login().number());
+    Denial denial = logins.users().check(user, request, state.frozenAt() != null);
+    if (denial == null) {
+      reply.ok();
+    } else {
+      bulks(List.of(denial.reason().name().toLowerCase(Locale.ROOT), denial.object()), reply);
     }
   }
 

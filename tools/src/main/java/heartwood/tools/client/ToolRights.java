@@ -1,0 +1,131 @@
+package heartwood.tools.client;
+
+import heartwood.resp.Reply;
+import heartwood.server.command.feed.FeedName;
+import heartwood.tools.console.Failure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The rights that a subcommand needs, as examples of the requests that it sends. It asks a node
+ * about them before it changes anything. docs/security.md has the same rights as rules. Immutable.
+ */
+public final class ToolRights {
+  private static final String READ_ALL = "%R~*";
+  private static final String WRITE_ALL = "~*";
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  public static final ToolRights REWIND =
+      new ToolRights(
+          WRITE_ALL,
+          "REWIND DB TO now",
+          "TIMELINE RESOLVE now",
+          "TIMELINE NOW",
+          "TIMELINE PIN name now",
+          "TIMELINE UNPIN name");
+  public static final ToolRights CHANGES =
+      new ToolRights(
+          READ_ALL,
+          "TIMELINE INFO",
+          "TIMELINE RESOLVE now",
+          "XREAD STREAMS " + FeedName.PREFIX + "* 0");
+  public static final ToolRights EXPORT = new ToolRights(READ_ALL, "EXPORT");
+  public static final ToolRights IMPORT_ABORT =
+      new ToolRights(WRITE_ALL, "IMPORT STATUS", "IMPORT END");
+
+  /** An import may send any read or write of data. A few stand for their categories. */
+  public static final ToolRights IMPORT =
+      IMPORT_ABORT.and(
+          "IMPORT BEGIN position",
+          "IMPORT APPLY position position 0",
+          "IMPORT READ key",
+          "INFO",
+          "FUNCTION LIST",
+          "SELECT 1",
+          "SCAN 0",
+          "TYPE key",
+          "MSET key value",
+          "HSET key field value");
+
+  /** An import that only lists what it would do. */
+  public static final ToolRights IMPORT_CHECK =
+      new ToolRights(READ_ALL, "IMPORT STATUS", "INFO", "FUNCTION LIST");
+
+  public static final ToolRights BACKUP =
+      new ToolRights(
+          READ_ALL,
+          "RAFT STATUS",
+          "RAFT APPLIED",
+          "RAFT COPY",
+          "RAFT READCOPY 1",
+          "RAFT READLOG 1 1 1 1",
+          "RAFT BACKEDUP");
+  public static final ToolRights ARCHIVE = BACKUP.and("RAFT MEMBERS", "RAFT ARCHIVED 1");
+  public static final ToolRights STATUS = new ToolRights(READ_ALL, "INFO");
+  public static final ToolRights DEFRAG = STATUS.and("RAFT DEFRAG");
+  public static final ToolRights ADD = STATUS.and("RAFT ADD member", "RAFT MEMBERS", "WAIT 1 1");
+  public static final ToolRights REMOVE = STATUS.and("RAFT REMOVE 1", "RAFT MEMBERS");
+
+  /** The rule that the user lacks if a request is refused for its keys. */
+  private final String keyRule;
+
+  private final List<String> requests;
+
+  private ToolRights(String keyRule, String... requests) {
+    this.keyRule = keyRule;
+    this.requests = List.of(requests);
+  }
+
+  /** These rights, and those for more requests. Spaces separate their words. */
+  public ToolRights and(String... more) {
+    List<String> all = new ArrayList<>(requests);
+    all.addAll(List.of(more));
+    return new ToolRights(keyRule, all.toArray(String[]::new));
+  }
+
+  /** These rights in a database. A connection begins in database 0. */
+  public ToolRights in(int database) {
+    return database == 0 ? this : and("SELECT " + database);
+  }
+
+  /**
+   * Fails if the first node that answers finds rights missing. Any other trouble is left to the
+   * subcommand's own requests, which explain it. So is a cluster before version 4, which cannot
+   * check rights in advance.
+   */
+  public void require(List<ClientOptions> nodes) {
+    for (ClientOptions node : nodes) {
+      Set<String> missing;
+      try (RedisClient client = RedisClient.logIn(node.withTimeout(TIMEOUT))) {
+        missing = missing(client);
+      } catch (IOException e) {
+        continue;
+      } catch (Failure refusedLogin) {
+        return;
+      }
+      if (missing.isEmpty()) {
+        return;
+      }
+      throw Failure.failed(
+          "the user "
+              + (node.user().isEmpty() ? "default" : node.user())
+              + " lacks rights, so nothing was done. Add them with ACL SETUSER: "
+              + String.join(" ", missing));
+    }
+  }
+
+  private Set<String> missing(RedisClient client) throws IOException {
+    Set<String> missing = new LinkedHashSet<>();
+    for (String request : requests) {
+      if (client.call(("ACL CHECK " + request).split(" ", -1)) instanceof Reply.Array denial) {
+        boolean isCommand = Words.text(denial.elements().get(0)).equals("command");
+        missing.add(isCommand ? "+" + Words.text(denial.elements().get(1)) : keyRule);
+      }
+    }
+    return missing;
+  }
+}
