@@ -242,7 +242,7 @@ def disaster(rig):
 def replay(rig):
     archive = ["archive", "--to", rig.directory / "archive", "-p", f"{HOST}:{rig.base + rig.follower}", "--once"]
     rig.run(*archive)
-    jobs, port = rig.options.jobs, rig.base + rig.leader
+    jobs, port = rig.options.jobs, rig.base + 100 + rig.leader  # The proxy port, for plain clients.
     began = time.monotonic()
     assert rig.start(["node", ROOT / "tests/src/test/js/bullmq.js", "work", port, jobs]).wait() == 0
     live = time.monotonic() - began

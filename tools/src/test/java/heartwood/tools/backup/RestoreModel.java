@@ -26,7 +26,6 @@ import java.util.regex.Pattern;
  */
 final class RestoreModel {
   private static final int STEPS = 16;
-  private static final int RESTORES = 3;
 
   /**
    * The clock is stepped in whole ticks, and also runs on by itself for some seconds. So moments
@@ -39,7 +38,7 @@ final class RestoreModel {
   /** K and L become keys, F a field or member, V a value, and T a time to live. */
   private static final List<String> WRITES =
       """
-      SET K V|SET K V PX T|SET K V PX T|APPEND K V|DEL K|PEXPIRE K T|PEXPIRE K T|PERSIST K
+      SET K V|SET K V PX T|SET K V EX 600|SET K V PX T|APPEND K V|DEL K|PEXPIRE K T|PEXPIRE K T|PERSIST K
       HSET K F V F V|HSET K F V|HDEL K F|HPEXPIRE K T FIELDS 1 F|HSETEX K PX T FIELDS 1 F V
       HPERSIST K FIELDS 1 F|RPUSH K V V|RPUSH K V|LPOP K|SADD K F V|SPOP K|ZADD K T F|ZADD K T V
       XADD K * F V|XGROUP CREATE K g 0 MKSTREAM|XREADGROUP GROUP g F COUNT 1 STREAMS K >
@@ -93,19 +92,21 @@ final class RestoreModel {
         disturb();
       }
       archive();
+      restart();
+      backUp(); // It has no log, so a restore takes its moments from the history.
     } finally {
       node.close();
     }
 
     assertThat(succeeding("verify", archive)).doesNotContain("does not continue");
-    for (int i = 0; i < RESTORES; i++) {
-      Saved source = i == 0 ? saved.get(saved.size() - 1) : pick(saved);
+    Saved lastFolder = saved.get(saved.size() - 2);
+    for (Saved source : List.of(lastFolder, saved.get(saved.size() - 1), pick(saved))) {
       check(source.source(), pick(source.history()));
     }
   }
 
   private void write() {
-    for (int i = random.nextInt(2, 8); i > 0; i--) {
+    for (int i = random.nextInt(4, 10); i > 0; i--) {
       node.run("SELECT " + (random.nextInt(5) == 0 ? 1 : 0));
       node.call(command()); // It may meet a key of another type.
     }
@@ -132,7 +133,7 @@ final class RestoreModel {
     for (int i = 0; i < words.length; i++) {
       words[i] =
           switch (words[i]) {
-            case "K", "L" -> "k" + random.nextInt(10);
+            case "K", "L" -> "k" + random.nextInt(6);
             case "F" -> "f" + random.nextInt(3);
             // A long value gives its key rows of its own.
             case "V" -> "v".repeat(random.nextInt(6) == 0 ? 5000 : 1) + random.nextInt(1000);
@@ -154,17 +155,32 @@ final class RestoreModel {
       case 0, 1, 2, 3 -> archive();
       case 4 -> backUp();
       case 5, 6, 7 -> {
-        node.close();
         if (copies.isEmpty() || random.nextInt(3) == 0) {
-          copies.add(new Copy(copyOf(data), List.copyOf(history)));
+          restart();
         } else {
-          Copy old = pick(copies);
-          data = copyOf(old.directory());
-          history = new ArrayList<>(old.history());
+          rollBack(pick(copies));
         }
-        node = new TestNode(data, clock);
       }
       default -> {}
+    }
+  }
+
+  private void restart() throws Exception {
+    node.close();
+    copies.add(new Copy(copyOf(data), List.copyOf(history)));
+    node = new TestNode(data, clock);
+  }
+
+  private void rollBack(Copy old) throws Exception {
+    long archivedIndex = node.info("archive_last_index");
+    node.close();
+    data = copyOf(old.directory());
+    history = new ArrayList<>(old.history());
+    node = new TestNode(data, clock);
+    // Mostly the new log overtakes the archive, so that its length does not give the fork away.
+    boolean overtakes = random.nextInt(3) > 0;
+    while (overtakes && node.info("raft_last_log_index") <= archivedIndex) {
+      node.run("INCR filler");
     }
   }
 
