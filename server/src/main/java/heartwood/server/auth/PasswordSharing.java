@@ -196,13 +196,13 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
                 + (present.number() == 0 && !isReplaced()
                     ? ". The cluster needs NO PASSWORD as soon as no member has that line"
                     : ", but a command has set the password, so it stays. CONFIG SET requirepass"
-                        + " \"\" removes it"));
+                        + " '' removes it"));
       }
     }
   }
 
   private void warn(String text) {
-    logger.warn("{}", text);
+    logger.warn("requirepass line removed node={} text=\"{}\"", self, text);
     events.accept(text);
   }
 

@@ -100,9 +100,9 @@ public final class Restore implements AutoCloseable {
     return state;
   }
 
-  /** Keeps the last change of {@code requirepass}, if it was changed while the cluster ran. */
+  /** Keeps the last change of {@code requirepass}, so that a missing line opens nothing. */
   public void keepPassword(PasswordChange change) {
-    if (change.number() > 0) {
+    if (change.number() > 0 || !change.requirepass().isEmpty()) {
       PasswordFile.restore(files.work(), change, config);
     }
   }

@@ -324,12 +324,18 @@ class BackupTest {
   }
 
   @Test
-  void passwordIsRequiredAndExplained() throws Exception {
+  void passwordIsRequiredExplainedAndRestored() throws Exception {
     try (TestNode node = new TestNode(source, "--requirepass", "secret")) {
       assertThat(
               failing("backup", "--to", file, "-p", node.port(), "--timeout", "2m", "-a", "wrong"))
           .contains("WRONGPASS");
       backUp(node, "-a", "secret");
+    }
+    succeeding("restore", file, "--dir", restored);
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("GET", "a")).startsWith("(error) NOAUTH");
+      node.run("AUTH secret");
     }
   }
 

@@ -60,8 +60,7 @@ public final class BackupCommands {
     reply.integer(point.digest());
     reply.integer(point.completeMillis());
     reply.integer(point.password().number());
-    reply.bulk(
-        point.password().number() == 0 ? "" : PasswordHash.hashed(point.password().requirepass()));
+    reply.bulk(PasswordHash.hashed(point.password().requirepass()));
   }
 
   /** RAFT COPY: replies with the copy's index and size, or with null until it is ready. */
