@@ -89,6 +89,44 @@ class RewindToolTest {
     }
   }
 
+  @Test
+  void twoUsersRewindTheSameIntervalSideBySide() throws IOException {
+    int node = cluster.awaitLeader();
+    try (RawConnection client = cluster.connect(node)) {
+      for (String user : List.of("ann", "bob")) {
+        client.call("ACL", "SETUSER", user, "on", ">pw", "~*", "+@all", "-@admin");
+      }
+      client.call("SET", "k", "old");
+      String before = now(client);
+      client.call("DEL", "k");
+      String options = "--db 0 --yes -a pw --to " + before + " --until " + now(client);
+      CompletableFuture<Void> hasPinned = new CompletableFuture<>();
+      CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+      Consumer<String> onLine =
+          line -> {
+            if (line.startsWith("This would change")) {
+              hasPinned.complete(null);
+              mayGoOn.join();
+            }
+          };
+
+      try (ToolRun ann =
+          ToolRun.observed(onLine, arguments(node, options + " --user ann --dry-run"))) {
+        ann.await("its pin", hasPinned::isDone);
+        try (ToolRun bob = rewind(node, options + " --user bob")) {
+          bob.expect(0);
+          assertThat(Replied.elements(client.call("TIMELINE", "PINS"))).hasSize(1);
+        } finally {
+          mayGoOn.complete(null);
+        }
+        ann.expect(0);
+      }
+
+      assertThat(Replied.texts(client.call("MGET", "k"))).containsExactly("old");
+      assertThat(Replied.elements(client.call("TIMELINE", "PINS"))).isEmpty();
+    }
+  }
+
   /**
    * Kills the leader when the rewind has written half of the data, which is inside the large set. A
    * small rewind is faster than INFO is updated, so it is held after its first database.

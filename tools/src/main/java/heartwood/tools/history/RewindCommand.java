@@ -119,7 +119,9 @@ public final class RewindCommand implements Callable<Integer> {
               pattern == null ? "*" : pattern,
               isOnlyRewound,
               Rewind.canListMissing(cluster));
-      String pin = "rewind-" + first + "-" + last;
+      // A pin belongs to its user, so each user needs a name of its own.
+      String user = connect.user().isEmpty() ? "" : "-%08x".formatted(connect.user().hashCode());
+      String pin = "rewind-" + first + "-" + last + user;
       require(cluster.call("TIMELINE", "PIN", pin, "@" + first, "EX", PIN_SECONDS), "TIMELINE PIN");
       int exitCode = run(cluster, rewind);
       cluster.call("TIMELINE", "UNPIN", pin);
