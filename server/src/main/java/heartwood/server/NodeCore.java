@@ -25,6 +25,7 @@ import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
+import heartwood.server.directory.RedisFiles;
 import heartwood.server.directory.StateDefrag;
 import heartwood.server.directory.StateScrub;
 import heartwood.server.dispatch.CommandEngine;
@@ -292,6 +293,9 @@ final class NodeCore {
     await(threads.raft(), () -> follow(node.core().configuration()));
     await(threads.raft(), node::start);
     await(threads.apply(), engine.state().statistics()::sample);
+    if (engine.state().statistics().sizes().stream().allMatch(size -> size.keys() == 0)) {
+      RedisFiles.warnAbout(data.directory());
+    }
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
     diskSpace.start();

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +97,25 @@ class S3CommandsTest {
       assertThat(verify(s3))
           .contains("no credentials found", "WebIdentityTokenFile: " + FakeS3.STS_REFUSAL)
           .doesNotContain("SystemProperty", "Container", "Profile file");
+    }
+  }
+
+  @Test
+  void archiverExitsWhenItsKeysStayRejected() throws Exception {
+    try (FakeS3 s3 = new FakeS3();
+        TestNode node = new TestNode(directory.resolve("node"))) {
+      String line =
+          "archive --interval 50ms --login-retry-time 100ms --to " + OBJECT + " -p " + node.port();
+      FutureTask<ToolRun> archiver =
+          new FutureTask<>(() -> run(s3.endpoint(), (Object[]) line.split(" ", -1)));
+      new Thread(archiver).start();
+      TestNode.await("a base backup", () -> node.info("backup_last_time") > 0);
+
+      s3.rejectsKeys = true;
+      node.run("SET a 1");
+
+      assertThat(archiver.get().requireExit(ExitCode.FAILED))
+          .contains("cannot log in any more", "HTTP 403");
     }
   }
 
