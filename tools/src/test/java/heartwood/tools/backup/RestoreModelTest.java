@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RestoreModelTest {
   static LongStream seeds() {
     return LongStream.iterate(Long.getLong("restore.firstSeed", 1), seed -> seed + 1)
-        .limit(Long.getLong("restore.seeds", 3));
+        .limit(Long.getLong("restore.seeds", 4));
   }
 
   @ParameterizedTest(name = "seed {0}")
