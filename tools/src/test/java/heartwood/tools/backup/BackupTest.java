@@ -360,7 +360,7 @@ class BackupTest {
                   "narrow",
                   "-a",
                   "n"))
-          .contains("NOPERM");
+          .contains("lacks rights", "%R~*");
       backUp(node, "--user", "saver", "-a", "s");
     }
     succeeding("restore", file, "--dir", restored);
