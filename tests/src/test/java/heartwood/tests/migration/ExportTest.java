@@ -229,7 +229,7 @@ class ExportTest extends MigrationRig {
 
       assertThat(RawConnection.errorOf(some.tryCall("SYNC"))).startsWith("NOPERM");
       assertThat(RawConnection.errorOf(some.tryCall("EXPORT"))).startsWith("NOPERM");
-      assertThat(exporting("--user", "some", "-a", "pw").expect(1)).contains("NOPERM");
+      assertThat(exporting("--user", "some", "-a", "pw").expect(1)).contains("%R~*");
       assertThat(directory).isEmptyDirectory();
 
       heartwood.run("ACL SETUSER some %R~*");
