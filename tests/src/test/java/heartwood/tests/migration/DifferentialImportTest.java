@@ -33,8 +33,12 @@ class DifferentialImportTest extends MigrationRig {
     "--enable-debug-command", "local", "--repl-backlog-size", "64mb"
   };
 
-  /** Excepts the round whose fields expire at once: a command may or may not still see them. */
-  private static final String COPIED_AGAIN = "key \"(?!TIMED).* in database \\d: (missing|the )";
+  /**
+   * Excepts the round whose fields expire at once: a command may or may not still see them. A list
+   * that is cut short could hide other keys.
+   */
+  private static final String COPIED_AGAIN =
+      "key \"(?!TIMED).* in database \\d: (missing|the )|(missing|differs)\n  …";
 
   /** Deletes the keys that were skipped, and gives each HyperLogLog its cached count. */
   private static final String NORMALIZE =

@@ -53,6 +53,24 @@ class FileFormsTest extends MigrationRig {
   }
 
   @Test
+  void onePartOfAnAppendOnlyFileIsRefusedUnlessTheOthersAreEmpty() throws IOException {
+    Path base = Files.writeString(directory.resolve("a.1.base.aof"), INCR);
+    Path increment = Files.writeString(directory.resolve("a.1.incr.aof"), INCR);
+    Path manifest =
+        Files.writeString(
+            directory.resolve("a.manifest"),
+            "file a.1.base.aof seq 1 type b\nfile a.1.incr.aof seq 1 type i\n");
+
+    assertThat(importing(base).expect(1)).contains("only one part", "Import " + manifest);
+    assertThat(importing(increment).expect(1)).contains("only one part");
+    assertThat(heartwood.contents()).isEmpty();
+
+    Files.writeString(increment, "");
+    importing(base).expect(0);
+    assertThat(Replied.text(heartwood.call("GET", "n"))).isEqualTo("1");
+  }
+
+  @Test
   void everyMemberOfAGzipFileIsImported() throws IOException {
     Path file = gzip(INCR, INCR);
 

@@ -111,6 +111,35 @@ class ServerSourcesTest extends MigrationRig {
 
   @Test
   @Tag("long")
+  void aSentinelMayHaveItsOwnPassword() throws IOException {
+    try (Redis master = new Redis(folder(), "--requirepass", "secret");
+        OtherServer sentinel = OtherServer.sentinel(folder())) {
+      master.client.run("AUTH secret", "SET k v");
+      sentinel.client.run(
+          "SENTINEL MONITOR shop 127.0.0.1 " + master.client.port + " 1",
+          "ACL SETUSER default resetpass >other");
+      assertThat(importing(sentinel.url().replace("//", "//:other@")).expect(1))
+          .contains("WRONGPASS", "--sentinel-pass");
+
+      importing(sentinel.url().replace("//", "//:secret@"), "--sentinel-pass", "other").expect(0);
+
+      assertSameAs(master);
+    }
+  }
+
+  @Test
+  void aSentinelWithoutAQuorumIsRefused() throws IOException {
+    try (Redis old = new Redis(folder());
+        OtherServer sentinel = OtherServer.sentinel(folder())) {
+      sentinel.client.run("SENTINEL MONITOR shop 127.0.0.1 " + old.client.port + " 2");
+
+      assertThat(importing(sentinel.url()).expect(1)).contains("may have replaced");
+      assertNoImportIsRunning();
+    }
+  }
+
+  @Test
+  @Tag("long")
   void aFailoverStopsAnImportThroughASentinel() throws IOException {
     try (Redis old = new Redis(folder());
         Redis next = replicaOf(old);

@@ -141,7 +141,7 @@ public final class ImportCommand implements Callable<Integer> {
       return new FileSource(file, cluster, settings);
     }
     Shards shards =
-        Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions.masterName());
+        Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
     return new LiveSource(shards, cluster, settings);
   }
 

@@ -60,13 +60,31 @@ final class Sentinel {
     return masterName;
   }
 
-  /** The master's address, with the login and the TLS of the given options. */
-  ClientOptions master(ClientOptions options) {
-    return options.at(masterAddress.get(0), Integer.parseInt(masterAddress.get(1)));
+  /** Uses the login and the TLS of the given options. */
+  RetryingClient connectToMaster(ClientOptions options) {
+    try {
+      return SourceServer.connect(
+          options.at(masterAddress.get(0), Integer.parseInt(masterAddress.get(1))));
+    } catch (Failure e) {
+      throw Failure.failed(
+          e.getMessage()
+              + "\nThat is the master that the Sentinel names. The URL's login is for the master,"
+              + " and --sentinel-pass gives the Sentinel another.");
+    }
   }
 
-  /** Fails after a failover: the old master may still run, but clients have left it. */
+  /**
+   * Fails after a failover: the old master may still run, but clients have left it. A Sentinel that
+   * is cut off from the others does not hear of a failover.
+   */
   void requireSameMaster() {
+    String error = Words.error(server.call("SENTINEL", "CKQUORUM", masterName));
+    if (error != null && error.startsWith("NOQUORUM")) {
+      throw Failure.failed(
+          "the Sentinel %s reaches too few other Sentinels, which may have replaced the master %s."
+                  .formatted(server, masterName)
+              + " Name another Sentinel, or the master itself.");
+    }
     if (!readAddress().equals(masterAddress)) {
       throw Failure.failed(masterName + " has another master now.");
     }

@@ -35,13 +35,10 @@ final class Shards implements AutoCloseable {
     this.first = first;
   }
 
-  /**
-   * @param masterName the master to ask a Sentinel for; empty for its only one
-   */
-  static Shards connect(ClientOptions options, String masterName) {
-    Shards shards = new Shards(connectFirst(options));
+  static Shards connect(ClientOptions options, SourceOptions given) {
+    Shards shards = new Shards(connectFirst(given.withSentinelLogin(options)));
     try {
-      shards.connectToMasters(options, masterName);
+      shards.connectToMasters(options, given);
       return shards;
     } catch (Failure e) {
       shards.close();
@@ -64,12 +61,13 @@ final class Shards implements AutoCloseable {
     }
   }
 
-  private void connectToMasters(ClientOptions options, String masterName) {
+  private void connectToMasters(ClientOptions options, SourceOptions given) {
     if (Sentinel.isSentinel(first)) {
-      sentinel = new Sentinel(first, masterName);
-      servers.add(SourceServer.connect(sentinel.master(options)));
-    } else if (!masterName.isEmpty()) {
-      throw Failure.usage("--source-master needs a Sentinel, but " + first + " is none");
+      sentinel = new Sentinel(first, given.masterName());
+      servers.add(sentinel.connectToMaster(options));
+    } else if (!given.masterName().isEmpty() || given.hasSentinelLogin()) {
+      throw Failure.usage(
+          "--source-master and --sentinel-pass need a Sentinel, but " + first + " is none");
     } else if ("1".equals(first.info("cluster").get("cluster_enabled"))) {
       slots.putAll(readSlots());
       requireAllSlots();

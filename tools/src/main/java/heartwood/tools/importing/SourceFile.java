@@ -35,6 +35,8 @@ record SourceFile(Path path, String name, long size) {
   private static final Pattern MANIFEST_LINE =
       Pattern.compile("file (?:\"([^\"\\\\]+)\"|(\\S+)) seq \\d+ type ([bhi])\\b.*");
 
+  private static final Pattern PART_NAME = Pattern.compile("(.+)\\.\\d+\\.(?:base|incr)\\.(?:rdb|aof)");
+
   private static final int MAX_MANIFEST_BYTES = 1 << 20;
 
   static SourceFile of(Path path) throws IOException {
@@ -60,7 +62,29 @@ record SourceFile(Path path, String name, long size) {
       return allOf(manifests.get(0));
     }
     SourceFile file = of(path);
-    return isManifest(path) && file.size <= MAX_MANIFEST_BYTES ? listedIn(path) : List.of(file);
+    if (isManifest(path) && file.size <= MAX_MANIFEST_BYTES) {
+      return listedIn(path);
+    }
+    file.requireNoOtherParts();
+    return List.of(file);
+  }
+
+  /** Fails if a manifest beside this file lists it, and lists other files that have data. */
+  private void requireNoOtherParts() throws IOException {
+    Matcher part = PART_NAME.matcher(String.valueOf(path.getFileName()));
+    if (!part.matches()) {
+      return;
+    }
+    Path manifest = path.resolveSibling(part.group(1) + ".manifest");
+    List<SourceFile> parts = Files.exists(manifest) ? listedIn(manifest) : List.of();
+    if (parts.stream().anyMatch(each -> each.path.equals(path))
+        && parts.stream().anyMatch(each -> !each.path.equals(path) && each.size > 0)) {
+      throw Failure.failed(
+          name
+              + " is only one part of an append-only file. Import "
+              + manifest
+              + ". To import the part alone, copy it to another directory.");
+    }
   }
 
   private static boolean isManifest(Path path) {
