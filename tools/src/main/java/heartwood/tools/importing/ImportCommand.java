@@ -140,8 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
     if (file != null) {
       return new FileSource(file, cluster, settings);
     }
-    Shards shards =
-        Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
+    Shards shards = Shards.connect(SourceUrl.parse(source, sourceOptions), sourceOptions);
     return new LiveSource(shards, cluster, settings);
   }
 

@@ -35,7 +35,8 @@ record SourceFile(Path path, String name, long size) {
   private static final Pattern MANIFEST_LINE =
       Pattern.compile("file (?:\"([^\"\\\\]+)\"|(\\S+)) seq \\d+ type ([bhi])\\b.*");
 
-  private static final Pattern PART_NAME = Pattern.compile("(.+)\\.\\d+\\.(?:base|incr)\\.(?:rdb|aof)");
+  private static final Pattern PART_NAME =
+      Pattern.compile("(.+)\\.\\d+\\.(?:base|incr)\\.(?:rdb|aof)");
 
   private static final int MAX_MANIFEST_BYTES = 1 << 20;
 

@@ -3,8 +3,8 @@ package heartwood.tools.importing;
 import heartwood.server.net.tls.Authorities;
 import heartwood.server.net.tls.Identity;
 import heartwood.server.net.tls.UnusableTlsException;
-import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
 import heartwood.tools.console.Failure;
 import picocli.CommandLine.Option;
 
