@@ -127,7 +127,7 @@ public final class Restore implements AutoCloseable {
    * Makes the replayed state that of a new cluster. The directory is complete on return.
    *
    * @param mayMissKeys whether a moment before the backup may lack keys that have no history
-   * @throws StartException if the backup does not have the moment
+   * @throws StartException if the backup does not have the moment, or a time has no keys
    */
   public Result found(long nowMillis, boolean mayMissKeys) {
     RestoredState restored = Objects.requireNonNull(state);
@@ -135,6 +135,12 @@ public final class Restore implements AutoCloseable {
     Timeline.Point moment = settled.moment();
     boolean isPinned = tryPin(restored.store(), moment, nowMillis);
     Result result = result(restored, settled, nowMillis, isPinned);
+    if (restored.endsAtTime() && result.keys() == 0 && result.omissions().isEmpty()) {
+      throw new StartException(
+          "the cluster held no key at that time. If you do mean an empty cluster, use --at @"
+              + moment.revision()
+              + ".");
+    }
     restored.store().checkpoint();
     MeteredMark.update(files.work(), restored.store());
     writeLog(restored.applied());

@@ -116,6 +116,10 @@ public final class RestoredState {
         applied.index(), applied.revision(), applied.digest(), index, revision, digest);
   }
 
+  boolean endsAtTime() {
+    return moment instanceof Moment.Time;
+  }
+
   boolean beginsTooLate() {
     return beginsTooLate;
   }

@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,8 +102,14 @@ final class Archiver implements AutoCloseable {
   /** Returns the folder that has the node's history. */
   private synchronized Folder saveLog(NodeSource source) throws IOException {
     Point present = source.point(false);
+    Continuity continuity = compareWithFolder(source, present);
+    if (continuity == null) {
+      SortedMap<String, Catalog> catalogs = Catalog.of(storage);
+      // Another archiver may have saved entries after the first point. They would look like a fork.
+      present = source.point(false);
+      continuity = chooseFolder(source, present, foldersOf(present.origin(), catalogs));
+    }
     nowMillis = present.completeMillis();
-    Continuity continuity = chooseFolder(source, present);
     Folder chosen = Objects.requireNonNull(folder);
     if (end == null) {
       beginLog(source, present);
@@ -113,16 +120,28 @@ final class Archiver implements AutoCloseable {
     return chosen;
   }
 
-  /** Lists the archive at the start, and when the cluster has left the history of its folder. */
-  private Continuity chooseFolder(NodeSource source, Point present) throws IOException {
-    String origin = present.origin();
-    if (folder != null && end != null && ArchiveFile.originOf(folder.name()).equals(origin)) {
-      Continuity continuity = compare(end, source, present);
-      if (continuity != Continuity.FORKED) {
-        return continuity;
-      }
+  /**
+   * Null if the archive must be listed: at the start, when the cluster has left the history of its
+   * folder, and when the base that the log continues was deleted.
+   */
+  private @Nullable Continuity compareWithFolder(NodeSource source, Point present)
+      throws IOException {
+    if (folder == null
+        || end == null
+        || !ArchiveFile.originOf(folder.name()).equals(present.origin())) {
+      return null;
     }
-    List<Folder> known = foldersOf(origin);
+    Catalog.Chain chain = folder.catalog().lastChain();
+    if (chain != null && !storage.exists(chain.base().name())) {
+      events.accept(storage.describe(chain.base().name()) + " has disappeared");
+      return null;
+    }
+    Continuity continuity = compare(end, source, present);
+    return continuity == Continuity.FORKED ? null : continuity;
+  }
+
+  private Continuity chooseFolder(NodeSource source, Point present, List<Folder> known)
+      throws IOException {
     for (Folder each : known) {
       ArchiveEnd its = ArchiveEnd.read(storage, each.catalog(), events);
       Continuity continuity = compare(its, source, present);
@@ -140,13 +159,13 @@ final class Archiver implements AutoCloseable {
               + ". Its nodes may run on old copies of their directories."
               + " That folder stays as it is, and a new base backup follows in another");
     }
-    enter(new Folder(unusedName(origin, known), new Catalog()), null, present.index());
+    enter(new Folder(unusedName(present.origin(), known), new Catalog()), null, present.index());
     return Continuity.UNKNOWN;
   }
 
   /** The folder that was written last comes first. */
-  private List<Folder> foldersOf(String origin) throws IOException {
-    return Catalog.of(storage).entrySet().stream()
+  private static List<Folder> foldersOf(String origin, SortedMap<String, Catalog> catalogs) {
+    return catalogs.entrySet().stream()
         .filter(each -> ArchiveFile.originOf(each.getKey()).equals(origin))
         .map(each -> new Folder(each.getKey(), each.getValue()))
         .sorted(Comparator.comparingLong(each -> -each.catalog().last().completeMillis()))

@@ -106,7 +106,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private Moment moment() {
     Moment moment;
     try {
-      moment = Moment.parse(at);
+      moment = Moment.parsePlausible(at);
     } catch (CommandException e) {
       throw Failure.usage("--at: " + e.reply().replaceFirst("^ERR ", ""));
     }

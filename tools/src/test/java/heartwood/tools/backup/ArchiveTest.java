@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.backup.BackupService;
 import heartwood.storage.Directories;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.console.ExitCode;
 import io.netty.buffer.Unpooled;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,6 +134,82 @@ class ArchiveTest {
   }
 
   @Test
+  void entriesThatAnotherArchiverHasJustSavedAreNoFork() throws Exception {
+    List<String> events = new ArrayList<>();
+    try (TestNode node = new TestNode(source)) {
+      InvocationHandler slowListing =
+          (proxy, method, arguments) -> {
+            if (method.getName().equals("list")) {
+              node.run("INCR a");
+              archive(node);
+            }
+            return method.invoke(new FolderStorage(archive), arguments);
+          };
+      Object storage =
+          Proxy.newProxyInstance(
+              Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, slowListing);
+      try (Archiver second = archiver(node, (Storage) storage, events)) {
+        second.saveLog();
+        node.run("SET b 1");
+        second.saveLog();
+        node.run("SET c 1");
+        events.add(archive(node));
+      }
+    }
+
+    assertThat(events).noneMatch(event -> event.contains("fork"));
+    assertThat(succeeding("restore", archive, "--dir", restored)).contains("3 keys");
+  }
+
+  @Test
+  void runningArchiverReplacesABaseThatWasDeleted() throws Exception {
+    List<String> events = new ArrayList<>();
+    try (TestNode node = new TestNode(source);
+        Archiver archiver = archiver(node, new FolderStorage(archive), events)) {
+      archiver.saveLog();
+      archiver.saveBase();
+      archiver.saveLog();
+      assertThat(archiver.isBaseDue()).isFalse();
+
+      Directories.delete(archive);
+      node.run("SET a 1");
+      archiver.saveLog();
+
+      assertThat(archiver.isBaseDue()).isTrue();
+      archiver.saveBase();
+    }
+
+    assertThat(events).filteredOn(event -> event.endsWith(".backup has disappeared")).hasSize(1);
+    assertThat(succeeding("restore", archive, "--dir", restored)).contains("1 keys");
+  }
+
+  @Test
+  void mistypedTimeOrOneWithoutKeysIsNotRestored() throws Exception {
+    String flushed;
+    try (TestNode node =
+        new TestNode(source, Clock.offset(Clock.systemUTC(), Duration.ofDays(-2)))) {
+      node.run("SET a 1");
+      archive(node);
+      node.run("FLUSHALL");
+      flushed = node.now();
+    }
+    try (TestNode node = new TestNode(source)) {
+      node.run("SET b 1");
+      archive(node);
+    }
+
+    assertThat(failing("restore", archive, "--dir", restored, "--at", "-1d"))
+        .contains("held no key", "--at @");
+    assertThat(restored).doesNotExist();
+    assertThat(
+            ToolRun.of("restore", archive, "--dir", restored, "--at", "30s")
+                .requireExit(ExitCode.USAGE))
+        .contains("write -30s");
+    assertThat(succeeding("restore", archive, "--dir", restored, "--at", flushed))
+        .contains("0 keys");
+  }
+
+  @Test
   void emptyClusterDoesNotHideOrDeleteTheLostOne() throws Exception {
     try (TestNode lost =
         new TestNode(source, Clock.offset(Clock.systemUTC(), Duration.ofDays(-30)))) {
@@ -225,6 +304,14 @@ class ArchiveTest {
     words.addAll(List.of("--once", "--rate", "0", "--timeout", "2m"));
     words.addAll(List.of(options));
     return succeeding(words.toArray());
+  }
+
+  private static Archiver archiver(TestNode node, Storage storage, List<String> events) {
+    return new Archiver(
+        new Nodes(List.of(node.options()), TestNode.BOUND),
+        storage,
+        new Archiver.Settings(Duration.ofDays(1), Duration.ofDays(7), 0),
+        events::add);
   }
 
   private static void fillLog(TestNode node) {

@@ -202,7 +202,9 @@ final class RestoreModel {
   }
 
   private void check(Path source, Recorded moment) throws Exception {
-    String at = random.nextBoolean() ? moment.revision() : moment.time().toString();
+    boolean hasNoKey =
+        moment.content().stream().allMatch(item -> item.database() == NodeContent.LIBRARY);
+    String at = random.nextBoolean() || hasNoKey ? moment.revision() : moment.time().toString();
     Path restored = newPath();
     String output = restore(source, restored, at);
 
