@@ -136,7 +136,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
       isInputOver = true;
       server.onInputOver(from);
       boolean hasTimedOut =
-          context.tickCount() - lastTrafficTick >= GIVE_UP_TICKS && from.replyBytes() == 0;
+          context.tickCount() - lastTrafficTick >= GIVE_UP_TICKS
+              && from.replyBytes() == 0
+              && from.state().wantsReply(); // With CLIENT REPLY OFF it waits for nothing.
       if (isPausedAtLeader || (hasTimedOut && context.forwarder().hasPendingEffects(from))) {
         ctx.flush().close(); // The leader then drops the commands that it holds.
       } else if (hasTimedOut && !from.isClosing()) {

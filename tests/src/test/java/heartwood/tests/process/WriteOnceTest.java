@@ -167,6 +167,25 @@ class WriteOnceTest {
     assertThat(cluster.integer(leader, "EXISTS", "n")).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void delayedWriteOfAClientThatWaitsForNoReplyRuns(boolean isAtLeader) throws IOException {
+    int node = isAtLeader ? leader : follower;
+    cluster.call(node, "ACL", "SETUSER", "silent", "on", ">pw", "~*", "+@all");
+    cluster.call(node, "CONFIG", "SET", "user-rate-limit", "silent 0 100");
+    try (RawConnection leaving = connect(node)) {
+      leaving.call("AUTH", "silent", "pw");
+      leaving.sendBytes("CLIENT REPLY OFF\r\nECHO " + "x".repeat(200) + "\r\nINCR n\r\n");
+      leaving.flush();
+      cluster.call(leader, "BLPOP", "nothing", "0.6");
+
+      leaving.endOutput();
+
+      assertThatThrownBy(leaving::receive).isInstanceOf(EOFException.class);
+    }
+    assertThat(cluster.integer(leader, "EXISTS", "n")).isOne();
+  }
+
   @Test
   void clientThatHalfClosesAtOnceIsServedDespiteARateLimit() throws IOException {
     cluster.call(leader, "ACL", "SETUSER", "paced", "on", ">pw", "~*", "+@all");
