@@ -285,8 +285,9 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
     if (present.number() > 0 || !configured.isEmpty() || isReplaced()) {
       return;
     }
-    // A node that is joining does not know the members yet.
-    Set<NodeId> peers = members.get().isEmpty() ? Set.copyOf(told.keySet()) : members.get();
+    // A node that is joining does not know the members yet, so it cannot have heard from all.
+    Set<NodeId> known = members.get();
+    Set<NodeId> peers = known.isEmpty() ? Set.copyOf(told.keySet()) : known;
     List<PasswordChange> reports = peers.stream().map(told::get).filter(Objects::nonNull).toList();
     Optional<PasswordChange> line =
         reports.stream().filter(each -> each.node() != 0).max(Comparator.naturalOrder());
@@ -294,7 +295,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
         present.millis() > 0 || reports.stream().anyMatch(each -> each.millis() > 0);
     if (line.isPresent()) {
       use(ofLines(0, line.get().requirepass()));
-    } else if (hasLostALine && reports.size() == peers.size()) {
+    } else if (hasLostALine && reports.size() == known.size()) {
       if (!present.requirepass().isEmpty()) {
         warn(self + " needs NO PASSWORD now: the last requirepass line was removed");
         use(ofLines(present.millis(), ""));

@@ -27,6 +27,7 @@ class PasswordSharingTest {
   private final Path directory;
   private final List<String> events = new ArrayList<>();
   private long replacedChange = -1;
+  private Set<NodeId> members = Set.of(PEER);
   private LiveConfig config = new LiveConfig(ServerConfig.defaults(), null);
 
   PasswordSharingTest(@TempDir Path directory) {
@@ -60,6 +61,15 @@ class PasswordSharingTest {
 
     assertThat(required()).isEmpty();
     assertThat(events).last().asString().startsWith("n1 needs NO PASSWORD now");
+  }
+
+  @Test
+  void joiningNodeDoesNotTakeOneRemovedLineForTheLast() throws Exception {
+    members = Set.of();
+
+    hear("", new PasswordChange(0, NOW, 0, hashed("old")));
+
+    assertThat(required()).isEqualTo(hashed("old"));
   }
 
   @Test
@@ -217,7 +227,7 @@ class PasswordSharingTest {
             directory,
             () -> NOW,
             replacedChange,
-            () -> Set.of(PEER),
+            () -> members,
             () -> {});
     sharing.attachTo(() -> replacedChange, events::add);
     sharing.onStarted();
