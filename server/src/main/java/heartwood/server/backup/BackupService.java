@@ -11,7 +11,6 @@ import heartwood.server.command.node.Backups;
 import heartwood.server.command.node.ClientRegistry;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
-import heartwood.server.config.PasswordChange;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.dispatch.CommandEngine;
@@ -139,15 +138,7 @@ public final class BackupService implements Backups, LogHold {
         applied.revision(),
         applied.digest(),
         Math.max(applied.stamp(), confirmedMillis),
-        password());
-  }
-
-  /** The password of a line is left out if ACL SETUSER has replaced it. */
-  private PasswordChange password() {
-    PasswordChange change = logins.requirepass();
-    boolean isReplacedLine =
-        change.number() == 0 && logins.users().table().defaultUser().replacedChange() >= 0;
-    return isReplacedLine ? new PasswordChange(0, 0, 0, "") : change;
+        logins.requirepass());
   }
 
   private String origin() {

@@ -8,6 +8,7 @@ import heartwood.server.StartException;
 import heartwood.server.auth.PasswordFile;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
+import heartwood.server.command.acl.UserTable;
 import heartwood.server.config.PasswordChange;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.MeteredMark;
@@ -100,9 +101,15 @@ public final class Restore implements AutoCloseable {
     return state;
   }
 
-  /** Keeps the last change of {@code requirepass}, so that a missing line opens nothing. */
+  /**
+   * Keeps the last change of {@code requirepass}, so that a missing line opens nothing. The
+   * password of a line is left out if ACL SETUSER had replaced it at the restored moment. To be
+   * called after the replay.
+   */
   public void keepPassword(PasswordChange change) {
-    if (change.number() > 0 || !change.requirepass().isEmpty()) {
+    UserTable users = UserTable.of(Objects.requireNonNull(state).store().read());
+    boolean isLineInUse = users.defaultUser().replacedChange() < 0;
+    if (change.number() > 0 || (isLineInUse && !change.requirepass().isEmpty())) {
       PasswordFile.restore(files.work(), change, config);
     }
   }

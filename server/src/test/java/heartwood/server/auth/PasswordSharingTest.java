@@ -222,13 +222,7 @@ class PasswordSharingTest {
   private PasswordSharing sharing() {
     PasswordSharing sharing =
         new PasswordSharing(
-            new NodeId(1),
-            config,
-            directory,
-            () -> NOW,
-            replacedChange,
-            () -> members,
-            () -> {});
+            new NodeId(1), config, directory, () -> NOW, replacedChange, () -> members, () -> {});
     sharing.attachTo(() -> replacedChange, events::add);
     sharing.onStarted();
     return sharing;

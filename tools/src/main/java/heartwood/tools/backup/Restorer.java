@@ -135,7 +135,7 @@ final class Restorer {
    */
   Restore.Result fromCatalog(Catalog catalog) throws IOException {
     Catalog.Chain chain = catalog.plan(moment);
-    PasswordChange password = lastPassword(catalog);
+    PasswordChange password = passwordFor(chain, lastPassword(catalog));
     // Only the end of a segment has a digest, and the replay will stop before it.
     if (!(moment instanceof Moment.Now)
         && chain.segments().contains(chain.end())
@@ -199,6 +199,27 @@ final class Restorer {
       }
     }
     throw Failure.failed("no file of the archive can be read.");
+  }
+
+  /**
+   * Users may have taken over from the password after the moment, and they are not restored. So
+   * without a last password, that of the two files around the moment counts.
+   */
+  private PasswordChange passwordFor(Catalog.Chain chain, PasswordChange last) throws IOException {
+    if (moment instanceof Moment.Now || !last.requirepass().isEmpty()) {
+      return last;
+    }
+    ArchiveFile before = chain.base();
+    for (ArchiveFile segment : chain.segments()) {
+      before = segment.equals(chain.end()) ? before : segment;
+    }
+    for (ArchiveFile file : List.of(chain.end(), before)) {
+      PasswordChange password = manifest(file).end().password();
+      if (!password.requirepass().isEmpty()) {
+        return password;
+      }
+    }
+    return last;
   }
 
   /**

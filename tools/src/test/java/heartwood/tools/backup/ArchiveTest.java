@@ -299,6 +299,52 @@ class ArchiveTest {
     }
   }
 
+  @Test
+  void restoreOfAMomentBeforeSetUserNeedsThePasswordOfTheLine() throws Exception {
+    String early;
+    try (TestNode node = new TestNode(source, "--requirepass", "line")) {
+      node.run("AUTH line", "SET a early");
+      early = node.now();
+      archive(node, "-a", "line");
+      node.run("ACL SETUSER default resetpass >current", "SET a late");
+      archive(node, "-a", "current");
+    }
+    Path latest = restored.resolveSibling("latest");
+
+    succeeding("restore", archive, "--dir", restored, "--at", early);
+    succeeding("restore", archive, "--dir", latest);
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("GET", "a")).startsWith("(error) NOAUTH");
+      node.run("AUTH line");
+    }
+    try (TestNode node = new TestNode(latest, "--requirepass", "line")) {
+      assertThat(node.call("AUTH", "line")).startsWith("(error) WRONGPASS");
+      node.run("AUTH current");
+    }
+  }
+
+  @Test
+  void restoreOfAMomentBeforeUsersTookOverNeedsItsPassword() throws Exception {
+    String early;
+    try (TestNode node = new TestNode(source)) {
+      node.run("CONFIG SET requirepass old", "SET a early");
+      archive(node, "-a", "old");
+      node.run("SET b early");
+      early = node.now();
+      node.run("ACL SETUSER admin on >pw ~* +@all", "AUTH admin pw", "ACL SETUSER default off");
+      assertThat(node.call("CONFIG", "SET", "requirepass", "")).isEqualTo("OK");
+      archive(node, "--user", "admin", "-a", "pw");
+    }
+
+    succeeding("restore", archive, "--dir", restored, "--at", early);
+
+    try (TestNode node = new TestNode(restored)) {
+      assertThat(node.call("GET", "a")).startsWith("(error) NOAUTH");
+      node.run("AUTH old");
+    }
+  }
+
   private String archive(TestNode node, String... options) {
     List<Object> words = new ArrayList<>(List.of("archive", "--to", archive, "-p", node.port()));
     words.addAll(List.of("--once", "--rate", "0", "--timeout", "2m"));
