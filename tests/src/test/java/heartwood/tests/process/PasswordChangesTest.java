@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.tests.rig.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +20,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Edited {@code requirepass} lines, commands, restarts and leader changes in any order. The last
- * explicit change decides the password, and the cluster is open only if that change opened it.
+ * Edited {@code requirepass} lines and aclfiles, commands, restarts and leader changes in any
+ * order. The last explicit change decides the password, and the cluster is open only if that change
+ * opened it.
  */
 @Tag("slow")
 class PasswordChangesTest {
@@ -32,8 +36,8 @@ class PasswordChangesTest {
   private static final int STEPS = Integer.getInteger("password.steps", 6);
   private static final String NONE = "";
 
-  private final LocalCluster cluster =
-      LocalCluster.of(NODES, "--rescue-password", "rescue", "--requirepass", "first");
+  private final Path aclFile;
+  private final LocalCluster cluster;
   private final Map<Integer, String> lines =
       new TreeMap<>(Map.of(1, "first", 2, "first", 3, "first"));
   private final List<String> steps = new ArrayList<>();
@@ -42,6 +46,19 @@ class PasswordChangesTest {
   private @Nullable String shared;
 
   private int stoppedNode;
+
+  PasswordChangesTest(@TempDir Path directory) throws IOException {
+    aclFile = Files.createFile(directory.resolve("users.acl"));
+    cluster =
+        LocalCluster.of(
+            NODES,
+            "--rescue-password",
+            "rescue",
+            "--requirepass",
+            "first",
+            "--aclfile",
+            aclFile.toString());
+  }
 
   static LongStream seeds() {
     return LongStream.range(0, Long.getLong("password.seeds", 3))
@@ -76,6 +93,9 @@ class PasswordChangesTest {
     for (int step = 0; step < STEPS; step++) {
       int node = 1 + random.nextInt(NODES);
       String line = random.nextInt(3) == 0 ? "line" + step : NONE;
+      if (random.nextInt(3) == 0) {
+        loadUsersWithoutDefault(node, random.nextBoolean() ? "user app" + step + " off" : "");
+      }
       switch (random.nextInt(step < editsFirst ? 5 : 10)) {
         case 0 -> replaceLeader(random.nextBoolean());
         case 1, 2, 3, 4 -> restart(node, line);
@@ -92,6 +112,17 @@ class PasswordChangesTest {
     }
   }
 
+  /** This also removes a line for the default user that an earlier step has written. */
+  private void loadUsersWithoutDefault(int node, String users) throws IOException {
+    steps.add("n" + node + " loads '" + users + "'");
+    Files.writeString(aclFile, users);
+    try (RawConnection operator = cluster.connect(node)) {
+      operator.call("AUTH", "rescue", "rescue");
+      Await.until("ACL LOAD", BOUND, () -> isOk(operator, "ACL", "LOAD"));
+    }
+    check();
+  }
+
   private void randomCommand(Random random, int node, String password) throws IOException {
     // Without a reply, only its effect shows that a command has run. So it must have one.
     boolean opens = !isOpen() && random.nextInt(3) == 0;
@@ -100,6 +131,9 @@ class PasswordChangesTest {
       command(node, value, "CONFIG", "SET", "requirepass", value);
     } else if (opens) {
       command(node, NONE, "ACL", "SETUSER", "default", "nopass");
+    } else if (stoppedNode == 0 && random.nextInt(3) == 0) {
+      Files.writeString(aclFile, "user default on >" + password + " ~* &* +@all");
+      command(node, password, "ACL", "LOAD");
     } else if (stoppedNode == 0 && random.nextBoolean()) {
       command(node, password, "ACL", "SETUSER", "default", ">" + password);
     } else {
@@ -192,9 +226,14 @@ class PasswordChangesTest {
 
   private boolean isOk(int node, String password, String... words) {
     try (RawConnection client = cluster.connect(node)) {
-      if (!password.isEmpty() && RawConnection.errorOf(client.call("AUTH", password)) != null) {
-        return false;
-      }
+      return (password.isEmpty() || isOk(client, "AUTH", password)) && isOk(client, words);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static boolean isOk(RawConnection client, String... words) {
+    try {
       return RawConnection.errorOf(client.call(words)) == null;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
