@@ -108,7 +108,8 @@ final class BatchWriter {
       RetryingClient cluster, Settings settings, String source, String run, List<Mark> start) {
     Position position = new Position(source, run, 0, true, settings.follows(), start, Tally.NONE);
     Reply reply = cluster.call("IMPORT", "BEGIN", position.text());
-    if (ImportCommands.NOT_EMPTY.equals(Words.error(reply))) {
+    // A cluster with data replies ERR. Its other refusals have codes of their own.
+    if (String.valueOf(Words.error(reply)).startsWith("ERR ")) {
       requireReplaceable(cluster, settings);
       position = new Position(source, run, 0, false, settings.follows(), start, Tally.NONE);
       reply = cluster.call("IMPORT", "BEGIN", position.text(), "REPLACE");

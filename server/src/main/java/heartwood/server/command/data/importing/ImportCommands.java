@@ -23,7 +23,7 @@ public final class ImportCommands {
   /** The name under which the importer builds a large key. It renames the key when it is whole. */
   public static final String PARTIAL_KEY = "heartwood:import:partial";
 
-  public static final String NOT_EMPTY = "ERR the cluster is not empty";
+  private static final String NOT_EMPTY = "ERR the cluster is not empty";
 
   /** The code of the error for a command that expects another position. */
   public static final String WRONG_POSITION = "POSITION";
