@@ -247,6 +247,8 @@ def replay(rig):
     assert rig.start(["node", ROOT / "tests/src/test/js/bullmq.js", "work", port, jobs]).wait() == 0
     live = time.monotonic() - began
     assert "saved" not in rig.run(*archive), "a second base backup would leave no log to replay"
+    client = redis.Redis(HOST, port)
+    until("the worker's key with an expiry is gone", lambda: not client.keys("*:stalled-check"))
     source = content_hash(port)
     began = time.monotonic()
     restored = rig.restore("restored", rig.directory / "archive")
