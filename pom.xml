@@ -16,19 +16,21 @@
     </license>
   </licenses>
 
+  <!-- A module's folder has the name of its artifact. Select one with -pl :NAME. -->
   <modules>
-    <module>test-support</module>
+    <module>tests/test-support</module>
     <module>resp-codec</module>
     <module>raft</module>
-    <module>lua</module>
-    <module>rdb</module>
-    <module>simulation</module>
-    <module>simulator</module>
+    <module>raft/simulation</module>
     <module>storage-lmdb</module>
+    <module>server/lua</module>
+    <module>server/rdb</module>
+    <module>server/engine</module>
     <module>server</module>
-    <module>embedded</module>
+    <module>server/embedded</module>
+    <module>tools/browser-simulator</module>
     <module>tools</module>
-    <module>dist</module>
+    <module>tools/dist</module>
     <module>tests</module>
   </modules>
 
@@ -114,12 +116,17 @@
       </dependency>
       <dependency>
         <groupId>heartwood</groupId>
-        <artifactId>simulator</artifactId>
+        <artifactId>browser-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>heartwood</groupId>
         <artifactId>storage-lmdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>heartwood</groupId>
+        <artifactId>engine</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

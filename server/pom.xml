@@ -9,7 +9,7 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>server</artifactId>
-  <description>The Redis server: commands, keyspace, replication, network, wiring.</description>
+  <description>A complete node around the engine: replication, network, configuration and wiring.</description>
 
   <dependencies>
     <dependency>
@@ -28,6 +28,17 @@
     <dependency>
       <groupId>heartwood</groupId>
       <artifactId>storage-lmdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>engine</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>heartwood</groupId>
@@ -98,10 +109,6 @@
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dynatrace.hash4j</groupId>
-      <artifactId>hash4j</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

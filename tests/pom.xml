@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>heartwood</groupId>
-      <artifactId>simulator</artifactId>
+      <artifactId>browser-simulator</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -31,7 +31,7 @@
     <dependency>
       <!-- The admin port serves this jar's files at /sim/. -->
       <groupId>heartwood</groupId>
-      <artifactId>simulator</artifactId>
+      <artifactId>browser-simulator</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -10,7 +10,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # ops/alerts.yml expects the job to be named heartwood.
+  # deploy/monitoring/alerts.yml expects the job to be named heartwood.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:

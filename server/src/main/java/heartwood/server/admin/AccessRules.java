@@ -1,10 +1,10 @@
 package heartwood.server.admin;
 
 import heartwood.server.config.Directives;
-import heartwood.server.config.PasswordHash;
 import heartwood.server.config.PublicHost;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.report.NodeReport.Member;
+import heartwood.server.users.PasswordHash;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;

@@ -2,10 +2,10 @@ package heartwood.server.auth;
 
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.Directives;
-import heartwood.server.config.PasswordChange;
-import heartwood.server.config.PasswordHash;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.UnusableDirectoryException;
+import heartwood.server.users.PasswordChange;
+import heartwood.server.users.PasswordHash;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;

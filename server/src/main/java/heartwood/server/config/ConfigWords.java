@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.server.users.PasswordHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

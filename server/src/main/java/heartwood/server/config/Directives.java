@@ -6,6 +6,7 @@ import static heartwood.server.config.Directive.Change.LIVE;
 import static heartwood.server.config.Directive.Scope.CLUSTER;
 import static heartwood.server.config.Directive.Scope.NODE;
 
+import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.KeyEventFlags;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.server.keyspace.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,7 @@
 package heartwood.server.config;
 
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.users.PasswordHash;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;

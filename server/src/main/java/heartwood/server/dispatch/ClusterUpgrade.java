@@ -3,7 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.config.ClusterVersion;
+import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.ReplicatedKeyspace;

@@ -8,7 +8,6 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.AwaitNodes;
-import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.OnConnection;
 import heartwood.server.command.CommandAction.Once;
@@ -19,11 +18,11 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
-import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
+import heartwood.server.command.node.MembershipRequest;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.ScriptExemptions.Verdict;
@@ -299,8 +298,8 @@ public final class LoopDispatcher {
       return read(client, spec, request);
     } else if (action instanceof AwaitNodes wait) {
       return waitForNodes(client, spec, wait.command(), request);
-    } else if (action instanceof ChangeMembers change) {
-      return changeMembers(client, spec, change.reader(), request);
+    } else if (action instanceof MembershipRequest.Reader reader) {
+      return changeMembers(client, spec, reader, request);
     }
     throw new IllegalArgumentException(spec + " runs where its client is connected");
   }

@@ -7,7 +7,7 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.ChangeRequest;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.command.MembershipRequest;
+import heartwood.server.command.node.MembershipRequest;
 import heartwood.server.config.MemberAddress;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

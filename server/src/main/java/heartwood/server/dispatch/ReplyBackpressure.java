@@ -1,6 +1,6 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.config.MemoryBounds;
+import heartwood.server.keyspace.MemoryBounds;
 
 /**
  * Limits how many commands of one client may be unanswered at a time if their replies carry data

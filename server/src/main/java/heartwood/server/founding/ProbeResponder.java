@@ -8,8 +8,8 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.ChangeRequest;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.keyspace.ClusterVersion;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 

@@ -1,8 +1,8 @@
 package heartwood.server.net;
 
 import heartwood.resp.EncodedReply;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
+import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;

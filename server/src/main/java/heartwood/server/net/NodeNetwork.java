@@ -15,7 +15,6 @@ import heartwood.server.config.CompressionDirectives;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
@@ -23,6 +22,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.PendingBytes;
 import heartwood.server.founding.ProbeResponder;
+import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.net.peer.FrameCompressor;
 import heartwood.server.net.peer.NettyTransport;
@@ -278,7 +278,7 @@ public final class NodeNetwork {
     if (wanted != 0) {
       peerPort = bound(listen(() -> peerServer.listen(self.host(), wanted)));
     }
-    PortKind ofPort = PortKind.ofPort(initial);
+    PortKind ofPort = kindOfPort(initial);
     for (BindAddress address : peers.sockets().toBind(initial.get(Directives.BIND))) {
       try {
         // A free port that the system chooses for port 0 is the same on every address.
@@ -306,6 +306,16 @@ public final class NodeNetwork {
     if (links != null) {
       raftLoop.execute(links::open);
     }
+  }
+
+  /** The kind of the port that the directive {@code port} names. */
+  private static PortKind kindOfPort(ServerConfig config) {
+    if (!config.get(Directives.CLUSTER_ENABLED)) {
+      return PortKind.PROXY;
+    }
+    return config.get(Directives.CLUSTER_PRIMARIES).equals(Directives.ALL_NODES)
+        ? PortKind.PRIMARY
+        : PortKind.REDIRECT;
   }
 
   private void listenOnUnixSocket(ServerConfig initial) {

@@ -2,9 +2,9 @@ package heartwood.server.net;
 
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ReplyScratch;
+import heartwood.server.keyspace.MemoryBounds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;

@@ -10,9 +10,9 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.RawOutput;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.HeldPushes;
+import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.SubscriberRegistry;
@@ -548,11 +548,8 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     return waiting == null ? 0 : waiting.totalPendingWriteBytes();
   }
 
-  @Override
-  public OutputLimits.ClientClass clientClass() {
-    return state.subscriptions().isAny()
-        ? OutputLimits.ClientClass.PUBSUB
-        : OutputLimits.ClientClass.NORMAL;
+  OutputLimits.ClientClass clientClass() {
+    return isSubscriber() ? OutputLimits.ClientClass.PUBSUB : OutputLimits.ClientClass.NORMAL;
   }
 
   @Override

@@ -1,8 +1,8 @@
 package heartwood.server.replication;
 
-import heartwood.server.config.ClusterVersion;
-import heartwood.server.config.MemoryBounds;
+import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.SharedLimit;

@@ -2,9 +2,9 @@ package heartwood.server.replication;
 
 import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.acl.Users;
-import heartwood.server.config.MemoryBounds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
 import heartwood.storage.Applied;

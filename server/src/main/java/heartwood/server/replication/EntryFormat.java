@@ -1,7 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.raft.message.MalformedException;
-import heartwood.server.config.ClusterVersion;
+import heartwood.server.keyspace.ClusterVersion;
 import java.util.zip.CRC32C;
 
 /**

@@ -3,7 +3,7 @@ package heartwood.server.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.config.Directives;
-import heartwood.server.config.MemoryBounds;
+import heartwood.server.config.HeapShare;
 import heartwood.server.config.ServerConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +42,7 @@ class OverlaySizeTest {
 
   @Test
   void theOverlaysOfNodesThatShareAHeapDoNotGrow() {
-    ServerConfig config = MemoryBounds.within(ServerConfig.defaults(), 1300 * MB);
+    ServerConfig config = HeapShare.within(ServerConfig.defaults(), 1300 * MB);
 
     assertThat(OverlaySize.of(config, PLENTY).bytesFor(PLENTY, PLENTY)).isEqualTo(128 * MB);
   }

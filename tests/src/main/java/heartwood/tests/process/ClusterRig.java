@@ -2,8 +2,8 @@ package heartwood.tests.process;
 
 import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
-import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.keyspace.ClusterVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import heartwood.raft.message.SnapshotId;
 import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.config.ClusterVersion;
+import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.replication.ReplicatedKeyspace;

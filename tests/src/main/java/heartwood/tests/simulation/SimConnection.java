@@ -8,7 +8,6 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
-import heartwood.server.config.OutputLimits.ClientClass;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.net.forward.ReplyReceiver;
@@ -230,11 +229,6 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
   @Override
   public long replyBytes() {
     return 0;
-  }
-
-  @Override
-  public ClientClass clientClass() {
-    return ClientClass.NORMAL;
   }
 
   @Override

@@ -2,6 +2,7 @@ package heartwood.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Modules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,11 +51,9 @@ class LogShapeTest {
 
   private static List<Path> mainSources() throws IOException {
     List<Path> sources = new ArrayList<>();
-    try (Stream<Path> modules = Files.list(Path.of(".."))) {
-      for (Path root : modules.map(module -> module.resolve("src/main/java")).toList()) {
-        try (Stream<Path> files = Files.isDirectory(root) ? Files.walk(root) : Stream.empty()) {
-          files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-        }
+    for (Path module : Modules.folders()) {
+      try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
+        files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
       }
     }
     return sources;

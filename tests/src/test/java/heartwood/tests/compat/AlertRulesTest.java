@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus' own tool evaluates the files in {@code ops}. */
 class AlertRulesTest {
-  private static final Path OPS = DocPages.root().resolve("ops");
+  private static final Path OPS = DocPages.root().resolve("deploy/monitoring");
 
   @Test
   void alertsFireInTheirTestCases() throws Exception {

@@ -2,6 +2,7 @@ package heartwood.tests.findings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.Modules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +94,7 @@ class NamedTestsTest {
       return known;
     }
     StringBuilder source = new StringBuilder();
-    try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
+    try (Stream<Path> files = Files.walk(Modules.folderOf(module).resolve("src/test/java"))) {
       for (Path file : files.filter(each -> each.endsWith(name + ".java")).toList()) {
         source.append(Files.readString(file));
       }

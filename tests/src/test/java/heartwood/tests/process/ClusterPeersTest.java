@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
-import heartwood.server.config.ClusterVersion;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.ClusterVersion;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.InputStream;

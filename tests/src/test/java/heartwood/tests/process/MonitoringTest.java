@@ -55,7 +55,7 @@ class MonitoringTest {
 
   @Test
   void everyMetricOfTheAlertsExists() throws IOException {
-    String alerts = Files.readString(DocPages.root().resolve("ops/alerts.yml"));
+    String alerts = Files.readString(DocPages.root().resolve("deploy/monitoring/alerts.yml"));
     Set<String> named = new TreeSet<>();
     addMetrics(named, alerts);
 
@@ -65,7 +65,7 @@ class MonitoringTest {
 
   @Test
   void everyMetricOfTheDashboardExists() throws IOException {
-    String text = Files.readString(DocPages.root().resolve("ops/grafana.json"));
+    String text = Files.readString(DocPages.root().resolve("deploy/monitoring/grafana.json"));
     JSONArray panels = new JSONObject(text).getJSONArray("panels");
     Set<String> named = new TreeSet<>();
     for (int i = 0; i < panels.length(); i++) {

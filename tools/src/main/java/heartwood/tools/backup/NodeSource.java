@@ -5,7 +5,7 @@ import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.node.BackupCommands;
 import heartwood.server.command.node.Backups.Copy;
 import heartwood.server.command.node.Backups.Point;
-import heartwood.server.config.PasswordChange;
+import heartwood.server.users.PasswordChange;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;

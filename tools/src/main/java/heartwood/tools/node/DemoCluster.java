@@ -3,7 +3,7 @@ package heartwood.tools.node;
 import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.Directives;
-import heartwood.server.config.MemoryBounds;
+import heartwood.server.config.HeapShare;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.storage.FileFault;
@@ -92,7 +92,7 @@ final class DemoCluster implements AutoCloseable {
   /** The nodes share one heap and the processors, so each gets a part of what one node may use. */
   static ServerConfig shared(ServerConfig config, int nodeCount) {
     int loops = Sizing.of(config).clientLoops();
-    ServerConfig shared = MemoryBounds.within(config, Runtime.getRuntime().maxMemory() / nodeCount);
+    ServerConfig shared = HeapShare.within(config, Runtime.getRuntime().maxMemory() / nodeCount);
     return loops == 0 || config.isGiven(Directives.IO_THREADS)
         ? shared
         : shared.with(Directives.IO_THREADS, Math.max(1, loops / nodeCount));

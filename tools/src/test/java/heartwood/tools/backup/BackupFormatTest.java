@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.node.Backups.Point;
-import heartwood.server.config.PasswordChange;
+import heartwood.server.users.PasswordChange;
 import heartwood.tools.console.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

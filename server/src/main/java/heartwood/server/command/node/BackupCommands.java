@@ -8,7 +8,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.HeldException;
 import heartwood.server.command.Numbers;
-import heartwood.server.config.PasswordHash;
+import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
 import java.util.Map;
 import java.util.WeakHashMap;

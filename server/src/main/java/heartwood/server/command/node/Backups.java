@@ -1,7 +1,7 @@
 package heartwood.server.command.node;
 
 import heartwood.server.command.CommandException;
-import heartwood.server.config.PasswordChange;
+import heartwood.server.users.PasswordChange;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,6 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserTable;
-import heartwood.server.config.OutputLimits.ClientClass;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -100,19 +99,6 @@ final class ClientFilter {
   }
 
   private static boolean isOfType(Connection client, String type) {
-    return switch (client.clientClass()) {
-      case NORMAL -> type.equals("normal");
-      case PUBSUB -> type.equals("pubsub");
-      case SLAVE -> type.equals("slave") || type.equals("replica");
-    };
-  }
-
-  /** The letter that CLIENT LIST shows for a client class, or 0 for none. */
-  static char flagOf(ClientClass clientClass) {
-    return switch (clientClass) {
-      case NORMAL -> 0;
-      case PUBSUB -> 'P';
-      case SLAVE -> 'S';
-    };
+    return type.equals(client.isSubscriber() ? "pubsub" : "normal");
   }
 }

@@ -5,7 +5,6 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Moment;
-import heartwood.server.config.OutputLimits.ClientClass;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.tracking.TrackingOptions;
 
@@ -79,9 +78,7 @@ final class ClientLine {
     ClientState state = client.state();
     StringBuilder flags = new StringBuilder();
     flags.append(state.isMonitoring() ? "O" : "");
-    if (client.clientClass() != ClientClass.NORMAL) {
-      flags.append(ClientFilter.flagOf(client.clientClass()));
-    }
+    flags.append(client.isSubscriber() ? "P" : "");
     flags.append(state.queuedCount() >= 0 ? "x" : "");
     flags.append(client.isBlocked() ? "b" : "");
     TrackingOptions tracking = state.tracking().options();

@@ -8,7 +8,6 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.HeldException;
-import heartwood.server.command.MembershipRequest;
 import heartwood.server.command.Numbers;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.Topology;
@@ -29,7 +28,7 @@ final class ControlCommands {
 
   void register(CommandTable table) {
     table.connection("shutdown", this::shutdown);
-    table.membership("failover", this::failover);
+    MembershipRequest.register(table, "failover", this::failover);
     table.connection("client|pause", this::pause);
     table.connection("client|unpause", this::unpause);
   }

@@ -6,7 +6,6 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
-import heartwood.server.command.MembershipRequest;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.report.ClusterMember;
@@ -27,11 +26,14 @@ final class RaftCommands {
     table.connection("raft|status", (args, connection, reply) -> status(reply));
     table.connection("raft|members", (args, connection, reply) -> members(connection, reply));
     table.connection("raft|explain", (args, connection, reply) -> reply.bulk(cluster.explain()));
-    table.membership("raft|add", RaftCommands::add);
-    table.membership("raft|remove", args -> new MembershipRequest.Remove(node(args, 2)));
-    table.membership("raft|promote", args -> new MembershipRequest.Promote(node(args, 2)));
-    table.membership("raft|move", args -> new MembershipRequest.Move(address(args, 2)));
-    table.membership("raft|transfer", RaftCommands::transfer);
+    MembershipRequest.register(table, "raft|add", RaftCommands::add);
+    MembershipRequest.register(
+        table, "raft|remove", args -> new MembershipRequest.Remove(node(args, 2)));
+    MembershipRequest.register(
+        table, "raft|promote", args -> new MembershipRequest.Promote(node(args, 2)));
+    MembershipRequest.register(
+        table, "raft|move", args -> new MembershipRequest.Move(address(args, 2)));
+    MembershipRequest.register(table, "raft|transfer", RaftCommands::transfer);
   }
 
   /** RAFT ADD id@host:redirect:proxy:peer:admin [LEARNER]. */

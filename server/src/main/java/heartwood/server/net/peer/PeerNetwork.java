@@ -4,7 +4,7 @@ import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.log.PeerBindings;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.config.ClusterVersion;
+import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.tls.NodeTls;
 import io.netty.channel.Channel;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.PortKind;
 import heartwood.server.config.ConfigException;
-import heartwood.server.config.OutputLimits.ClientClass;
 import org.junit.jupiter.api.Test;
 
 class ClientCommandsTest {
@@ -38,7 +37,7 @@ class ClientCommandsTest {
 
   @Test
   void listFilters() {
-    second.clientClass = ClientClass.PUBSUB;
+    second.isSubscriber = true;
 
     assertThat(node.send(first, "CLIENT LIST TYPE normal"))
         .contains("id=1 ")

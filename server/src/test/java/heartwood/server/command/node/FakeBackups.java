@@ -1,6 +1,6 @@
 package heartwood.server.command.node;
 
-import heartwood.server.config.PasswordChange;
+import heartwood.server.users.PasswordChange;
 import java.util.concurrent.CompletableFuture;
 
 /** A node whose state and log are three bytes each. */

@@ -4,7 +4,6 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
-import heartwood.server.config.OutputLimits.ClientClass;
 import org.jspecify.annotations.Nullable;
 
 /** A connection without a socket. */
@@ -13,7 +12,7 @@ public final class FakeConnection implements Connection {
   private final PortKind portKind;
   private final ClientState state;
   @Nullable CommandSpec lastCommand;
-  ClientClass clientClass = ClientClass.NORMAL;
+  boolean isSubscriber;
   String localAddress = "127.0.0.1:7001";
   long createdMillis;
   boolean hasLeftModes;
@@ -25,6 +24,11 @@ public final class FakeConnection implements Connection {
     this.id = id;
     this.portKind = portKind;
     this.state = new ClientState(isAuthenticated);
+  }
+
+  @Override
+  public boolean isSubscriber() {
+    return isSubscriber;
   }
 
   @Override
@@ -75,11 +79,6 @@ public final class FakeConnection implements Connection {
   @Override
   public long replyBytes() {
     return 0;
-  }
-
-  @Override
-  public ClientClass clientClass() {
-    return clientClass;
   }
 
   @Override

@@ -1,16 +1,16 @@
 package heartwood.server.net.peer;
 
-import static heartwood.server.config.PasswordHash.hashed;
+import static heartwood.server.users.PasswordHash.hashed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
-import heartwood.server.config.PasswordChange;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.UserProgress;
+import heartwood.server.users.PasswordChange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Set;

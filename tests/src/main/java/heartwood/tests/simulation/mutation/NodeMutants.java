@@ -9,6 +9,7 @@ import java.util.List;
  * Stateless.
  */
 final class NodeMutants {
+  private static final String ENGINE = "server/engine/src/main/java/heartwood/server/";
   private static final String SERVER = "server/src/main/java/heartwood/server/";
   private static final String STATE = SERVER + "replication/ReplicatedKeyspace.java";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";
@@ -42,13 +43,13 @@ final class NodeMutants {
     all.add(
         node(
             "the feed repeats the entry at its cursor",
-            SERVER + "command/feed/FeedRead.java",
+            ENGINE + "command/feed/FeedRead.java",
             "new ChangeScan(present, position, to)",
             "new ChangeScan(present, position.before(), to)"));
     all.add(
         node(
             "the feed skips the change that wakes a reader",
-            SERVER + "command/feed/FeedWatch.java",
+            ENGINE + "command/feed/FeedWatch.java",
             "if (matched != null) {",
             "position = change.id(); if (matched != null) {"));
     all.add(
@@ -76,13 +77,13 @@ final class NodeMutants {
     all.add(
         node(
             "an expired token is taken for new",
-            SERVER + "command/once/OnceExecutor.java",
+            ENGINE + "command/once/OnceExecutor.java",
             "token.timeMillis() < OnceTokens.floorMillis(keyspace)",
             "false"));
     all.add(
         node(
             "a longer retention revives swept tokens",
-            SERVER + "keyspace/SharedLimit.java",
+            ENGINE + "keyspace/SharedLimit.java",
             "OnceTokens.keepFloor(keyspace);",
             ""));
   }
@@ -157,7 +158,7 @@ final class NodeMutants {
     all.add(
         node(
             "serves a waiting client twice",
-            SERVER + "command/BlockedRetry.java",
+            ENGINE + "command/BlockedRetry.java",
             "isDone = !served.get(client) && isReady(",
             "isDone = isReady("));
     all.add(

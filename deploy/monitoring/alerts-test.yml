@@ -1,0 +1,283 @@
+# Tests of the alerts: promtool test rules deploy/monitoring/alerts-test.yml
+# Each case lists all alerts that fire, so it also shows that the others stay silent.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: a healthy node raises nothing
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a", version="1"}', values: 1x90 }
+      - { series: 'heartwood_raft_has_leader{instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_disk_low{instance="a1"}', values: 0x90 }
+      - { series: 'heartwood_disk_free_bytes{instance="a1"}', values: 900x90 }
+      - { series: 'heartwood_disk_headroom_bytes{instance="a1"}', values: 800x90 }
+      - { series: 'heartwood_state_bytes{instance="a1"}', values: 50x90 }
+      - { series: 'heartwood_raft_log_bytes{instance="a1"}', values: 50x90 }
+      - { series: 'heartwood_started_without_state{instance="a1"}', values: 0x90 }
+      - { series: 'process_start_time_seconds{instance="a1"}', values: 0x90 }
+    promql_expr_test:
+      - eval_time: 50m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: one node down is a warning
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'up{job="heartwood", instance="a2"}', values: 1x4 0x10 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a", version="1"}', values: 1x14 }
+      - { series: 'heartwood_build_info{instance="a2", cluster="a", version="1"}', values: 1x4 stale }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodNodeDown", severity="warning"}', value: 1 }
+
+  - name: every node down is critical, also after an upgrade
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x4 0x10 }
+      - { series: 'up{job="heartwood", instance="a2"}', values: 1x4 0x10 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a", version="1"}', values: 1 stale }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a", version="2"}', values: _ 1x3 stale }
+      - { series: 'heartwood_build_info{instance="a2", cluster="a", version="1"}', values: 1x4 stale }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodClusterDown", severity="critical", cluster="a"}', value: 1 }
+          - { labels: '{alertname="HeartwoodNodeDown", severity="warning"}', value: 2 }
+
+  - name: a running cluster does not hide one that is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'up{job="heartwood", instance="b1"}', values: 1x4 0x10 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a", version="1"}', values: 1x14 }
+      - { series: 'heartwood_build_info{instance="b1", cluster="b", version="1"}', values: 1x4 stale }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodClusterDown", severity="critical", cluster="b"}', value: 1 }
+          - { labels: '{alertname="HeartwoodNodeDown", severity="warning"}', value: 1 }
+
+  - name: nodes that never answered are critical
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 0x5 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodClusterDown", severity="critical"}', value: 1 }
+
+  - name: a job without targets is critical
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x4 stale }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodClusterDown", severity="critical"}', value: 1 }
+
+  - name: no leader
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a", version="1"}', values: 1x5 }
+      - { series: 'heartwood_raft_has_leader{instance="a1"}', values: 0x5 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodNoLeader", severity="critical", cluster="a"}', value: 1 }
+
+  - name: no voter to spare
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_raft_voters_spare{instance="a1"}', values: 0x5 }
+      - { series: 'heartwood_raft_role{instance="a1", role="leader"}', values: 1x5 }
+      - { series: 'heartwood_raft_peer_connected{instance="a1", peer="n2"}', values: 1x5 }
+      - { series: 'heartwood_raft_peer_connected{instance="a1", peer="n3"}', values: 0x5 }
+    promql_expr_test:
+      - eval_time: 4m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodNoNodeToSpare", severity="warning"}', value: 1 }
+
+  - name: a leader change every minute
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_raft_leader_changes_total{instance="a1"}', values: 0+1x20 }
+    promql_expr_test:
+      - eval_time: 15m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodManyLeaderChanges", severity="warning"}', value: 1 }
+
+  - name: a slow disk that then stalls
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_raft_fsync_duration_seconds_bucket{instance="a1", le="0.5"}', values: 0x20 }
+      - { series: 'heartwood_raft_fsync_duration_seconds_bucket{instance="a1", le="1"}', values: 0+9x20 }
+      - { series: 'heartwood_raft_fsync_duration_seconds_bucket{instance="a1", le="+Inf"}', values: 0+9x20 }
+      - { series: 'heartwood_raft_disk_stalled_seconds{instance="a1"}', values: 0x15 5x5 }
+    promql_expr_test:
+      - eval_time: 14m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodSlowDisk", severity="warning"}', value: 1 }
+      - eval_time: 19m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodSlowDisk", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodDiskStalled", severity="critical"}', value: 1 }
+
+  - name: a disk with little space that then refuses writes
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_disk_free_bytes{instance="a1"}', values: 100x20 }
+      - { series: 'heartwood_disk_headroom_bytes{instance="a1"}', values: 50x20 }
+      - { series: 'heartwood_state_bytes{instance="a1"}', values: 800x20 }
+      - { series: 'heartwood_raft_log_bytes{instance="a1"}', values: 100x20 }
+      - { series: 'heartwood_disk_low{instance="a1"}', values: 0x15 1x5 }
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDiskSpaceLow", severity="warning"}', value: 1 }
+      - eval_time: 19m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDiskSpaceLow", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodDiskFull", severity="critical"}', value: 1 }
+
+  - name: only the disk that fills up within six hours raises a warning
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_disk_headroom_bytes{instance="a1"}', values: 1000-5x60 }
+      - { series: 'heartwood_disk_headroom_bytes{instance="a2"}', values: 1000-1x60 }
+    promql_expr_test:
+      - eval_time: 40m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDiskFillingUp", severity="warning"}', value: 1 }
+
+  - name: a lagging follower, a long apply queue and a wrong clock
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_raft_peer_lag_entries{instance="a1", peer="n2"}', values: 20000x15 }
+      - { series: 'heartwood_raft_apply_queue_entries{instance="a1"}', values: 2000x15 }
+      - { series: 'heartwood_clock_offset_seconds{instance="a1"}', values: -1x15 }
+    promql_expr_test:
+      - eval_time: 12m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodFollowerBehind", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodApplyQueue", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodClockOff", severity="warning"}', value: 1 }
+
+  - name: damage that was seen once lasts an hour
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_scrub_damaged_rows{instance="a1"}', values: 0 1 stale }
+      - { series: 'heartwood_raft_log_damaged_entries{instance="a2"}', values: 0 1 0x80 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDamage", severity="critical"}', value: 2 }
+      - eval_time: 70m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: a start without the state counts as damage for an hour
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_started_without_state{instance="a1"}', values: 1x80 }
+      - { series: 'process_start_time_seconds{instance="a1"}', values: 0x80 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodDamage", severity="critical"}', value: 1 }
+      - eval_time: 70m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: history is cut short by its size limit
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
+      - { series: 'heartwood_history_horizon_age_seconds{instance="a1"}', values: 100x40 }
+      - { series: 'heartwood_history_retention_seconds{instance="a1"}', values: 3600x40 }
+      - { series: 'heartwood_history_horizon_revision{instance="a1"}', values: 0+10x40 }
+    promql_expr_test:
+      - eval_time: 35m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodHistoryShort", severity="warning"}', value: 1 }
+
+  - name: backups are old, or missing beside an archive; a cluster without any is left alone
+    interval: 5m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x340 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="old"}', values: 1x340 }
+      - { series: 'heartwood_backup_last_timestamp_seconds{instance="a1"}', values: 60x340 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="a1"}', values: 0x340 }
+      - { series: 'heartwood_build_info{instance="b1", cluster="no-base"}', values: 1x340 }
+      - { series: 'heartwood_backup_last_timestamp_seconds{instance="b1"}', values: 0x340 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="b1"}', values: 1+300x340 }
+      - { series: 'heartwood_build_info{instance="c1", cluster="none"}', values: 1x340 }
+      - { series: 'heartwood_backup_last_timestamp_seconds{instance="c1"}', values: 0x340 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="c1"}', values: 0x340 }
+    promql_expr_test:
+      - eval_time: 25h
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 28h
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodBackupOld", severity="warning", cluster="old"}', value: 1 }
+          - { labels: '{alertname="HeartwoodBackupOld", severity="warning", cluster="no-base"}', value: 1 }
+
+  - name: the archive falls behind
+    interval: 1m
+    input_series:
+      - { series: 'up{job="heartwood", instance="a1"}', values: 1x20 }
+      - { series: 'heartwood_build_info{instance="a1", cluster="a"}', values: 1x20 }
+      - { series: 'heartwood_archive_last_timestamp_seconds{instance="a1"}', values: 60x20 }
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 10m
+        expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodArchiveBehind", severity="warning", cluster="a"}', value: 1 }
+
+  - name: a certificate that expires soon and unusable TLS files are warnings, but TLS that is off is not
+    interval: 1m
+    input_series:
+      - { series: 'heartwood_tls_certificate_expiry_timestamp_seconds{instance="a1"}', values: 86400x30 }
+      - { series: 'heartwood_tls_certificate_expiry_timestamp_seconds{instance="a2"}', values: 0x30 }
+      - { series: 'heartwood_tls_certificate_expiry_timestamp_seconds{instance="a3"}', values: 8640000x30 }
+      - { series: 'heartwood_tls_reload_failed{instance="a3"}', values: 1x30 }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance=~"a."})
+        exp_samples:
+          - { labels: '{alertname="HeartwoodCertificateExpiring", instance="a1"}', value: 1 }
+          - { labels: '{alertname="HeartwoodTlsReloadFailed", instance="a3"}', value: 1 }

@@ -1,0 +1,21 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>heartwood</groupId>
+    <artifactId>heartwood</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>simulation</artifactId>
+  <description>Clusters under simulated faults, decided by a seed; knows raft alone, and runs in a browser too.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>heartwood</groupId>
+      <artifactId>raft</artifactId>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,250 @@
+package heartwood.server.command.acl;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Caller;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.HistoryRead;
+import heartwood.server.command.feed.FeedName;
+import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.keyspace.ForbiddenKeyException;
+import heartwood.server.keyspace.Rights;
+import heartwood.storage.ReadTxn;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The users that this node has applied, and the check of a request against them. The apply thread
+ * loads them, and any thread may ask.
+ *
+ * <p>A request is checked when its node admits it, and again when it runs. The second check covers
+ * the calls of scripts, and rights that were revoked in between.
+ */
+public final class Users {
+  /** The first cluster version whose entries respect {@link CommandSpec#isOnlyForAdmins}. */
+  public static final int ADMIN_ONLY_VERSION = 4;
+
+  /** Is told of the requests and logins that this node refuses. Any thread. */
+  public interface DenialListener {
+    void onDenied(Denial denial, String user, Rights.Place place, Caller caller);
+  }
+
+  private final CommandTable commands;
+  private final Map<Denial.Reason, Long> denialCounts = new ConcurrentHashMap<>();
+  private volatile UserTable table = UserTable.UNCHANGED;
+  private volatile DenialListener listener = (denial, user, place, caller) -> {};
+
+  public Users(CommandTable commands) {
+    this.commands = commands;
+  }
+
+  /** Reads the users of a state. Returns whether they have changed. Apply thread. */
+  public boolean load(ReadTxn txn) {
+    UserTable former = table;
+    table = former.reloaded(txn);
+    return table.revision() != former.revision();
+  }
+
+  public UserTable table() {
+    return table;
+  }
+
+  public void onDenied(DenialListener newListener) {
+    listener = newListener;
+  }
+
+  public void report(Denial denial, String user, Rights.Place place, Caller caller) {
+    denialCounts.merge(denial.reason(), 1L, Long::sum);
+    listener.onDenied(denial, user, place, caller);
+  }
+
+  public long denialCount(Denial.Reason reason) {
+    return denialCounts.getOrDefault(reason, 0L);
+  }
+
+  public void resetDenialCounts() {
+    denialCounts.clear();
+  }
+
+  /** The user with a number. A user that does not exist may do nothing. */
+  public User numbered(int number) {
+    User user = table.numbered(number);
+    return user == null ? User.empty(number, "(deleted)") : user;
+  }
+
+  /**
+   * The rights for one command.
+   *
+   * @param caller null if this node only replicates the command; then refusals are not reported
+   */
+  public Rights rightsOf(int number, @Nullable Caller caller) {
+    return rightsOf(number, caller, ClusterVersion.LATEST);
+  }
+
+  /** The rights for a logged command, by the rules of its entry's cluster version. */
+  public Rights rightsOf(int number, @Nullable Caller caller, int version) {
+    User user = numbered(number);
+    return user.isUnrestricted()
+        ? Rights.all(number)
+        : new Restricted(user, caller, Scope.PRESENT, version);
+  }
+
+  /**
+   * Checks a request by its words. An internal command whose first word is no command is allowed,
+   * because the commands that it carries are checked when they run.
+   *
+   * @param isFrozen whether a read goes to the past, as if it began with AT
+   * @return null if the user may run it
+   */
+  public @Nullable Denial check(User user, Request request, boolean isFrozen) {
+    CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
+    Scope scope = isFrozen ? Scope.HISTORY : Scope.PRESENT;
+    if (command != null && FeedName.isReadBy(command, request)) {
+      scope = Scope.FEED; // A real key is checked when the command runs.
+    }
+    return check(user, request, scope, ClusterVersion.LATEST);
+  }
+
+  private @Nullable Denial check(User user, Request request, Scope scope, int version) {
+    CommandSpec command = user.isUnrestricted() ? null : commands.called(request);
+    if (command == null) {
+      return null;
+    }
+    if (command == commands.at()) {
+      return checkAt(user, request, version);
+    }
+    CommandSpec run = commands.lookup(request);
+    return check(
+        user, command, request, run != null && run.isRead() ? scope : Scope.PRESENT, version);
+  }
+
+  private @Nullable Denial checkAt(User user, Request request, int version) {
+    HistoryRead read = null;
+    try {
+      read =
+          commands.at().accepts(request.count())
+              ? HistoryRead.parse(commands, commands.at(), request)
+              : null;
+    } catch (CommandException e) {
+      // The request fails by itself, so only AT is checked.
+    }
+    CommandSpec inner = read != null && read.hasCommand() ? commands.called(read.request()) : null;
+    return read == null || inner == null
+        ? check(user, commands.at(), request, Scope.PRESENT, version)
+        : check(user, inner, read.request(), Scope.HISTORY, version);
+  }
+
+  private @Nullable Denial check(
+      User user, CommandSpec command, Request request, Scope scope, int version) {
+    Denial furthest = null;
+    for (Selector selector : user.selectors()) {
+      Denial denial = check(selector, command, request, scope, version);
+      if (denial == null) {
+        return null;
+      }
+      if (furthest == null || denial.outranks(furthest)) {
+        furthest = denial;
+      }
+    }
+    return furthest;
+  }
+
+  private @Nullable Denial check(
+      Selector selector, CommandSpec command, Request request, Scope scope, int version) {
+    Denial denial =
+        scope == Scope.PRESENT ? null : selector.checkCommand(commands.at(), request, version);
+    if (denial != null) {
+      return denial;
+    }
+    return scope == Scope.FEED
+        ? selector.checkCommand(command, request, version)
+        : selector.check(command, request, version);
+  }
+
+  /** What a request reads. For history and the feed, only the selectors count that allow AT. */
+  private enum Scope {
+    PRESENT,
+    HISTORY,
+    FEED
+  }
+
+  private final class Restricted implements Rights {
+    private final User user;
+    private final @Nullable Caller caller;
+    private final Scope scope;
+    private final int version;
+
+    Restricted(User user, @Nullable Caller caller, Scope scope, int version) {
+      this.user = user;
+      this.caller = caller;
+      this.scope = scope;
+      this.version = version;
+    }
+
+    @Override
+    public int user() {
+      return user.number();
+    }
+
+    @Override
+    public Rights inHistory() {
+      return new Restricted(user, caller, Scope.HISTORY, version);
+    }
+
+    @Override
+    public Rights inFeed() {
+      return new Restricted(user, caller, Scope.FEED, version);
+    }
+
+    @Override
+    public @Nullable String refusal(Request request, Place place) {
+      Denial denial = check(user, request, scope, version);
+      return denial == null ? null : refuse(denial, place);
+    }
+
+    @Override
+    public boolean allows(Request request) {
+      return check(user, request, scope, version) == null;
+    }
+
+    @Override
+    public boolean mayReadAnyKey(Request request) {
+      return selectorsAllowing(request).anyMatch(Selector::mayReadAnyKey);
+    }
+
+    @Override
+    public boolean mayRead(Request request, byte[] key) {
+      return selectorsAllowing(request)
+          .anyMatch(selector -> selector.allowsKey(key, Patterns.READ));
+    }
+
+    private Stream<Selector> selectorsAllowing(Request request) {
+      CommandSpec command = commands.called(request);
+      return user.selectors().stream()
+          .filter(
+              selector ->
+                  command != null && check(selector, command, request, scope, version) == null);
+    }
+
+    @Override
+    public void requireAccess(byte[] key) {
+      for (Selector selector : user.selectors()) {
+        if (selector.allowsKey(key, 0)) {
+          return;
+        }
+      }
+      throw new ForbiddenKeyException(
+          refuse(new Denial(Denial.Reason.KEY, Selector.shown(key), 0), Place.TOPLEVEL));
+    }
+
+    private String refuse(Denial denial, Place place) {
+      if (caller != null) {
+        report(denial, user.name(), place, caller);
+      }
+      return denial.error(user.name(), place);
+    }
+  }
+}
