@@ -212,7 +212,8 @@ class BackupTest {
       node.call("FUNCTION", "LOAD", library("early"));
       node.run("SET moved " + "x".repeat(3_000_000));
       before = node.now();
-      node.run("SET session bad", "HSET fields g bad", "SET cache:changed bad");
+      // Both writes end the expiry. Otherwise a sweep might add a version, and trim the old one.
+      node.run("SET session bad", "HSET fields f bad", "SET cache:changed bad");
       node.run("SET trimmed bad", "SET trimmed worse", "DEL purged", "TIMELINE PURGE purged");
       node.run("RENAME moved elsewhere");
       node.call("FUNCTION", "LOAD", library("late"));
