@@ -10,7 +10,7 @@ import heartwood.server.command.TenantRequests;
 import heartwood.server.command.script.Sha1;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;

@@ -6,8 +6,8 @@ import static heartwood.server.config.Directive.Change.LIVE;
 import static heartwood.server.config.Directive.Scope.CLUSTER;
 import static heartwood.server.config.Directive.Scope.NODE;
 
-import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.version.ClusterVersion;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;

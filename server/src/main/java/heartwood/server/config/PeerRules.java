@@ -1,6 +1,6 @@
 package heartwood.server.config;
 
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,10 +49,10 @@ final class PeerRules {
     if (config.get(Directives.NODE_ID) != Directives.AUTO) {
       reasons.add("node-id: with cluster-peers, the cluster chooses the number; set node-id auto.");
     }
-    if (config.get(Directives.CLUSTER_VERSION_MAX) < ClusterVersion.COUNTED_NODES) {
+    if (!Feature.COUNTED_NODES.isIn(config.get(Directives.CLUSTER_VERSION_MAX))) {
       reasons.add(
           "cluster-version-max: cluster-peers needs cluster version "
-              + ClusterVersion.COUNTED_NODES
+              + Feature.COUNTED_NODES.since()
               + "; raise the limit, or use cluster-members.");
     }
     return reasons;

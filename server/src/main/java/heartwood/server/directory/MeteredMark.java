@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.version.Feature;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.version.VersionedStore;
@@ -17,21 +18,20 @@ import org.slf4j.LoggerFactory;
  */
 public final class MeteredMark {
   private static final String FILE = "METERED";
-  private static final int FIRST_METERED_VERSION = 3;
 
   private MeteredMark() {}
 
   /** Whether the node may have a heap below 1 GB. A new node may. */
   public static boolean isMetered(ServerConfig config) {
     Path directory = Path.of(config.get(Directives.DIR));
-    return config.get(Directives.CLUSTER_VERSION_MAX) >= FIRST_METERED_VERSION
+    return Feature.COMMAND_BUDGET.isIn(config.get(Directives.CLUSTER_VERSION_MAX))
         && (Files.exists(directory.resolve(FILE)) || !Files.exists(directory.resolve("log")));
   }
 
   /** A failure is only logged, because the node works without the file. */
   public static void update(Path directory, VersionedStore store) {
     try {
-      if (store.rules() >= FIRST_METERED_VERSION || store.applied().index() == 0) {
+      if (Feature.COMMAND_BUDGET.isIn(store.rules()) || store.applied().index() == 0) {
         PrivateFiles.createIfMissing(directory.resolve(FILE));
       } else {
         Files.deleteIfExists(directory.resolve(FILE));

@@ -13,7 +13,6 @@ import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserSpread.Standing;
-import heartwood.server.command.acl.UserWrites;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
@@ -22,6 +21,7 @@ import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.replication.AppliedView;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -104,8 +104,7 @@ public final class AccessCheck {
   }
 
   private boolean canInitialize() {
-    return logins.spread().standing() == Standing.UNINITIALIZED
-        && applied.clusterVersion() >= UserWrites.CLUSTER_VERSION;
+    return logins.spread().standing() == Standing.UNINITIALIZED && applied.has(Feature.USERS);
   }
 
   /** Refuses a request that the client's user may not run, or returns null. */
@@ -130,8 +129,7 @@ public final class AccessCheck {
         spec.action() instanceof Read
             || spec.action() instanceof Write
             || spec.action() instanceof ReadPast;
-    if (isCheckedLater
-        && (!spec.isOnlyForAdmins() || applied.clusterVersion() >= Users.ADMIN_ONLY_VERSION)) {
+    if (isCheckedLater && (!spec.isOnlyForAdmins() || applied.has(Feature.ADMIN_ONLY_COMMANDS))) {
       return null;
     }
     return users.table().isLater(client.userNumber())

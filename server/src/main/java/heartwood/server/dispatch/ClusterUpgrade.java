@@ -3,10 +3,10 @@ package heartwood.server.dispatch;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.RaftNode;
-import heartwood.server.keyspace.ClusterVersion;
-import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -100,7 +100,7 @@ final class ClusterUpgrade {
     }
     if (next > present && !isAnySilent) {
       raise(next, budgetBytes);
-    } else if (present >= RevisionMeter.SINCE_VERSION && isBudgetDue(budgetBytes, isAnySilent)) {
+    } else if (Feature.COMMAND_BUDGET.isIn(present) && isBudgetDue(budgetBytes, isAnySilent)) {
       proposeBudget(present, budgetBytes);
     }
   }
@@ -109,7 +109,7 @@ final class ClusterUpgrade {
     boolean waitsToBeApplied =
         proposed == version && proposedBudgetTerm == node.core().currentTerm();
     proposed = version;
-    if (version < RevisionMeter.SINCE_VERSION) {
+    if (!Feature.COMMAND_BUDGET.isIn(version)) {
       writes.proposeVersion(version);
     } else if (!waitsToBeApplied) {
       proposeBudget(version, budgetBytes); // No command of this version runs without a budget.

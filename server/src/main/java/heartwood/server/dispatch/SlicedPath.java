@@ -8,6 +8,7 @@ import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.SlicedWrite;
+import heartwood.server.version.Feature;
 
 /**
  * Sends REWIND into this leader's log as a {@link SlicedWrite}. Confined to an event loop.
@@ -29,8 +30,7 @@ final class SlicedPath {
   }
 
   boolean takes(CommandSpec spec) {
-    return spec.has(CommandTrait.SLICED)
-        && routes.applied().clusterVersion() >= SlicedRewind.CLUSTER_VERSION;
+    return spec.has(CommandTrait.SLICED) && routes.applied().has(Feature.SLICED_REWIND);
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {

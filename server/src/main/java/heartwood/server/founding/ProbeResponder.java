@@ -9,7 +9,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.ChangeRequest;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.Feature;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -76,11 +76,11 @@ public final class ProbeResponder {
       reply.accept(new Answer.Failed("it belongs to another cluster"));
     } else if (!hasPeers) {
       reply.accept(new Answer.Failed("it adds no node by itself, because it has no cluster-peers"));
-    } else if (clusterVersion.getAsInt() < ClusterVersion.COUNTED_NODES) {
+    } else if (!Feature.COUNTED_NODES.isIn(clusterVersion.getAsInt())) {
       reply.accept(
           new Answer.Failed(
               "the cluster's version is below "
-                  + ClusterVersion.COUNTED_NODES
+                  + Feature.COUNTED_NODES.since()
                   + "; if a lost member holds it back, remove that with RAFT REMOVE"));
     } else if (!isListedAtOwnAddress()) {
       reply.accept(

@@ -15,6 +15,7 @@ import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
+import heartwood.server.version.Feature;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -132,9 +133,7 @@ final class ForwardedClient extends NettyClient {
   /** Only the client's node can see whether the client has closed its sending side. */
   @Override
   protected void onPaused() {
-    if (!isPauseReported
-        && unansweredCount() == 0
-        && clusterVersion() >= ReplyRecord.KINDS_VERSION) {
+    if (!isPauseReported && unansweredCount() == 0 && Feature.REPLY_KINDS.isIn(clusterVersion())) {
       isPauseReported = true;
       server.send(ReplyRecord.paused(id));
     }

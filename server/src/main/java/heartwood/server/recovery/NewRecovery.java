@@ -17,6 +17,7 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -144,15 +145,15 @@ final class NewRecovery implements Recovery {
     return renewsIncarnation()
         ? "The cluster gets a new incarnation, so it refuses revisions that name the old one. That"
             + " raises the cluster's version to at least "
-            + EntryFormat.NEW_INCARNATION_VERSION
+            + Feature.NEW_INCARNATION.since()
             + "."
         : "The cluster keeps its incarnation, because cluster-version-max is below "
-            + EntryFormat.NEW_INCARNATION_VERSION
+            + Feature.NEW_INCARNATION.since()
             + ". Revisions that clients saved earlier may name other data afterwards.";
   }
 
   private boolean renewsIncarnation() {
-    return config.get(Directives.CLUSTER_VERSION_MAX) >= EntryFormat.NEW_INCARNATION_VERSION;
+    return Feature.NEW_INCARNATION.isIn(config.get(Directives.CLUSTER_VERSION_MAX));
   }
 
   private String planOfTheLog() {

@@ -1,12 +1,13 @@
 package heartwood.server.replication;
 
-import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.SharedLimit;
 import heartwood.server.keyspace.StreamBlockSize;
+import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -51,6 +52,10 @@ public final class AppliedView {
     return clusterVersion;
   }
 
+  public boolean has(Feature feature) {
+    return feature.isIn(clusterVersion);
+  }
+
   /** The memory that one command may hold: see {@link RevisionMeter}. */
   public long budgetBytes() {
     return budgetBytes;
@@ -58,9 +63,9 @@ public final class AppliedView {
 
   /** The size of the largest command that this node and all other members can take. */
   public long maxCommandBytes() {
-    return clusterVersion < RevisionMeter.SINCE_VERSION
-        ? MemoryBounds.MAX_COMMAND_BYTES
-        : Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND);
+    return has(Feature.COMMAND_BUDGET)
+        ? Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND)
+        : MemoryBounds.MAX_COMMAND_BYTES;
   }
 
   /** The setting {@code stream-node-max-entries}. */

@@ -1,7 +1,8 @@
 package heartwood.server.replication;
 
 import heartwood.raft.message.MalformedException;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
 import java.util.zip.CRC32C;
 
 /**
@@ -32,9 +33,6 @@ public final class EntryFormat {
 
   /** The entry sets the memory that one command may hold. Since cluster version 3. */
   public static final int BUDGET = 2;
-
-  /** The first cluster version that has {@link #newIncarnation} entries. */
-  public static final int NEW_INCARNATION_VERSION = 3;
 
   private static final int NEW_INCARNATION = 4;
 
@@ -95,7 +93,7 @@ public final class EntryFormat {
    */
   public static byte[] newIncarnation(long seed) {
     byte[] payload = new byte[HEADER_BYTES];
-    seal(payload, NEW_INCARNATION, NEW_INCARNATION_VERSION, 0, seed, 0);
+    seal(payload, NEW_INCARNATION, Feature.NEW_INCARNATION.since(), 0, seed, 0);
     return payload;
   }
 

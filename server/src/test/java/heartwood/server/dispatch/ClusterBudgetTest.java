@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

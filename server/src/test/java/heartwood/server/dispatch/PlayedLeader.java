@@ -14,6 +14,7 @@ import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.Span;
+import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ final class PlayedLeader implements ForwardTransport, ForwardTransport.Link {
   }
 
   void reply(NoResult why) {
-    send(ReplyRecord.noResult(ReplyRecord.KINDS_VERSION, received.get(0).client(), 1, why));
+    send(ReplyRecord.noResult(Feature.REPLY_KINDS.since(), received.get(0).client(), 1, why));
   }
 
   private void send(Kind kind, String... lines) {

@@ -19,7 +19,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.StateFiles;
 import heartwood.server.directory.UnusableDirectoryException;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
 import heartwood.storage.lmdb.LmdbLogStore;

@@ -3,7 +3,7 @@ package heartwood.tests.process;
 import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

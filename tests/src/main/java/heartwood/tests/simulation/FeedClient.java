@@ -5,6 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.feed.FeedName;
 import heartwood.server.keyspace.ChangeId;
+import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.Workload;
@@ -74,7 +75,7 @@ final class FeedClient extends SimClient implements SimPeer {
       return;
     }
     KeyspaceProcess process = workload.server(simulation.someNode()).process();
-    if (process == null || process.state().applied().clusterVersion() < 2) {
+    if (process == null || !process.state().applied().has(Feature.QUEUES)) {
       next();
       return;
     }

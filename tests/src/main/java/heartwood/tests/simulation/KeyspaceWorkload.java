@@ -4,9 +4,9 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
-import heartwood.server.command.SlicedRewind;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.SimServer;
@@ -42,9 +42,6 @@ final class KeyspaceWorkload implements Workload {
           "COMPACTED",
           "UNBLOCKED",
           "NOGROUP");
-
-  private static final int VERSION_WITH_SCRIPTS = 1;
-  private static final int VERSION_WITH_QUEUES = 2;
 
   private static final double TRANSACTION_CHANCE = 0.1;
   private static final double SCRIPT_CHANCE = 0.1;
@@ -206,11 +203,9 @@ final class KeyspaceWorkload implements Workload {
    * @param clusterVersion determines which commands are available
    */
   List<KeyspaceRequest> someRequests(double readChance, int clusterVersion) {
-    boolean hasScripts = clusterVersion >= VERSION_WITH_SCRIPTS;
+    boolean hasScripts = Feature.TRANSACTIONS.isIn(clusterVersion);
     List<KeyspaceRequest> requests;
-    if (hasRewinds
-        && clusterVersion >= SlicedRewind.CLUSTER_VERSION
-        && random.chance(REWIND_CHANCE)) {
+    if (hasRewinds && Feature.SLICED_REWIND.isIn(clusterVersion) && random.chance(REWIND_CHANCE)) {
       requests = rewinds.some();
     } else if (hasForgeries && hasScripts && random.chance(FORGE_CHANCE)) {
       String error = random.chance(0.5) ? ErrorReplies.NOT_EXECUTED : ErrorReplies.UNCERTAIN;
@@ -218,7 +213,7 @@ final class KeyspaceWorkload implements Workload {
     } else if (hasScripts && random.chance(TRANSACTION_CHANCE)) {
       requests = somePair(random.chance(readChance));
     } else {
-      boolean isForQueues = clusterVersion >= VERSION_WITH_QUEUES && random.chance(queueChance);
+      boolean isForQueues = Feature.QUEUES.isIn(clusterVersion) && random.chance(queueChance);
       KeyspaceRequest request =
           isForQueues ? queues.any() : random.chance(readChance) ? someRead() : someWrite();
       requests = List.of(hasScripts && random.chance(SCRIPT_CHANCE) ? request.byScript() : request);
@@ -236,7 +231,7 @@ final class KeyspaceWorkload implements Workload {
 
   /** The commands that a probe client sends at the end of a run. */
   List<KeyspaceRequest> lastRequests(int clusterVersion) {
-    List<KeyspaceRequest> last = clusterVersion >= VERSION_WITH_QUEUES ? queues.last() : List.of();
+    List<KeyspaceRequest> last = Feature.QUEUES.isIn(clusterVersion) ? queues.last() : List.of();
     last.forEach(replyFit::onSent);
     return last;
   }

@@ -3,6 +3,7 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.command.Arguments;
+import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.Simulation;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * must get its first reply. Confined to the simulation.
  */
 final class OnceClient extends SimClient implements SimPeer {
-  private static final int VERSION_WITH_ONCE = 3;
   private static final double OLD_REQUEST_CHANCE = 0.2;
   private static final double RETENTION_CHANCE = 0.03;
   private static final double LEAVE_CHANCE = 0.1;
@@ -71,7 +71,7 @@ final class OnceClient extends SimClient implements SimPeer {
     SimNode node = random.chance(0.7) ? simulation.someLeader() : simulation.someNode();
     KeyspaceServer server = workload.server(node);
     KeyspaceProcess process = server.process();
-    if (process == null || server.clusterVersion() < VERSION_WITH_ONCE) {
+    if (process == null || !Feature.ONCE.isIn(server.clusterVersion())) {
       next();
       return;
     }

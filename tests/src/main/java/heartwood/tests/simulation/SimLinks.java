@@ -7,6 +7,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.trace.Span;
+import heartwood.server.version.Feature;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
@@ -26,7 +27,6 @@ final class SimLinks implements ForwardTransport {
   /** What the process knew when a command was forwarded. */
   record Moment(long micros, int clusterVersion, int snapshotCount) {}
 
-  private static final int VERSION_WITH_TICKETS = 3;
   private static final long RETRY_MICROS = 50_000;
   private static final double[] BREAK_CHANCES = {0, 0.02, 0.2};
 
@@ -115,7 +115,7 @@ final class SimLinks implements ForwardTransport {
     if (reply.equals("-" + ErrorReplies.UNCERTAIN) && !client.hasForged()) {
       long waitedMicros = simulation.events().nowMicros() - since.micros();
       require(
-          since.clusterVersion() < VERSION_WITH_TICKETS
+          !Feature.FORWARDED_ORIGINS.isIn(since.clusterVersion())
               || since.snapshotCount() != snapshotCount
               || 2 * waitedMicros >= leaderWaitMicros // The node's clock may run fast.
               || !process.engine().leadership().present().isKnown(),

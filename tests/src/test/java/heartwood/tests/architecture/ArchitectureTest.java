@@ -16,6 +16,14 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
+import heartwood.tests.docs.DocPages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What may know what: the invariants of the map in docs/architecture.md. */
 @AnalyzeClasses(packages = "heartwood", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -164,6 +172,32 @@ class ArchitectureTest {
               "org.lmdbjava..",
               "heartwood.storage.lmdb..",
               "heartwood.resp.netty..");
+
+  /** A number does not say what it stands for, and a constant would begin a second list. */
+  @ArchTest
+  static void clusterVersionIsTestedOnlyByFeature(JavaClasses classes) throws IOException {
+    String version =
+        "(\\b(rules|[cC]lusterVersion)\\b(\\(\\)|\\.getAsInt\\(\\))?|CLUSTER_VERSION_MAX\\))";
+    String constant = "(\\d+|(\\w+\\.)?(?!LATEST)[A-Z][A-Z_\\d]+)\\b";
+    String compared = "\\s*([<>]=?|[=!]=)\\s*";
+    Pattern comparison =
+        Pattern.compile(
+            version + compared + constant + "|\\b" + constant + compared + "[\\w.()]*" + version);
+
+    List<String> found = new ArrayList<>();
+    for (String module : List.of("server", "server/engine", "server/embedded", "tools", "tests")) {
+      try (Stream<Path> files = Files.walk(DocPages.root().resolve(module + "/src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          comparison
+              .matcher(Files.readString(file))
+              .results()
+              .forEach(match -> found.add(file.getFileName() + ": " + match.group()));
+        }
+      }
+    }
+
+    assertThat(found).as("add a constant to Feature, and ask has() or isIn()").isEmpty();
+  }
 
   // ---- Configuration ----
 

@@ -9,7 +9,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package heartwood.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
 import java.io.IOException;

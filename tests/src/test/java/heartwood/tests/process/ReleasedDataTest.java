@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.SteadyFlags;

@@ -6,7 +6,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.ClusterLayout;
 import heartwood.tests.process.RawConnection;

@@ -1,6 +1,6 @@
 package heartwood.tools.bench;
 
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.cluster.ScratchCluster;
 import java.io.IOException;

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
  * </pre>
  */
 public final class SlicedRewind {
-  public static final int CLUSTER_VERSION = 3;
 
   /** The id of REWIND itself. */
   public static final int REWIND = 911;

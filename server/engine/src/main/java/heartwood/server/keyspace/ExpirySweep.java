@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class ExpirySweep {
 
   /** Each hash gets a new directory row, which holds its whole name, however long. */
   private boolean isLarge() {
-    return keyspace.rules() >= 3 && keyspace.writes().bytes() > MAX_BYTES;
+    return keyspace.has(Feature.BOUNDED_FIELD_SWEEP) && keyspace.writes().bytes() > MAX_BYTES;
   }
 
   private KeyEntry listed(byte[] rawKey, NamespaceCounts namespaceCounts) {

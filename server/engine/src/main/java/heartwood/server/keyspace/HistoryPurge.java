@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
@@ -50,7 +51,7 @@ public final class HistoryPurge {
       long from = Math.max(horizon, floors.floorOf(rawKey));
       if (floor > from) {
         floors.add(rawKey, from, floor, MAX_VERSIONS + 1 - floors.versionCount());
-        if (keyspace.rules() >= 3) {
+        if (keyspace.has(Feature.PURGED_FORMER_NAMES)) {
           formerNames.add(rawKey, from, floor);
         }
         byte[] death =

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImportMode {
   private static final byte FORMAT = 1;
-
-  /** The first cluster version in which the importer's XSETID may go back past a deleted entry. */
-  private static final int RULES_WITH_LENIENT_IMPORT = 4;
 
   private final Keyspace keyspace;
 
@@ -75,7 +73,7 @@ public final class ImportMode {
 
   /** Whether this command has succeeded at a source, whose checks may be weaker than ours. */
   public boolean trustsSource() {
-    return isImporterWriting && keyspace.rules() >= RULES_WITH_LENIENT_IMPORT;
+    return isImporterWriting && keyspace.has(Feature.LENIENT_STREAM_IMPORT);
   }
 
   /** Called before every change of keys. */

@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -115,7 +116,7 @@ public final class KeyDiff {
     this.secondRevision = secondRevision;
     this.isOneNamespace = namespaceOf(first) == namespaceOf(second);
     this.skipsUntouched = skipsUntouched;
-    this.endsInsideRevisions = skipsUntouched && present.rules() >= 3;
+    this.endsInsideRevisions = skipsUntouched && present.has(Feature.PAGES_INSIDE_REVISIONS);
     long betweenMillis = second.context().stampMillis() - first.context().stampMillis();
     this.firstHashPosition = secondRevision + 1 + betweenMillis + 1;
   }

@@ -149,7 +149,6 @@ final class KeyLayout {
   /** Bytes before the key in a directory row, and before the member in a hashed element. */
   static final int DIRECTORY_HEAD = 15;
 
-  static final int EXPIRY_HEAD = 23;
   static final int ELEMENT_HEAD = 10;
   static final int MEMBER_HEAD = 18;
 

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.WriteTxn;
@@ -390,8 +391,8 @@ public final class KeyWriter {
    */
   void requireRoom() {
     if (keyspace.writes().bytes() > MAX_REVISION_BYTES
-        && keyspace.rules() >= 1
-        && keyspace.rules() < RevisionMeter.SINCE_VERSION) {
+        && keyspace.has(Feature.REVISION_LIMIT)
+        && !keyspace.has(Feature.COMMAND_BUDGET)) {
       throw LargeChangeException.overFixedLimit(MAX_REVISION_BYTES);
     }
   }

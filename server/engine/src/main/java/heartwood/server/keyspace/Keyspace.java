@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -76,7 +77,7 @@ public final class Keyspace {
   private @Nullable WriteTxn writes;
 
   private CallListener calls = CallListener.NONE;
-  private IntSupplier rules = () -> 0;
+  private IntSupplier clusterVersion = () -> 0;
   private CommandContext context = new CommandContext(0, 0, 0);
   private int foundCount;
   private int missedCount;
@@ -96,7 +97,7 @@ public final class Keyspace {
     boolean isInitialized = load(store.read());
     scripts.load(store.read());
     past = store.past();
-    rules = store::rules;
+    clusterVersion = store::rules;
     return isInitialized;
   }
 
@@ -116,14 +117,14 @@ public final class Keyspace {
   /** Opens a moment of another keyspace's past. Its revision must be committed. */
   public void loadPast(Keyspace ofPresent, ReadTxn view, long revision) {
     replace(ofPresent.state().asOf(view, revision), ofPresent);
-    takeRules(ofPresent);
+    copyVersionAndBudget(ofPresent);
     MomentGuard momentGuard = new MomentGuard(ofPresent, revision);
     guard = momentGuard.isOpen() ? null : momentGuard;
   }
 
-  private void takeRules(Keyspace other) {
-    int present = other.rules();
-    rules = () -> present;
+  private void copyVersionAndBudget(Keyspace other) {
+    int present = other.clusterVersion();
+    clusterVersion = () -> present;
     meter.copyBudgetOf(other.meter);
   }
 
@@ -133,7 +134,7 @@ public final class Keyspace {
    */
   public void loadSnapshot(Keyspace other, ReadTxn snapshot, Past pastOfSnapshot) {
     replace(other.state().copy(), this);
-    takeRules(other);
+    copyVersionAndBudget(other);
     changes.followSnapshotOf(other.changes);
     loaded = snapshot;
     past = pastOfSnapshot;
@@ -182,7 +183,7 @@ public final class Keyspace {
    * work, such as a sweep, is not metered: it limits itself and must not fail.
    */
   public void beginMetering() {
-    if (rules() >= RevisionMeter.SINCE_VERSION) {
+    if (has(Feature.COMMAND_BUDGET)) {
       meter.start(writes);
     }
   }
@@ -298,12 +299,14 @@ public final class Keyspace {
     return random;
   }
 
-  /**
-   * The cluster version, which selects the rules for writes. New behaviour must depend on this
-   * version, because nodes also apply entries that an older release wrote.
-   */
-  public int rules() {
-    return rules.getAsInt();
+  /** Whether the cluster version has a feature. Every change of what a write does must ask. */
+  public boolean has(Feature feature) {
+    return feature.isIn(clusterVersion());
+  }
+
+  /** The cluster version by which entries are applied. To test it, use {@link #has}. */
+  public int clusterVersion() {
+    return clusterVersion.getAsInt();
   }
 
   /** A seed for a script's random number generator. */

@@ -1,12 +1,11 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Finds out whether clients have written a key after a revision. Stateless. */
 public final class LaterWrites {
-  /** The first cluster version in which no housekeeping counts as a write. */
-  private static final int CLIENTS_ONLY_VERSION = 4;
 
   private LaterWrites() {}
 
@@ -18,7 +17,7 @@ public final class LaterWrites {
     KeyHistory history = new KeyHistory(keyspace, key);
     if (history.horizon() > revision) {
       // Its history is unknown.
-      return keyspace.rules() < CLIENTS_ONLY_VERSION || !isUntouched(keyspace, key, revision);
+      return !keyspace.has(Feature.ONLY_CLIENTS_WRITE) || !isUntouched(keyspace, key, revision);
     }
     List<HistoryEvent> events = new ArrayList<>();
     boolean isWhole =
@@ -47,7 +46,7 @@ public final class LaterWrites {
    */
   public static long last(Keyspace keyspace, byte[] key, long after, long to) {
     long[] last = {0};
-    if (keyspace.rules() >= CLIENTS_ONLY_VERSION) {
+    if (keyspace.has(Feature.ONLY_CLIENTS_WRITE)) {
       new KeyHistory(keyspace, key)
           .walk(
               after + 1,
@@ -61,7 +60,7 @@ public final class LaterWrites {
   }
 
   private static boolean isSweep(Keyspace keyspace, HistoryEvent event) {
-    return keyspace.rules() >= CLIENTS_ONLY_VERSION
+    return keyspace.has(Feature.ONLY_CLIENTS_WRITE)
         && KeyHistory.firstOperationOf(keyspace, event.revision()) == ExpirySweep.OPERATION;
   }
 

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -324,7 +325,7 @@ final class ListTree {
   }
 
   private boolean hasFilters() {
-    return keyspace.rules() >= 3;
+    return keyspace.has(Feature.LIST_FILTERS);
   }
 
   private int filterOf(ListPart chunk) {

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,7 +204,7 @@ public final class ListValue implements Value {
       return;
     }
     if (BulkRemoval.hasFewerElements(kept, removed)
-        && (keyspace.rules() < 3 || isCopySmaller(bytesOf(from, to), removed))) {
+        && (!keyspace.has(Feature.BULK_REMOVAL) || isCopySmaller(bytesOf(from, to), removed))) {
       moveToNewObject(from, to, kept, (index, element) -> true);
       return;
     }
@@ -296,7 +297,7 @@ public final class ListValue implements Value {
    * @return how many were removed
    */
   public long remove(ListEnd end, long max, ByteBuffer value) {
-    if (keyspace.rules() < 3 || Math.min(max, size()) <= BulkRemoval.MANY_ELEMENTS) {
+    if (!keyspace.has(Feature.BULK_REMOVAL) || Math.min(max, size()) <= BulkRemoval.MANY_ELEMENTS) {
       return removeInPlace(end, end == ListEnd.LEFT ? 0 : size() - 1, max, value);
     }
     LongSummaryStatistics matches = new LongSummaryStatistics();

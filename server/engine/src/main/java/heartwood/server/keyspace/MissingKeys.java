@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * the rows of a flushed namespace.
  */
 public final class MissingKeys {
-  /** The first cluster version in which REWIND can list these keys. */
-  public static final int CLUSTER_VERSION = 4;
 
   /** A scan ends its page after this many bytes of names and their raw keys. */
   private static final int MAX_SCAN_BYTES = 256 << 10;

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 
@@ -14,7 +15,6 @@ import java.util.function.IntConsumer;
  * <p>A change only replaces the entry's payload. The row is written once, when the entry is saved.
  */
 final class PackedLayout {
-  private static final int SINCE_VERSION = 3;
 
   /** A flag in the first byte of an element's row: the conversion wrote it, and no command did. */
   static final int IS_CARRIED = 4;
@@ -30,10 +30,12 @@ final class PackedLayout {
     }
   }
 
-  /** Makes the entry a new value without elements, which is packed if the rules allow that. */
+  /**
+   * Makes the entry a new value without elements, which is packed if the cluster version allows.
+   */
   void create(KeyType type) {
     entry.setObject(type, keyspace.writer().newObjectId());
-    if (keyspace.rules() >= SINCE_VERSION) {
+    if (keyspace.has(Feature.PACKED_COLLECTIONS)) {
       entry.setPacked(PackedElements.empty(keyspace.writes().revision()));
     }
   }

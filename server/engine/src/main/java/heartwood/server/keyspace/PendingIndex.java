@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import java.util.function.Predicate;
 
@@ -35,7 +36,7 @@ final class PendingIndex {
 
   /** Adds an entry that the index does not have. Does nothing before cluster version 3. */
   void add(StreamConsumer owner, StreamId id) {
-    if (keyspace.rules() < 3) {
+    if (!keyspace.has(Feature.PENDING_INDEX)) {
       return;
     }
     if (owner.number() == StreamConsumer.NO_NUMBER) {

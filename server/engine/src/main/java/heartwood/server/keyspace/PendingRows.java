@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -112,7 +113,7 @@ final class PendingRows {
 
   /** Lets later scans begin at the first entry that is still pending. */
   void skipAcknowledged() {
-    if (keyspace.rules() >= 3) {
+    if (keyspace.has(Feature.PENDING_INDEX)) {
       return;
     }
     StreamId[] first = {StreamId.MAX};
@@ -137,7 +138,7 @@ final class PendingRows {
    * due.
    */
   void willDeliver(int count) {
-    if (keyspace.rules() >= 3) {
+    if (keyspace.has(Feature.PENDING_INDEX)) {
       return;
     }
     if (deliveriesUntilMove == 0) {

@@ -22,9 +22,6 @@ public final class Pins {
   public static final int MAX_PINS = 128;
   public static final int MAX_NAME_BYTES = 64;
 
-  /** The first cluster version in which a pin has an owner. */
-  public static final int OWNERS_VERSION = 4;
-
   /** How long after its retention a moment is kept for a user that is no administrator. */
   public static final long MAX_EXTRA_MILLIS = 7 * 86_400_000L;
 

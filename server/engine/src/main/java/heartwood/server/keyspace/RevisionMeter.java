@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * their own.
  */
 public final class RevisionMeter {
-  /** The cluster version from which the budget comes from the log. */
-  public static final int SINCE_VERSION = 3;
 
   /** The budget until the log has set one. */
   public static final long DEFAULT_BUDGET_BYTES = 256 << 20;
@@ -163,11 +161,6 @@ public final class RevisionMeter {
   /** Counts the memory of a script while it runs. Null ends that. */
   public void setScript(@Nullable ScriptMemory running) {
     script = running;
-  }
-
-  /** What is left of the budget. */
-  public long remainingBytes() {
-    return budgetBytes - heldBytes();
   }
 
   /** Counts memory that is held until {@link #release}, or until the revision ends. */

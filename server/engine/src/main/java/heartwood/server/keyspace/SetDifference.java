@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ public final class SetDifference {
 
   /** About how many rows the subtraction reads, including those of the first set. */
   public long rows() {
-    if (keyspace.rules() < 3) {
+    if (!keyspace.has(Feature.CHEAP_SET_ALGEBRA)) {
       return firstSize * (1 + others.size()); // Scripts pay for this number on every node.
     }
     return firstSize + rows;

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -171,7 +172,7 @@ public final class SetValue implements Value {
       keyspace.writer().removeEmptied(entry);
       return true;
     }
-    int removed = keyspace.rules() >= 3 ? 0 : removedCount() + 1;
+    int removed = keyspace.has(Feature.SETS_STAY_IN_PLACE) ? 0 : removedCount() + 1;
     if (removed > MAX_REMOVED && removed > MAX_REMOVED_A_MEMBER * entry.size()) {
       moveToNewObject();
       removed = 0;
@@ -198,7 +199,7 @@ public final class SetValue implements Value {
    */
   public void removeDrawn(List<byte[]> drawn) {
     long kept = size() - drawn.size();
-    if (keyspace.rules() < 3
+    if (!keyspace.has(Feature.BULK_REMOVAL)
         || !BulkRemoval.hasFewerElements(kept, drawn.size())
         || !BulkRemoval.hasFewerBytes(bytesWithout(drawn), drawn.size())) {
       drawn.forEach(this::remove);
@@ -265,7 +266,8 @@ public final class SetValue implements Value {
 
   /** Whether the members are listed in the order of their rows. A small set has Redis' order. */
   boolean isListedByHash() {
-    return entry.hasElementRows() && (keyspace.rules() < 3 || entry.isLarge() || hasText());
+    return entry.hasElementRows()
+        && (!keyspace.has(Feature.SET_ORDER) || entry.isLarge() || hasText());
   }
 
   /** The members of a packed set, or of a set of integers that Redis would keep in order. */

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -185,7 +186,7 @@ public final class SortedSetValue implements Value {
 
   /** Creates the sorted set, which must not exist, from one or more different members. */
   public void create(List<ScoredMember> members) {
-    if (keyspace.rules() < 3 || fitsPacked(members)) {
+    if (!keyspace.has(Feature.BULK_SORTED_SETS) || fitsPacked(members)) {
       members.forEach(each -> put(each.member(), each.score()));
       return;
     }
@@ -306,7 +307,7 @@ public final class SortedSetValue implements Value {
       };
     }
     double lowest = scoreAtEnd(false);
-    if (keyspace.rules() < 3 || lowest == scoreAtEnd(true)) {
+    if (!keyspace.has(Feature.MIXED_SCORE_RANGES) || lowest == scoreAtEnd(true)) {
       return (name, isIncluded) -> order.rank(ScorePoint.ofMember(lowest, name, isIncluded));
     }
     return (name, isIncluded) -> order.rankByName(before(name, isIncluded));

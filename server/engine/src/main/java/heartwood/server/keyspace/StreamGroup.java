@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -345,7 +346,7 @@ public final class StreamGroup {
       StreamConsumer consumer, StreamId from, long max, PendingVisitor visitor) {
     ByteBuffer wanted = ByteBuffer.wrap(consumer.name());
     long[] rest = {max};
-    if (rest[0] > 0 && keyspace.rules() >= 3 && consumer.isFullyIndexed()) {
+    if (rest[0] > 0 && keyspace.has(Feature.PENDING_INDEX) && consumer.isFullyIndexed()) {
       index.forEach(
           consumer, from, id -> visitor.visit(requireNonNull(pending(id))) && --rest[0] > 0);
     } else if (rest[0] > 0) {
@@ -406,7 +407,7 @@ public final class StreamGroup {
 
   /** The delivery count after one more delivery. From cluster version 3 on it cannot overflow. */
   public long countAfter(long deliveryCount) {
-    return deliveryCount == Long.MAX_VALUE && keyspace.rules() >= 3
+    return deliveryCount == Long.MAX_VALUE && keyspace.has(Feature.CAPPED_DELIVERY_COUNT)
         ? deliveryCount
         : deliveryCount + 1;
   }

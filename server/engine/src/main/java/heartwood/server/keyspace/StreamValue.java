@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -302,10 +303,11 @@ public final class StreamValue implements Value {
         copiedRows += group.hasDeliveryIndex() ? consumer.pendingCount() : 0;
       }
     }
-    if (copiedRows > (keyspace.rules() < 3 ? size() / 2 : size() - kept.count)) {
+    if (copiedRows > (keyspace.has(Feature.BULK_REMOVAL) ? size() - kept.count : size() / 2)) {
       return;
     }
-    if (keyspace.rules() >= 3 && !BulkRemoval.hasFewerBytes(kept.bytes, size() - kept.count)) {
+    if (keyspace.has(Feature.BULK_REMOVAL)
+        && !BulkRemoval.hasFewerBytes(kept.bytes, size() - kept.count)) {
       return;
     }
     long oldObject = entry.objectId();
@@ -371,7 +373,9 @@ public final class StreamValue implements Value {
     long sizeBefore = size();
     long most = limit == 0 ? sizeBefore : limit;
     KeptEntries kept =
-        keyspace.rules() >= 3 && most >= sizeBefore / 2 ? fewKept(maxSize, minId) : null;
+        keyspace.has(Feature.BULK_REMOVAL) && most >= sizeBefore / 2
+            ? fewKept(maxSize, minId)
+            : null;
     if (kept != null) {
       kept.completeBlock();
       if (sizeBefore - kept.count <= most) {

@@ -35,9 +35,6 @@ public final class ForwardFormat {
   public static final int TRACE = 32;
   public static final int TRACE_BYTES = 16 + 8;
 
-  /** The first cluster version in which every leader logs tickets and knows trace records. */
-  static final int ORIGIN_VERSION = 3;
-
   static final int TICKET_BYTES = 8 + 8;
 
   /** Stands for the forwarding node itself. No client has this id. */

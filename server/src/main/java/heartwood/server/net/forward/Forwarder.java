@@ -17,6 +17,7 @@ import heartwood.server.net.forward.ForwardedCommand.State;
 import heartwood.server.replication.Origin;
 import heartwood.server.replication.Ticket;
 import heartwood.server.trace.SpanIds;
+import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -305,7 +306,7 @@ public final class Forwarder implements Forwarding {
         || (present.isKnown() && !open.leader.equals(present.leader()))) {
       return; // This runs again when a link is ready.
     }
-    boolean isVersion3 = engine.state().applied().clusterVersion() >= ForwardFormat.ORIGIN_VERSION;
+    boolean sendsOrigins = engine.state().applied().has(Feature.FORWARDED_ORIGINS);
     unsentBytes = 0;
     for (int left = unsent.size(); left > 0; left--) {
       Unsent next = unsent.removeFirst();
@@ -318,13 +319,13 @@ public final class Forwarder implements Forwarding {
         unsent.addLast(next);
         continue;
       }
-      if (isVersion3) {
+      if (sendsOrigins) {
         open.maybeIntroduce(from.id(), from.caller());
       }
-      if (command.span != null && isVersion3) {
+      if (command.span != null && sendsOrigins) {
         ForwardFormat.writeTrace(frame, from.id(), command.span.ids());
       }
-      command.writeTo(frame, from.id(), from.send(command, open, present.term(), isVersion3));
+      command.writeTo(frame, from.id(), from.send(command, open, present.term(), sendsOrigins));
       if (command.unblockFlags != 0 && open.wire.speaks(ForwardFormat.UNBLOCK_PROTOCOL)) {
         ForwardFormat.writeFlags(frame, from.id(), command.unblockFlags);
       }

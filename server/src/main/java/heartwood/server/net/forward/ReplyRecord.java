@@ -2,6 +2,7 @@ package heartwood.server.net.forward;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.server.replication.NoResult;
+import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 
@@ -18,8 +19,6 @@ import java.nio.ByteBuffer;
  * @param bytes from position to limit
  */
 public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes) {
-  /** The first cluster version with other kinds than {@link Kind#UNMARKED}. */
-  public static final int KINDS_VERSION = 4;
 
   /** What a record says. Invariant: the codes count up from 0. */
   public enum Kind {
@@ -51,7 +50,7 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
   /** The replies to {@code count} commands. */
   public static ReplyRecord results(
       int clusterVersion, long clientId, int count, byte[] bytes, int offset, int length) {
-    return clusterVersion >= KINDS_VERSION
+    return Feature.REPLY_KINDS.isIn(clusterVersion)
         ? new ReplyRecord(clientId, Kind.RESULTS, count, ByteBuffer.wrap(bytes, offset, length))
         : new ReplyRecord(
             clientId, Kind.UNMARKED, count, UnmarkedReplies.ofResults(bytes, offset, length));
@@ -59,7 +58,7 @@ public record ReplyRecord(long clientId, Kind kind, int count, ByteBuffer bytes)
 
   /** Says that {@code count} commands have no result. */
   public static ReplyRecord noResult(int clusterVersion, long clientId, int count, NoResult why) {
-    if (clusterVersion < KINDS_VERSION) {
+    if (!Feature.REPLY_KINDS.isIn(clusterVersion)) {
       return new ReplyRecord(clientId, Kind.UNMARKED, count, UnmarkedReplies.of(why, count));
     }
     Kind kind = why == NoResult.UNCERTAIN ? Kind.UNCERTAIN : Kind.NOT_EXECUTED;

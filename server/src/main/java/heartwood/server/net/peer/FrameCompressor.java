@@ -2,6 +2,7 @@ package heartwood.server.net.peer;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.Frame;
+import heartwood.server.version.Feature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -22,8 +23,6 @@ import java.util.function.IntSupplier;
  */
 @ChannelHandler.Sharable
 public final class FrameCompressor extends ChannelOutboundHandlerAdapter {
-  /** Below this cluster version, a node sends only frames that the last release knows. */
-  private static final int SINCE_VERSION = 3;
 
   private static final int MIN_BODY_BYTES = 1024;
 
@@ -51,7 +50,7 @@ public final class FrameCompressor extends ChannelOutboundHandlerAdapter {
     int length = frame.readableBytes();
     if (length > Frame.HEADER_BYTES + MIN_BODY_BYTES
         && isWanted.getAsBoolean()
-        && clusterVersion.getAsInt() >= SINCE_VERSION) {
+        && Feature.COMPRESSED_FRAMES.isIn(clusterVersion.getAsInt())) {
       frame = compressed(ctx, frame);
     }
     plainBytes.add(length);

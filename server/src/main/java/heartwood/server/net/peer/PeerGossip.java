@@ -2,13 +2,13 @@ package heartwood.server.net.peer;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.raft.message.NodeId;
-import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
 import heartwood.server.report.UserProgress;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
+import heartwood.server.version.ClusterVersion;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Set;

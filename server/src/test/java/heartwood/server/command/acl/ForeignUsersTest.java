@@ -12,7 +12,7 @@ import heartwood.server.command.node.AclFile;
 import heartwood.server.command.node.FakeNode;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.config.ConfigException;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -23,7 +23,7 @@ import heartwood.raft.node.StateMachine;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeResponder;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import heartwood.simulation.SimulationFailure;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;

@@ -4,6 +4,7 @@ import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.AsciiWords;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,7 +59,7 @@ final class CommandRules {
    * @param version the cluster version whose rules decide
    */
   boolean allows(CommandSpec command, Request request, int version) {
-    if (version < Users.ADMIN_ONLY_VERSION && command.isOnlyForAdmins()) {
+    if (!Feature.ADMIN_ONLY_COMMANDS.isIn(version) && command.isOnlyForAdmins()) {
       return decide(command, request, false);
     }
     int id = command.id();

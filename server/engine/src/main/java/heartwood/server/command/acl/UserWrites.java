@@ -14,6 +14,7 @@ import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.UserRows;
 import heartwood.server.users.PasswordChange;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -43,9 +44,6 @@ public final class UserWrites {
   public static final int DELETE = 1711;
   public static final int LOAD = 1712;
 
-  /** The first cluster version that has users. */
-  public static final int CLUSTER_VERSION = 3;
-
   /** Every node keeps all users in memory, and every change reads them. */
   private static final int MAX_USERS = 10_000;
 
@@ -60,10 +58,12 @@ public final class UserWrites {
     Set<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.ADMIN);
     Set<CommandTrait> traits =
         EnumSet.of(CommandTrait.TAKES_EFFECT_LOCALLY, CommandTrait.HAS_RULES);
-    table.internal(SET, CLUSTER_VERSION, "acl|setuser", flags, traits, new Write(UserWrites::set));
     table.internal(
-        DELETE, CLUSTER_VERSION, "acl|deluser", flags, traits, new Write(UserWrites::delete));
-    table.internal(LOAD, CLUSTER_VERSION, "acl|load", flags, traits, new Write(UserWrites::load));
+        SET, Feature.USERS.since(), "acl|setuser", flags, traits, new Write(UserWrites::set));
+    table.internal(
+        DELETE, Feature.USERS.since(), "acl|deluser", flags, traits, new Write(UserWrites::delete));
+    table.internal(
+        LOAD, Feature.USERS.since(), "acl|load", flags, traits, new Write(UserWrites::load));
   }
 
   public static boolean is(CommandSpec spec) {

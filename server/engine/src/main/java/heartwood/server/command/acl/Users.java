@@ -7,9 +7,9 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.feed.FeedName;
-import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.ReadTxn;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * the calls of scripts, and rights that were revoked in between.
  */
 public final class Users {
-  /** The first cluster version whose entries respect {@link CommandSpec#isOnlyForAdmins}. */
-  public static final int ADMIN_ONLY_VERSION = 4;
 
   /** Is told of the requests and logins that this node refuses. Any thread. */
   public interface DenialListener {

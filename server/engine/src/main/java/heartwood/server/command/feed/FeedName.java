@@ -7,14 +7,12 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StreamValue;
+import heartwood.server.version.Feature;
 import java.util.Arrays;
 
 /** Recognizes the names of feeds: {@code __changes__:} and a pattern. Stateless. */
 public final class FeedName {
   public static final String PREFIX = "__changes__:";
-
-  /** Before this version, a logged command saw a missing key under such a name. */
-  private static final int REFUSED_SINCE_VERSION = 3;
 
   private FeedName() {}
 
@@ -56,9 +54,7 @@ public final class FeedName {
    */
   public static void requireOrdinary(
       Arguments args, int argument, StreamValue stream, Keyspace keyspace) {
-    if (hasPrefix(args, argument)
-        && !stream.exists()
-        && keyspace.rules() >= REFUSED_SINCE_VERSION) {
+    if (hasPrefix(args, argument) && !stream.exists() && keyspace.has(Feature.RESERVED_FEED_NAME)) {
       throw new CommandException(
           "ERR the change feed is read with XREAD or XRANGE, without other streams, and not in a"
               + " transaction, a script or AT");

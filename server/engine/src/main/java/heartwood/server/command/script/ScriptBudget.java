@@ -4,7 +4,7 @@ import heartwood.lua.runtime.BudgetExceededException;
 import heartwood.lua.runtime.Meter;
 import heartwood.server.command.DiscardException;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.version.Feature;
 
 /**
  * What one run of a script may use, and what its commands and its reply cost. Confined to the
@@ -19,7 +19,7 @@ sealed interface ScriptBudget extends AutoCloseable permits FixedBudget, SharedB
 
   /** The budget that the cluster's version prescribes. */
   static ScriptBudget open(Keyspace keyspace) {
-    return keyspace.rules() >= RevisionMeter.SINCE_VERSION
+    return keyspace.has(Feature.COMMAND_BUDGET)
         ? new SharedBudget(keyspace)
         : new FixedBudget(keyspace);
   }

@@ -28,6 +28,7 @@ import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.FunctionLibraries.Definition;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights.Place;
+import heartwood.server.version.Feature;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,6 @@ import org.jspecify.annotations.Nullable;
 final class ScriptRun {
   static final String NOT_READ_ONLY =
       "ERR Can not execute a script with write flag using *_ro command.";
-
-  /**
-   * The cluster version from which {@code cjson} encodes large integer keys as Redis does, and
-   * scripts have the table {@code server}.
-   */
-  private static final int CURRENT_LIBRARIES_VERSION = 3;
 
   private static final int STEPS_A_ROW = 100;
   private static final int BYTES_AN_ARGUMENT = 56;
@@ -96,7 +91,7 @@ final class ScriptRun {
    * @throws DiscardException when the budget is used up
    */
   void run(Script script, byte[] sha1, Arguments args, int keyCount, ReplySink reply) {
-    boolean isOld = keyspace.rules() < CURRENT_LIBRARIES_VERSION;
+    boolean isOld = !keyspace.has(Feature.REDIS_SCRIPT_LIBRARIES);
     Sandbox sandbox = isOld ? RedisLibrary.OLD_SANDBOX : RedisLibrary.SANDBOX;
     LuaState state = sandbox.start(meter, keyspace.randomSeed());
     state.attach(ScriptRun.class, this);
@@ -230,7 +225,7 @@ final class ScriptRun {
    */
   @Nullable CommandSpec lookup(Arguments args) {
     CommandSpec spec = table.lookup(args);
-    return spec == null || spec.facts().clusterVersion() > keyspace.rules() ? null : spec;
+    return spec == null || spec.facts().clusterVersion() > keyspace.clusterVersion() ? null : spec;
   }
 
   /** Whether the script's user may call a command. */

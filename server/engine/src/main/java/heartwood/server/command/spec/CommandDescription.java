@@ -1,7 +1,7 @@
 package heartwood.server.command.spec;
 
 import heartwood.server.command.RevisionCauses;
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package heartwood.server.command.spec;
 
-import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.version.ClusterVersion;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

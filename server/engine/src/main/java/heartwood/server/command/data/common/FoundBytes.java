@@ -4,6 +4,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.DiscardException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.version.Feature;
 
 /**
  * Limits what a command gathers in memory before it replies or writes. Confined to one command.
@@ -43,7 +44,7 @@ public final class FoundBytes {
     }
     String error = "ERR the command needs more than 128 MB for what it takes at once";
     boolean hasWritten = keyspace.writer().writeCount() != writesBefore;
-    throw hasWritten && keyspace.rules() >= 2
+    throw hasWritten && keyspace.has(Feature.DISCARDED_LARGE_RESULTS)
         ? new DiscardException(error)
         : new CommandException(error);
   }

@@ -5,7 +5,9 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ReadBudget;
+import heartwood.server.version.Feature;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +55,8 @@ public final class ScanOptions {
   }
 
   /** The options of ZSCAN. It has NOSCORES from cluster version 3 on. */
-  public static ScanOptions ofZscan(Arguments args, int rules) {
-    return parse(args, 3, false, rules >= 3 ? "noscores" : null);
+  public static ScanOptions ofZscan(Arguments args, Keyspace keyspace) {
+    return parse(args, 3, false, keyspace.has(Feature.REDIS_8_OPTIONS) ? "noscores" : null);
   }
 
   private static ScanOptions parse(

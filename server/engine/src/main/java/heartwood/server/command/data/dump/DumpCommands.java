@@ -9,13 +9,11 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.version.Feature;
 
 /** Commands that move a value between servers. */
 public final class DumpCommands {
   private static final String WRONG_FOOTER = "ERR DUMP payload version or checksum are wrong";
-
-  /** The first cluster version that reads the payloads of Redis 8.10. */
-  private static final int RULES_WITH_RDB_15 = 4;
 
   private DumpCommands() {}
 
@@ -72,7 +70,7 @@ public final class DumpCommands {
     try {
       DumpPayload payload =
           DumpPayload.of(args.array(), args.offset(position), args.length(position));
-      if (payload.hasVersion15() && keyspace.rules() < RULES_WITH_RDB_15) {
+      if (payload.hasVersion15() && !keyspace.has(Feature.RDB_15)) {
         throw new CommandException(WRONG_FOOTER);
       }
       return payload;

@@ -12,6 +12,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.keyspace.HashValue;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StringValue;
+import heartwood.server.version.Feature;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,9 +29,6 @@ import java.util.TreeSet;
 final class PayloadCheck implements ValueVisitor {
   /** What an element of a set or a map costs, besides its bytes. */
   static final int NODE_BYTES = 96;
-
-  /** The first cluster version that restores a stream whose stated length is wrong. */
-  private static final int RULES_WITH_WRONG_LENGTHS = 4;
 
   private static final String BAD_FORMAT = "ERR Bad data format";
 
@@ -122,7 +120,7 @@ final class PayloadCheck implements ValueVisitor {
 
   @Override
   public void wrongLength(long statedLength, long entryCount) {
-    require(keyspace.rules() >= RULES_WITH_WRONG_LENGTHS);
+    require(keyspace.has(Feature.LENIENT_STREAM_IMPORT));
   }
 
   @Override

@@ -8,6 +8,7 @@ import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.command.data.zset.Scores;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.SortedSetValue;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,7 @@ final class GeoRequest {
     if (args.is(i, "storedist") && mayStore) {
       storesDistance = true;
       return 0;
-    } else if (args.is(i, "bypolygon") && left >= 2 && keyspace.rules() >= 3) {
+    } else if (args.is(i, "bypolygon") && left >= 2 && keyspace.has(Feature.REDIS_8_OPTIONS)) {
       return parsePolygon(i + 1);
     } else if (polygon != null) {
       throw Errors.syntax();

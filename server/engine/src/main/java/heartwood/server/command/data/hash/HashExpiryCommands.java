@@ -250,8 +250,7 @@ public final class HashExpiryCommands {
 
   /** HSETEX key … FIELDS count field value [field value ...]: replies 1 if it set all, else 0. */
   private static void hsetex(Arguments args, Keyspace keyspace, ReplySink reply) {
-    long stampMillis = keyspace.context().stampMillis();
-    HsetexOptions options = HsetexOptions.parse(args, stampMillis, keyspace.rules());
+    HsetexOptions options = HsetexOptions.parse(args, keyspace);
     HashValue hash = keyspace.hash(args.bytes(1));
     if (hash.exists() ? options.onlyIfAbsent() : options.onlyIfPresent()) {
       reply.integer(NOT_ALLOWED);

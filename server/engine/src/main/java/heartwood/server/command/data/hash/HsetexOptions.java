@@ -4,6 +4,8 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 
 /**
  * The options of HSETEX: {@code [NX | XX] [FNX | FXX] [EX s | PX ms | EXAT s | PXAT ms | KEEPTTL]
@@ -28,10 +30,8 @@ record HsetexOptions(
       "ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified";
   private static final String NO_TIME = "ERR missing expire time";
 
-  /**
-   * @param rules the cluster version: NX and XX, the conditions on the key, need version 3
-   */
-  static HsetexOptions parse(Arguments args, long stampMillis, int rules) {
+  static HsetexOptions parse(Arguments args, Keyspace keyspace) {
+    long stampMillis = keyspace.context().stampMillis();
     boolean nx = false;
     boolean xx = false;
     boolean fnx = false;
@@ -47,7 +47,7 @@ record HsetexOptions(
         require(!fnx && !fxx, ONE_CONDITION);
         fnx = args.is(i, "fnx");
         fxx = !fnx;
-      } else if (rules >= 3 && (args.is(i, "nx") || args.is(i, "xx"))) {
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && (args.is(i, "nx") || args.is(i, "xx"))) {
         nx |= args.is(i, "nx");
         xx |= args.is(i, "xx");
         require(!(nx && xx), Errors.SYNTAX);

@@ -5,14 +5,13 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 
 /**
  * Finds the moments that a command names. Relative times are counted from the stamp of the
  * command's entry. Confined to the thread of its keyspace, valid within one command.
  */
 final class Moments {
-  /** The first cluster version in which the error for a moment suggests the right form. */
-  private static final int HINTS_VERSION = 4;
 
   private final Keyspace keyspace;
   private final Timeline timeline;
@@ -43,7 +42,7 @@ final class Moments {
 
   /** A script can store the error, so entries of earlier versions must get their old one. */
   Moment parse(String text) {
-    return keyspace.rules() < HINTS_VERSION ? Moment.parseWithoutHints(text) : Moment.parse(text);
+    return keyspace.has(Feature.MOMENT_HINTS) ? Moment.parse(text) : Moment.parseWithoutHints(text);
   }
 
   Timeline.Point find(Arguments args, int argument) {

@@ -11,6 +11,7 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Pins;
+import heartwood.server.version.Feature;
 import java.util.List;
 
 /**
@@ -61,9 +62,9 @@ public final class PinCommands {
             revision,
             keyspace.stampOf(revision),
             keyspace.context().stampMillis() + seconds * 1000,
-            keyspace.rules() < Pins.OWNERS_VERSION
-                ? null
-                : new Pins.Owner(keyspace.rights().user(), isAdmin));
+            keyspace.has(Feature.PIN_OWNERS)
+                ? new Pins.Owner(keyspace.rights().user(), isAdmin)
+                : null);
     if (!isAdmin) {
       requireOwn(name, keyspace);
       requireWithinLimits(pin, keyspace);
@@ -77,7 +78,7 @@ public final class PinCommands {
 
   /** Before pins had owners, every user could do what an administrator can. */
   private static boolean isAdmin(Keyspace keyspace) {
-    return keyspace.rules() < Pins.OWNERS_VERSION || keyspace.rights().allows(SET);
+    return !keyspace.has(Feature.PIN_OWNERS) || keyspace.rights().allows(SET);
   }
 
   private static void requireOwn(String name, Keyspace keyspace) {

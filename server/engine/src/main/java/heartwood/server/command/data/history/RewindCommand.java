@@ -290,7 +290,7 @@ public final class RewindCommand {
     PageRequest(Arguments args, int time, Keyspace keyspace, boolean isSliced) {
       this.keyspace = keyspace;
       this.moments = new Moments(keyspace);
-      this.options = new RewindOptions(args, time, isSliced, keyspace.rules());
+      this.options = new RewindOptions(args, time, isSliced, keyspace);
     }
 
     Plan plan(long confirmedRevision) {

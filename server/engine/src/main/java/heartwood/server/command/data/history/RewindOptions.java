@@ -3,7 +3,8 @@ package heartwood.server.command.data.history;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Moment;
-import heartwood.server.keyspace.MissingKeys;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** The options of REWIND MATCH and REWIND DB. Confined to one command. */
@@ -21,7 +22,7 @@ final class RewindOptions {
    * @param time the position of the moment, which the options follow
    * @param isSliced false in entries from before cluster version 3, which know fewer options
    */
-  RewindOptions(Arguments args, int time, boolean isSliced, int rules) {
+  RewindOptions(Arguments args, int time, boolean isSliced, Keyspace keyspace) {
     moment = Moment.parse(args.text(time));
     page.count = TimelineCommands.MAX_COUNT;
     for (int i = time + 1; i < args.count(); i++) {
@@ -34,7 +35,7 @@ final class RewindOptions {
         until = Moment.parse(args.text(++i));
       } else if (isSliced && args.is(i, "withkeys")) {
         listsKeys = true;
-      } else if (isSliced && rules >= MissingKeys.CLUSTER_VERSION && args.is(i, "withmissing")) {
+      } else if (isSliced && keyspace.has(Feature.MISSING_KEYS) && args.is(i, "withmissing")) {
         listsKeys = true;
         listsMissing = true;
       } else if (isSliced && args.is(i, "onlyrewound")) {

@@ -15,6 +15,7 @@ import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RewindJob;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.version.Feature;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -35,7 +36,7 @@ final class RewindSlices {
 
   static void register(CommandTable table) {
     Set<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.DENYOOM);
-    int version = SlicedRewind.CLUSTER_VERSION;
+    int version = Feature.SLICED_REWIND.since();
     table.internal(SlicedRewind.BEGIN, version, "rewind", flags, new Write(RewindSlices::begin));
     table.internal(SlicedRewind.SLICE, version, "rewind", flags, new Write(RewindSlices::slice));
   }

@@ -59,7 +59,7 @@ final class ImportBatch {
   private @Nullable String call(Arguments command) {
     CommandSpec spec =
         command.is(0, StreamParts.NAME) ? table.requireId(StreamParts.ID) : table.lookup(command);
-    if (spec == null || spec.facts().clusterVersion() > keyspace.rules()) {
+    if (spec == null || spec.facts().clusterVersion() > keyspace.clusterVersion()) {
       return "unknown command";
     }
     if (!spec.accepts(command.count())) {

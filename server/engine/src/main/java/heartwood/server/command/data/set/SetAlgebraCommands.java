@@ -11,6 +11,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.SetValue;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,7 +57,7 @@ public final class SetAlgebraCommands {
           }
           return true;
         });
-    if (combination != SetCombination.INTERSECTION && keyspace.rules() >= 3) {
+    if (combination != SetCombination.INTERSECTION && keyspace.has(Feature.SET_ORDER)) {
       found.sortAsSet(); // Redis collects these results in a new set.
     }
     found.replyAsSet(reply);

@@ -14,6 +14,7 @@ import heartwood.server.command.data.generic.FoundKeys;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.SetValue;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -108,7 +109,7 @@ public final class SetCommands {
     FoundBytes bytes = new FoundBytes(keyspace);
     Consumer<byte[]> taking =
         member -> {
-          bytes.add(member.length + (keyspace.rules() < 3 ? 0L : POPPED_BYTES));
+          bytes.add(member.length + (keyspace.has(Feature.COMMAND_BUDGET) ? POPPED_BYTES : 0L));
           popped.add(member);
         };
     if (count >= set.size()) {

@@ -64,7 +64,7 @@ public final class StreamCommands {
    * NOMKSTREAM is given. For a duplicate of IDMP or IDMPAUTO, it replies with the earlier id.
    */
   private static void xadd(Arguments args, Keyspace keyspace, ReplySink reply) {
-    TrimRequest trim = TrimRequest.parse(args, true, keyspace.rules());
+    TrimRequest trim = TrimRequest.parse(args, true, keyspace);
     int idAt = trim.end();
     boolean isAutomatic = idAt < args.count() && args.is(idAt, "*");
     Long millis = isAutomatic || idAt == args.count() ? null : StreamIds.timeOnly(args, idAt);
@@ -161,7 +161,7 @@ public final class StreamCommands {
 
   /** XTRIM key MAXLEN | MINID [= | ~] threshold [LIMIT count]: replies with the number removed. */
   private static void xtrim(Arguments args, Keyspace keyspace, ReplySink reply) {
-    TrimRequest trim = TrimRequest.parse(args, false, keyspace.rules());
+    TrimRequest trim = TrimRequest.parse(args, false, keyspace);
     StreamValue stream = keyspace.stream(args.bytes(1));
     reply.integer(stream.exists() ? trim(stream, trim, keyspace) : 0);
   }

@@ -9,6 +9,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StreamGroup;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamValue;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ record StreamRequest(
 
   /** Parses a request that is about to run. CLAIM needs cluster version 3. */
   static StreamRequest parse(Arguments args, Keyspace keyspace) {
-    return parse(args, keyspace.rules() >= 3);
+    return parse(args, keyspace.has(Feature.REDIS_8_OPTIONS));
   }
 
   static StreamRequest parse(Arguments args, boolean mayClaim) {

@@ -8,6 +8,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamReferences;
 import heartwood.server.keyspace.StreamValue;
+import heartwood.server.version.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +37,7 @@ record TrimRequest(
 
   private static final long NOT_GIVEN = -1;
 
-  /**
-   * @param rules the cluster version: the policy and idempotency need version 3
-   */
-  static TrimRequest parse(Arguments args, boolean isAdding, int rules) {
+  static TrimRequest parse(Arguments args, boolean isAdding, Keyspace keyspace) {
     StreamReferences.Policy policy = null;
     Idempotency idempotency = null;
     long maxLength = Long.MAX_VALUE;
@@ -72,16 +70,18 @@ record TrimRequest(
         limit = requirePositive(args, ++i, "LIMIT");
       } else if (isAdding && args.is(i, "nomkstream")) {
         mayCreate = false;
-      } else if (rules >= 3 && policy == null && policyAt(args, i) != null) {
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS)
+          && policy == null
+          && policyAt(args, i) != null) {
         policy = policyAt(args, i);
-      } else if (rules >= 3 && isAdding && Idempotency.isAt(args, i)) {
+      } else if (keyspace.has(Feature.REDIS_8_OPTIONS) && isAdding && Idempotency.isAt(args, i)) {
         if (idempotency != null) {
           throw new CommandException("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
         }
         idempotency = Idempotency.parse(args, i);
         i = idempotency.lastArgument();
       } else if (isAdding) {
-        if (rules >= 3) {
+        if (keyspace.has(Feature.REDIS_8_OPTIONS)) {
           requireId(args, i, idempotency != null);
         }
         break;

@@ -9,6 +9,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.StringValue;
+import heartwood.server.version.Feature;
 
 /** Commands on the bits of strings, with the most significant bit of a byte first. */
 public final class BitCommands {
@@ -39,7 +40,9 @@ public final class BitCommands {
     int shift = shift(offset);
     int former = string.byteAt(offset >>> 3);
     byte[] changed = {(byte) ((former & ~(1 << shift)) | ((int) bit << shift))};
-    if (changed[0] != former || offset >>> 3 >= string.length() || keyspace.rules() < 3) {
+    if (changed[0] != former
+        || offset >>> 3 >= string.length()
+        || !keyspace.has(Feature.IDLE_SETBIT)) {
       string.overwrite(offset >>> 3, changed, 0, 1);
       keyspace.events().ofKey(NotificationClass.STRING, "setbit", string.entry());
     }

@@ -10,6 +10,7 @@ import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.StringValue;
+import heartwood.server.version.Feature;
 
 /** Commands on strings that are numbers. */
 public final class CounterCommands {
@@ -76,6 +77,6 @@ public final class CounterCommands {
 
   /** Whether floats may be hexadecimal, as in Redis. Nodes of earlier releases refuse them. */
   public static boolean takesHexadecimal(Keyspace keyspace) {
-    return keyspace.rules() >= 1;
+    return keyspace.has(Feature.HEXADECIMAL_FLOATS);
   }
 }

@@ -11,6 +11,7 @@ import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.StringValue;
+import heartwood.server.version.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that get and set whole strings. */
@@ -61,7 +62,7 @@ public final class StringCommands {
       reply.ok();
       return;
     }
-    StringOptions options = StringOptions.ofSet(args, keyspace.rules() >= 3);
+    StringOptions options = StringOptions.ofSet(args, keyspace.has(Feature.REDIS_8_OPTIONS));
     long expiry = options.expiry(keyspace.context().stampMillis());
     entry = keyspace.find(args.bytes(1));
     byte[] former = options.get() ? copyOrNull(keyspace.string(entry)) : null;

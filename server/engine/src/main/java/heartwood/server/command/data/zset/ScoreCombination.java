@@ -7,6 +7,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ScoredMember;
 import heartwood.server.keyspace.SetDifference;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -136,7 +137,7 @@ final class ScoreCombination {
 
   private static Aggregate aggregate(Arguments args, int argument, Keyspace keyspace) {
     for (Aggregate each : Aggregate.values()) {
-      boolean isKnown = each != Aggregate.COUNT || keyspace.rules() >= 3;
+      boolean isKnown = each != Aggregate.COUNT || keyspace.has(Feature.REDIS_8_OPTIONS);
       if (isKnown && args.text(argument).equalsIgnoreCase(each.name())) {
         return each;
       }

@@ -6,6 +6,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.set.SetAlgebraCommands;
 import heartwood.server.command.data.zset.ScoreCombination.Kind;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -67,7 +68,8 @@ final class SortedSetAlgebraCommands {
             count[0]++;
           }
         };
-    if (limit == 0 || keyspace.rules() < 3) { // Scripts pay for the rows on every node.
+    if (limit == 0
+        || !keyspace.has(Feature.CHEAP_SET_ALGEBRA)) { // Scripts pay for the rows on every node.
       keyspace.budget().willVisit(smallest.size() * sources.size());
       smallest.forEach(each -> counting.accept(each.member()));
     } else {

@@ -165,7 +165,7 @@ public final class SortedSetCommands {
     long next = 0;
     FoundKeys found = new FoundKeys(keyspace);
     if (set.exists()) {
-      ScanOptions options = ScanOptions.ofZscan(args, keyspace.rules());
+      ScanOptions options = ScanOptions.ofZscan(args, keyspace);
       next =
           set.page(
               cursor,

@@ -12,6 +12,7 @@ import heartwood.server.keyspace.NotificationClass;
 import heartwood.server.keyspace.ScorePoint;
 import heartwood.server.keyspace.ScoredMember;
 import heartwood.server.keyspace.SortedSetValue;
+import heartwood.server.version.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +143,7 @@ public final class SortedSetRangeCommands {
     SortedSetValue set = keyspace.sortedSet(args.bytes(1));
     MemberRange.Ranks ranks = set.exists() ? range.ranks(set) : new MemberRange.Ranks(0, 0);
     FoundMembers found = new FoundMembers(keyspace);
-    if (keyspace.rules() < 3 && set.exists()) {
+    if (!keyspace.has(Feature.BULK_REMOVAL) && set.exists()) {
       set.forEach(ranks.from(), ranks.count(), false, found::add);
     }
     reply.integer(ranks.count());
@@ -163,7 +164,7 @@ public final class SortedSetRangeCommands {
     if (ranks.count() == 0) {
       return;
     }
-    if (keyspace.rules() >= 3) {
+    if (keyspace.has(Feature.BULK_REMOVAL)) {
       set.removeRanks(ranks.from(), ranks.to());
     } else if (members.size() == set.size()) {
       keyspace.writer().remove(set.entry());

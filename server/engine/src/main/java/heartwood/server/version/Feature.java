@@ -1,0 +1,150 @@
+package heartwood.server.version;
+
+/**
+ * The changes of behaviour that depend on the cluster version, each with the first version that has
+ * it. Nodes also apply entries that an older release wrote, and work beside nodes of that release.
+ * So code asks before it uses a change, as in {@code keyspace.has(Feature.PIN_OWNERS)}.
+ *
+ * <p>A new command needs no feature: its command file gives its first version. The version of a
+ * released feature never changes.
+ */
+public enum Feature {
+  /** The cluster has transactions, pub/sub, scripts, lists, sets and sorted sets. */
+  TRANSACTIONS(1),
+
+  /** Floats may be hexadecimal, as in Redis. */
+  HEXADECIMAL_FLOATS(1),
+
+  /** A revision that changes too many bytes is discarded. */
+  REVISION_LIMIT(1),
+
+  /** The cluster has streams, geospatial members, HyperLogLog, SORT and blocking commands. */
+  QUEUES(2),
+
+  /** A write that collects too much is discarded, including what it has written. */
+  DISCARDED_LARGE_RESULTS(2),
+
+  /** The log keeps large payloads in its journal. */
+  JOURNAL_PAYLOADS(2),
+
+  /** The command budget comes from the log, and replaces the fixed limits. */
+  COMMAND_BUDGET(3),
+
+  /** The cluster has ACL users. */
+  USERS(3),
+
+  /** A large REWIND runs in slices. */
+  SLICED_REWIND(3),
+
+  /** The cluster has ONCE and its tokens. */
+  ONCE(3),
+
+  /** CONFIG SET changes the limits that all nodes share. */
+  SHARED_LIMITS(3),
+
+  /** The importer restores large streams in parts. */
+  STREAM_PARTS(3),
+
+  /** Small collections are packed into their metadata row. */
+  PACKED_COLLECTIONS(3),
+
+  /** A command chooses by the cost in bytes whether it removes elements or copies the others. */
+  BULK_REMOVAL(3),
+
+  /** Each chunk of a list has a Bloom filter. */
+  LIST_FILTERS(3),
+
+  /** Small sets, and the results of SUNION and SDIFF, are in Redis' order. */
+  SET_ORDER(3),
+
+  /** A set does not count its tombstones, and never moves to a new object because of them. */
+  SETS_STAY_IN_PLACE(3),
+
+  /** Operations on several sets stop early, and count only the rows that they read. */
+  CHEAP_SET_ALGEBRA(3),
+
+  /** A new sorted set is built in one pass. */
+  BULK_SORTED_SETS(3),
+
+  /** A range by name works as in Redis when the members have different scores. */
+  MIXED_SCORE_RANGES(3),
+
+  /** Pending stream entries have an index by consumer, and their rows never move. */
+  PENDING_INDEX(3),
+
+  /** The delivery count of a stream entry cannot overflow. */
+  CAPPED_DELIVERY_COUNT(3),
+
+  /** Older commands take the options of Redis 8 and Valkey 9, such as IFEQ and BYPOLYGON. */
+  REDIS_8_OPTIONS(3),
+
+  /** A SETBIT that changes nothing is no write. */
+  IDLE_SETBIT(3),
+
+  /** A sweep of expired fields is limited in bytes. */
+  BOUNDED_FIELD_SWEEP(3),
+
+  /** A page of a diff may end inside a revision. */
+  PAGES_INSIDE_REVISIONS(3),
+
+  /** A purge also covers the former names of a key. */
+  PURGED_FORMER_NAMES(3),
+
+  /** A logged command that names the change feed is refused, and does not see a missing key. */
+  RESERVED_FEED_NAME(3),
+
+  /** Scripts have the table {@code server}, and {@code cjson} encodes large keys as Redis does. */
+  REDIS_SCRIPT_LIBRARIES(3),
+
+  /** A recovery or a restore gives the cluster a new incarnation. */
+  NEW_INCARNATION(3),
+
+  /** The configuration counts the node numbers that it has given out. */
+  COUNTED_NODES(3),
+
+  /** A leader logs the tickets of forwarded writes, and learns their clients and traces. */
+  FORWARDED_ORIGINS(3),
+
+  /** Frames to peers may be compressed. */
+  COMPRESSED_FRAMES(3),
+
+  /** The reply to a forwarded command says whether the command ran. */
+  REPLY_KINDS(4),
+
+  /** A pin has an owner. */
+  PIN_OWNERS(4),
+
+  /** Only {@code @admin}, {@code @all} or its name grants a command that can harm other users. */
+  ADMIN_ONLY_COMMANDS(4),
+
+  /** Expiry and other housekeeping do not count as a later write of a key. */
+  ONLY_CLIENTS_WRITE(4),
+
+  /** REWIND can list the keys whose history is missing. */
+  MISSING_KEYS(4),
+
+  /** The error for an invalid moment suggests the right form. */
+  MOMENT_HINTS(4),
+
+  /** RESTORE reads the payloads of RDB version 15. */
+  RDB_15(4),
+
+  /** RESTORE and the importer accept streams that Redis accepts, though they are inconsistent. */
+  LENIENT_STREAM_IMPORT(4);
+
+  private final int since;
+
+  Feature(int since) {
+    this.since = since;
+  }
+
+  /** The first cluster version that has this feature. */
+  public int since() {
+    return since;
+  }
+
+  /** Whether a cluster version has this feature. */
+  public boolean isIn(int clusterVersion) {
+    return clusterVersion >= since;
+  }
+}
