@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Measures SET on one node with many keys, the restart after kill -9, and a defrag. Linux only.
 
-Each BUILD is the command that starts it, such as ./heartwood. See docs/performance.md.
+Each BUILD is the command that starts it, such as ./heartwood. See docs/testing.md.
 """
 
 import argparse

@@ -188,7 +188,7 @@ def make_certificates(directory):
 
 
 def require_tls_and_change_ca(cluster, password, loads, outcomes):
-    """Follows docs/tls.md. Returns the flags with which a node starts afterwards."""
+    """Turns TLS on as docs/security.md says. Returns the flags with which a node starts afterwards."""
     def await_all(field):
         until(field, lambda: all(cluster.client(n, password).info('tls')[field] == 0 for n in NODES))
 

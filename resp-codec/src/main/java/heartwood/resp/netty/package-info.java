@@ -24,7 +24,7 @@
  * whatever that codec can read, this package must read the same way.
  *
  * <p>The tests also compare with a real redis-server, if one is installed. Each build runs a fuzzer
- * for a short time. To run it for five minutes: {@code mvn -q -pl resp-codec test
+ * for a short time. To run it for five minutes: {@code mvn -q -pl :resp-codec test
  * -Dtest=RespFuzzerTest -Dfuzz.seconds=300}.
  */
 @NullMarked

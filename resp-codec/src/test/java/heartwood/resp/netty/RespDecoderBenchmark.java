@@ -12,7 +12,7 @@ import java.util.Locale;
  * several runs:
  *
  * <pre>
- *   mvn -q -pl resp-codec test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
+ *   mvn -q -pl :resp-codec test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath
  *   cd resp-codec
  *   java -cp target/classes:target/test-classes:$(cat target/classpath) heartwood.resp.netty.RespDecoderBenchmark
  * </pre>

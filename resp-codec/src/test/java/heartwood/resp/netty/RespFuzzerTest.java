@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** For longer: {@code mvn -q -pl resp-codec test -Dtest=RespFuzzerTest -Dfuzz.seconds=300}. */
+/** For longer: {@code mvn -q -pl :resp-codec test -Dtest=RespFuzzerTest -Dfuzz.seconds=300}. */
 class RespFuzzerTest {
   private static final int FIXED_CASES = 5_000;
 

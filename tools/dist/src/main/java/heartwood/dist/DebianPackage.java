@@ -54,7 +54,7 @@ final class DebianPackage {
         FileTree.gzip(signed(checkout, "deb/changelog", maintainer).getBytes(UTF_8)));
     data.addFile(DOC + "copyright", installation.content("LICENSE"));
     data.addFile(DOC + "NEWS.gz", FileTree.gzip(installation.content("CHANGELOG.md")));
-    for (String name : List.of("README.md", "SECURITY.md", "API.md")) {
+    for (String name : Installation.TOP_PAGES) {
       data.addFile(DOC + name, installation.content(name));
     }
     for (String name : List.of("docs", "deploy", "licenses")) {

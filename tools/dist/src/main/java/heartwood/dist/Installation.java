@@ -29,6 +29,9 @@ final class Installation {
   static final String MAN_PAGE = "share/man/man1/heartwood.1";
   static final String COMPLETION = "share/bash-completion/completions/heartwood";
 
+  static final List<String> TOP_PAGES =
+      List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "API.md");
+
   /** Release 0.2.0 had these files in {@code ops}, and users' configurations name that folder. */
   static final String MONITORING = "deploy/monitoring";
 
@@ -50,7 +53,7 @@ final class Installation {
   }
 
   static FileTree of(Checkout checkout) throws IOException {
-    FileTree tree = new FileTree();
+    FileTree tree = manual(checkout);
     tree.addFile("bin/heartwood", checkout.template("tree/bin/heartwood"), FileTree.EXECUTABLE);
     List<Path> jars = new ArrayList<>(checkout.moduleJars());
     jars.addAll(checkout.libraryJars());
@@ -61,17 +64,22 @@ final class Installation {
     tree.addText(COMPLETION, AutoComplete.bash("heartwood", command));
     tree.addCopy("licenses", checkout.file("tree/licenses"));
     tree.addTree("licenses", Licenses.of(checkout.libraryJars()));
-    for (String name :
-        List.of("LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "API.md", "docs")) {
-      tree.addCopy(name, checkout.root().resolve(name));
-    }
-    tree.addTree("deploy", deployment(checkout));
-    tree.addLink("ops", MONITORING);
     return tree;
   }
 
+  /** The pages, and the files to which they link. */
+  static FileTree manual(Checkout checkout) throws IOException {
+    FileTree tree = new FileTree();
+    tree.addCopy("LICENSE", checkout.root().resolve("LICENSE"));
+    tree.addCopy("docs", checkout.root().resolve("docs"));
+    for (String name : TOP_PAGES) {
+      tree.addCopy(name, checkout.root().resolve(name));
+    }
+    return tree.addTree("deploy", deployment(checkout)).addLink("ops", MONITORING);
+  }
+
   /** The chart and the recipes that the manual names, without the checks, which need a checkout. */
-  static FileTree deployment(Checkout checkout) throws IOException {
+  private static FileTree deployment(Checkout checkout) throws IOException {
     FileTree tree = new FileTree().addFile("compose.yaml", checkout.template("image/compose.yaml"));
     for (String name : List.of("helm/heartwood", "proxy", "monitoring")) {
       tree.addCopy(name, checkout.root().resolve("deploy").resolve(name));

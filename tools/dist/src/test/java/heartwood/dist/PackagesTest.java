@@ -11,6 +11,7 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.testsupport.MarkdownLinks;
 import heartwood.tools.Main;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -111,26 +112,7 @@ class PackagesTest {
 
   @Test
   void theDebianPackageProtectsItsSettingsAndOwnsNoData() throws IOException {
-    FileTree installation = new FileTree();
-    for (String name :
-        List.of(
-            "bin/heartwood",
-            Installation.MAN_PAGE,
-            Installation.COMPLETION,
-            "LICENSE",
-            "CHANGELOG.md",
-            "README.md",
-            "SECURITY.md",
-            "API.md")) {
-      installation.addText(name, name);
-    }
-    installation.addTree("deploy", Installation.deployment(checkout));
-
-    Map<String, byte[]> parts =
-        entries(
-            new ArArchiveInputStream(
-                new ByteArrayInputStream(
-                    DebianPackage.of(checkout, installation, "A Team <team@example.org>"))));
+    Map<String, byte[]> parts = debianPackage();
 
     assertThat(parts.keySet()).containsExactly("debian-binary", "control.tar.gz", "data.tar.gz");
     Map<String, byte[]> control = untar(gunzip(requireNonNull(parts.get("control.tar.gz"))));
@@ -150,6 +132,28 @@ class PackagesTest {
   }
 
   @Test
+  void everyLinkLeadsSomewhereInTheTarball() throws IOException {
+    Installation.manual(checkout).writeTo(directory);
+
+    assertThat(MarkdownLinks.broken(directory)).isEmpty();
+  }
+
+  @Test
+  void everyLinkLeadsSomewhereInTheDebianPackage() throws IOException {
+    FileTree files = new FileTree();
+    untar(gunzip(requireNonNull(debianPackage().get("data.tar.gz"))))
+        .forEach(
+            (name, content) -> {
+              if (!name.endsWith("/")) {
+                files.addFile(name, content);
+              }
+            });
+    files.below("./usr/share/doc/heartwood").writeTo(directory);
+
+    assertThat(MarkdownLinks.broken(directory)).isEmpty();
+  }
+
+  @Test
   void theImageRunsWithoutRootAndItsDigestsMatch() throws IOException {
     FileTree installation = new FileTree().addText("bin/heartwood", "");
     Map<String, byte[]> layout =
@@ -165,6 +169,16 @@ class PackagesTest {
     assertThat(config.at("/rootfs/diff_ids/1").asText())
         .isEqualTo("sha256:" + DigestUtils.sha256Hex(layer));
     assertThat(untar(layer)).containsKey(config.at("/config/Entrypoint/0").asText().substring(1));
+  }
+
+  /** The parts of a package that has the real manual, and no jars. */
+  private Map<String, byte[]> debianPackage() throws IOException {
+    FileTree installation = Installation.manual(checkout);
+    for (String name : List.of("bin/heartwood", Installation.MAN_PAGE, Installation.COMPLETION)) {
+      installation.addText(name, name);
+    }
+    byte[] bytes = DebianPackage.of(checkout, installation, "A Team <team@example.org>");
+    return entries(new ArArchiveInputStream(new ByteArrayInputStream(bytes)));
   }
 
   private static byte[] blob(Map<String, byte[]> layout, JsonNode descriptor) {

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 
 /**
  * Chooses the JVM flags for a command line of {@code heartwood}. The launcher runs this class
- * first, and then starts the command with the flags that it prints. docs/performance.md has the
- * reasons for the collector and for the limits of inlining. Immutable.
+ * first, and then starts the command with the flags that it prints. docs/install.md has the reasons
+ * for the collector and for the limits of inlining. Immutable.
  */
 public final class JvmFlags {
   /** Passes the flags for nodes, without their size, to commands that start nodes. */

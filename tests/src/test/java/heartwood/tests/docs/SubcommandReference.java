@@ -1,0 +1,106 @@
+package heartwood.tests.docs;
+
+import static java.util.stream.Collectors.joining;
+
+import heartwood.tools.Main;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Writes the help of the installed subcommands as Markdown. Confined to one thread. */
+final class SubcommandReference {
+  /** The options of these classes stand once, because many subcommands have them. */
+  private static final Map<String, String> TOPICS =
+      Map.of("ConnectOptions", "login", "TlsOptions", "TLS", "S3Options", "S3");
+
+  private final StringBuilder page = new StringBuilder();
+  private final Map<String, Set<String>> rowsByTopic = new TreeMap<>();
+
+  private SubcommandReference() {}
+
+  static String markdown() {
+    SubcommandReference reference = new SubcommandReference();
+    reference.addSubcommands(Main.commandLine(List.of()));
+    reference.rowsByTopic.forEach(
+        (topic, rows) -> reference.page.append("\n### Options for " + topic + "\n" + table(rows)));
+    return reference.page.toString();
+  }
+
+  private void addSubcommands(CommandLine parent) {
+    List<CommandLine> commands = new ArrayList<>(Set.copyOf(parent.getSubcommands().values()));
+    commands.sort(Comparator.comparing(CommandLine::getCommandName));
+    for (CommandLine command : commands) {
+      add(command.getCommandSpec());
+      addSubcommands(command);
+    }
+  }
+
+  private void add(CommandSpec command) {
+    Set<String> rows = new LinkedHashSet<>();
+    Set<String> links = new LinkedHashSet<>();
+    for (ArgSpec argument : command.args()) {
+      String topic = topicOf(argument);
+      if (topic != null) {
+        rowsByTopic.computeIfAbsent(topic, unused -> new LinkedHashSet<>()).add(row(argument));
+        links.add("[" + topic + "](#options-for-" + topic.toLowerCase(Locale.ROOT) + ")");
+      } else if (isShown(argument)) {
+        rows.add(row(argument));
+      }
+    }
+    page.append("\n### ").append(command.qualifiedName()).append("\n\n");
+    page.append(text(command.usageMessage().description()));
+    page.append(links.isEmpty() ? "" : " Further options: " + String.join(", ", links) + ".");
+    page.append('\n').append(table(rows));
+    String footer = indented(command.usageMessage().footer());
+    page.append(footer.isEmpty() ? "" : "\n" + footer);
+  }
+
+  private static @Nullable String topicOf(ArgSpec argument) {
+    return argument.userObject() instanceof Field field
+        ? TOPICS.get(field.getDeclaringClass().getSimpleName())
+        : null;
+  }
+
+  private static boolean isShown(ArgSpec argument) {
+    return argument instanceof OptionSpec option
+        ? !option.hidden() && !option.usageHelp() && !option.versionHelp()
+        : !argument.hidden() && (argument.required() || argument.description().length > 0);
+  }
+
+  private static String row(ArgSpec argument) {
+    String label = argument.arity().max() == 0 ? "" : argument.paramLabel();
+    String names = argument instanceof OptionSpec option ? String.join(", ", option.names()) : "";
+    String meaning = (argument.required() ? "Required. " : "") + text(argument.description());
+    return "| `%s` | %s |\n"
+        .formatted(
+            (names + " " + label).strip().replace("|", "\\|"), meaning.strip().replace("|", "\\|"));
+  }
+
+  private static String table(Set<String> rows) {
+    return rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + String.join("", rows);
+  }
+
+  private static String text(String[] lines) {
+    return String.join(" ", lines).strip().replaceAll("[*<]", "\\\\$0");
+  }
+
+  /** A footer has examples and aligned columns, so it keeps its lines. */
+  private static String indented(String[] lines) {
+    return String.join("\n", lines)
+        .strip()
+        .lines()
+        .map(line -> ("    " + line).stripTrailing() + "\n")
+        .collect(joining());
+  }
+}

@@ -1,0 +1,61 @@
+package heartwood.testsupport;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the links of the manual, in a checkout or in an unpacked package. Stateless. */
+public final class MarkdownLinks {
+  private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)(?:#([^)\\s]*))?\\)");
+
+  private MarkdownLinks() {}
+
+  /** The links that lead to no file or no heading, from the pages in a folder and in its docs. */
+  public static List<String> broken(Path root) throws IOException {
+    List<Path> pages = new ArrayList<>(pagesIn(root));
+    pages.addAll(pagesIn(root.resolve("docs")));
+    pages.remove(root.resolve("CHANGELOG.md"));
+    List<String> broken = new ArrayList<>();
+    for (Path page : pages) {
+      Matcher link = LINK.matcher(Files.readString(page));
+      while (link.find()) {
+        String target = link.group(1);
+        Path file = target.isEmpty() ? page : page.resolveSibling(target);
+        if (!target.startsWith("http") && !exists(file, link.group(2))) {
+          broken.add(root.relativize(page) + " " + link.group());
+        }
+      }
+    }
+    return broken;
+  }
+
+  public static List<Path> pagesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(".md")).sorted().toList();
+    }
+  }
+
+  private static boolean exists(Path file, @Nullable String anchor) throws IOException {
+    if (anchor == null || !Files.exists(file)) {
+      return Files.exists(file);
+    }
+    return Files.readAllLines(file).stream()
+        .anyMatch(line -> line.startsWith("#") && anchorOf(line).equals(anchor));
+  }
+
+  /** As GitHub and others make it of a heading. */
+  private static String anchorOf(String heading) {
+    return heading
+        .replaceFirst("^#+ ", "")
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("[^\\p{L}\\p{N} _-]", "")
+        .replace(' ', '-');
+  }
+}
