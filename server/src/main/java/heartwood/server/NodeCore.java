@@ -32,7 +32,7 @@ import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.export.NodeExports;
 import heartwood.server.founding.ProbeResponder;
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.net.ClientService;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.Outboxes;

@@ -1,6 +1,6 @@
 package heartwood.server.admin;
 
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.NodeReport;

@@ -1,12 +1,11 @@
 package heartwood.server.config;
 
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -299,11 +298,11 @@ public final class ConfigReader {
   private void apply(Place place, String name, List<String> words) {
     String lower = name.toLowerCase(Locale.ROOT);
     Directive<?> directive = Directives.named(lower);
-    if (lower.startsWith("history-")
-        || Arrays.stream(SharedLimit.values()).anyMatch(limit -> limit.setting().equals(lower))) {
-      mistakes.add(place + ": all nodes share this setting: use CONFIG SET while the cluster runs");
-    } else if (RedisDirectives.knows(lower)) {
+    if (RedisDirectives.knows(lower)) {
       foreign.add(new Given(place, lower, words));
+    } else if (directive == null
+        && (lower.startsWith("history-") || SharedSetting.named(lower) != null)) {
+      mistakes.add(place + ": all nodes share this setting: use CONFIG SET while the cluster runs");
     } else if (directive == null) {
       mistakes.add(place + ": unknown directive" + nearest(name));
     } else if (place.file() == null

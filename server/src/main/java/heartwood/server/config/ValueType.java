@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import heartwood.server.command.settings.SettingText;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.users.PasswordHash;
 import java.math.BigDecimal;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  */
 abstract class ValueType<T> {
   private static final Pattern MEMORY =
-      Pattern.compile("(\\d{1,19})(\\.\\d{1,9})?(b|k|kb|m|mb|g|gb)?");
+      Pattern.compile("(\\d{1,19})(\\.\\d{1,9})?(b|k|kb|m|mb|g|gb|)");
 
   private final String placeholder;
 
@@ -387,17 +388,7 @@ abstract class ValueType<T> {
   static long memoryValue(String word) throws ConfigException {
     Matcher matcher = MEMORY.matcher(word.toLowerCase(Locale.ROOT));
     if (matcher.matches()) {
-      String unitName = String.valueOf(matcher.group(3));
-      long unit =
-          switch (unitName) {
-            case "k" -> 1000;
-            case "kb" -> 1024;
-            case "m" -> 1000_000;
-            case "mb" -> 1024 * 1024;
-            case "g" -> 1000_000_000;
-            case "gb" -> 1024 * 1024 * 1024;
-            default -> 1;
-          };
+      long unit = SettingText.unitBytes(matcher.group(3));
       boolean isWhole = matcher.group(2) == null;
       BigDecimal bytes =
           new BigDecimal(matcher.group(1) + (isWhole ? "" : matcher.group(2)))

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HeldException;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserWrites;
@@ -89,7 +90,7 @@ final class UserChangePath {
       held.holdForMoment(client, applied.present());
       return Outcome.HELD;
     }
-    return route.ask(client, table.requireId(action.internalId()), change);
+    return route.ask(client, table.get(action.logged()), change);
   }
 
   /**
@@ -110,7 +111,7 @@ final class UserChangePath {
           : answers.reject(client, spec, error);
     }
     Arguments load = UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins);
-    Outcome outcome = route.ask(client, table.requireId(UserWrites.LOAD), load);
+    Outcome outcome = route.ask(client, table.get(InternalCommand.LOAD_USERS), load);
     client.userState().isInitializing = client.query().isOpen();
     return outcome;
   }

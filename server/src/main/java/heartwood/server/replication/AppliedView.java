@@ -4,8 +4,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.RevisionMeter;
-import heartwood.server.keyspace.SharedLimit;
-import heartwood.server.keyspace.StreamBlockSize;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;
 import java.util.List;
@@ -26,7 +25,6 @@ public final class AppliedView {
   private volatile RevisionGaps gaps = RevisionGaps.NONE;
   private volatile int clusterVersion;
   private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
-  private volatile long streamBlockSize = StreamBlockSize.DEFAULT;
   private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
 
   public Point present() {
@@ -68,21 +66,12 @@ public final class AppliedView {
         : MemoryBounds.MAX_COMMAND_BYTES;
   }
 
-  /** The setting {@code stream-node-max-entries}. */
-  public long streamBlockSize() {
-    return streamBlockSize;
-  }
-
   public SharedLimit.Values sharedLimits() {
     return sharedLimits;
   }
 
   void setSharedLimits(SharedLimit.Values ofState) {
     sharedLimits = ofState;
-  }
-
-  void setStreamBlockSize(long ofState) {
-    streamBlockSize = ofState;
   }
 
   void setBudgetBytes(long ofState) {

@@ -24,8 +24,7 @@ import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.keyspace.OnceToken;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
-import heartwood.server.keyspace.SharedLimit;
-import heartwood.server.keyspace.StreamBlockSize;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.report.CommandObserver;
 import heartwood.storage.Applied;
@@ -134,7 +133,6 @@ public final class ReplicatedKeyspace implements StateMachine {
     digests.put(stored.index(), stored.digest());
     applied.setClusterVersion(newStore.rules());
     applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
-    applied.setStreamBlockSize(StreamBlockSize.read(newStore.read()));
     applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
     if (state.isInitialized()) {
       applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
@@ -354,7 +352,6 @@ public final class ReplicatedKeyspace implements StateMachine {
           "entry " + entry + ": commands end at " + offset + " (expected: " + payload.length + ")");
     }
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, seed);
-    applied.setStreamBlockSize(StreamBlockSize.read(state.store().read()));
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,

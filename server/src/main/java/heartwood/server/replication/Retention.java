@@ -1,8 +1,8 @@
 package heartwood.server.replication;
 
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 

@@ -3,10 +3,10 @@ package heartwood.server.replication;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceTokens;
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.storage.WriteTxn;
 import java.util.function.LongSupplier;
 

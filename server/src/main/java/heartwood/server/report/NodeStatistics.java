@@ -1,8 +1,8 @@
 package heartwood.server.report;
 
 import heartwood.server.keyspace.BusiestKeys;
-import heartwood.server.keyspace.HistorySettings;
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.List;
 import java.util.Map;
 
@@ -22,9 +22,6 @@ public interface NodeStatistics {
   boolean startedWithoutState();
 
   History history();
-
-  /** The setting {@code stream-node-max-entries}, which all nodes share. */
-  long streamBlockSize();
 
   SharedLimit.Values sharedLimits();
 

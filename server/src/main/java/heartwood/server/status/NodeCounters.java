@@ -3,7 +3,7 @@ package heartwood.server.status;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.TrafficCounters;
 import heartwood.server.replication.HorizonPoint;
@@ -207,11 +207,6 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public boolean startedWithoutState() {
     return startedWithoutState;
-  }
-
-  @Override
-  public long streamBlockSize() {
-    return state.applied().streamBlockSize();
   }
 
   @Override

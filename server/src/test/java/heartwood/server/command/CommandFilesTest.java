@@ -15,8 +15,8 @@ import heartwood.server.command.spec.SyntaxText;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CommandFilesTest {
@@ -26,9 +26,12 @@ class CommandFilesTest {
   void commandIdsNeverChange() throws Exception {
     FakeNode node = new FakeNode();
     List<String> ids = new ArrayList<>();
-    node.table.all().stream()
-        .sorted(Comparator.comparingInt(CommandSpec::id))
-        .forEach(command -> ids.add(lineOf(command)));
+    for (int id = 0; id <= 0xffff; id++) {
+      CommandSpec command = node.table.byId(id);
+      if (command != null) {
+        ids.add(lineOf(command));
+      }
+    }
 
     try (InputStream in = requireNonNull(getClass().getResourceAsStream("ids.txt"))) {
       assertThat(ids)
@@ -38,11 +41,22 @@ class CommandFilesTest {
     assertThat(node.table.all())
         .extracting(CommandSpec::id)
         .allMatch(id -> id > 0 && id < RevisionCauses.FIRST_RESERVED);
+    assertThat(InternalCommand.values())
+        .allMatch(
+            each ->
+                each.id() < RevisionCauses.FIRST_RESERVED
+                    && node.table.get(each).facts().equals(each.facts()));
   }
 
   private static String lineOf(CommandSpec command) {
     int version = command.facts().clusterVersion();
-    return command.id() + " " + command.name() + (version == 0 ? "" : " version=" + version);
+    String name =
+        Stream.of(InternalCommand.values())
+            .filter(each -> each.id() == command.id())
+            .map(each -> "internal " + each + " '" + command.name() + "'")
+            .findAny()
+            .orElse(command.name());
+    return command.id() + " " + name + (version == 0 ? "" : " version=" + version);
   }
 
   @Test

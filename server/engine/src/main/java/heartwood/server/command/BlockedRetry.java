@@ -4,14 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandAction.Write;
-import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.WrongTypeException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
-import java.util.EnumSet;
 
 /**
  * The internal command that retries a waiting client's blocking command. The leader puts it into
@@ -30,7 +28,6 @@ import java.util.EnumSet;
  * event loop follows it.
  */
 public final class BlockedRetry {
-  private static final int ID = 640;
   private static final int HEAD_BYTES = 17;
   private static final byte[] NAME = "blocked".getBytes(StandardCharsets.US_ASCII);
 
@@ -48,17 +45,16 @@ public final class BlockedRetry {
   public static void register(CommandTable table) {
     KeyspaceCommand alone =
         (args, keyspace, reply) -> new BlockedRetry(table).run(args, keyspace, reply);
-    EnumSet<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.SKIP_MONITOR);
-    table.internal(ID, 2, "blocked", flags, new Write(alone));
+    table.register(InternalCommand.BLOCKED_RETRY, new Write(alone));
   }
 
   /** Looks up this internal command in a table. */
   public static CommandSpec of(CommandTable table) {
-    return table.requireId(ID);
+    return table.get(InternalCommand.BLOCKED_RETRY);
   }
 
   public static boolean is(CommandSpec spec) {
-    return spec.id() == ID;
+    return spec.id() == InternalCommand.BLOCKED_RETRY.id();
   }
 
   /** Builds the request that retries a command. */

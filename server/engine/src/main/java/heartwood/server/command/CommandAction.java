@@ -57,12 +57,8 @@ public sealed interface CommandAction {
    */
   non-sealed interface ChangeMembers extends CommandAction {}
 
-  /**
-   * A command that changes the users. An internal command is logged in its place.
-   *
-   * @param internalId the id of that command
-   */
-  record ChangeUsers(UserChange change, int internalId) implements CommandAction {}
+  /** A command that changes the users. An internal command is logged in its place. */
+  record ChangeUsers(UserChange change, InternalCommand logged) implements CommandAction {}
 
   /**
    * A command that runs another command, a {@link Read}, on the past.

@@ -19,6 +19,7 @@ import heartwood.server.command.spec.KeyPositions;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,8 @@ public final class CommandSpec {
   private final TreeMap<String, CommandSpec> subcommands = new TreeMap<>();
   private final WordIndex subcommandIndex = new WordIndex();
 
-  /** Runs in place of this command if a request names no key to write. */
-  private @Nullable CommandSpec reader;
+  /** See {@link CommandTable#substitute}. */
+  private @Nullable Function<Request, @Nullable CommandSpec> substitute;
 
   CommandSpec(CommandDescription facts, CommandAction action) {
     this(facts, action, null);
@@ -277,17 +278,19 @@ public final class CommandSpec {
     return Collections.unmodifiableCollection(subcommands.values());
   }
 
-  void setReader(CommandSpec readOnly) {
-    reader = readOnly;
+  void setSubstitute(@Nullable Function<Request, @Nullable CommandSpec> newSubstitute) {
+    substitute = newSubstitute;
   }
 
   /** The command that runs for a request: usually this one. */
   CommandSpec forRequest(Request request) {
-    CommandSpec readOnly = reader;
-    return readOnly == null || !accepts(request.count()) || mayOverwrite(request) ? this : readOnly;
+    CommandSpec other =
+        substitute == null || !accepts(request.count()) ? null : substitute.apply(request);
+    return other == null ? this : other;
   }
 
-  private boolean mayOverwrite(Request request) {
+  /** Whether a request may name a key that it overwrites. */
+  boolean mayOverwrite(Request request) {
     KeyPositions keys = new KeyPositions();
     boolean isOverwritten = !findKeys(request, keys);
     for (int i = 0; i < keys.count(); i++) {

@@ -1,23 +1,12 @@
 package heartwood.server.command;
 
 import heartwood.resp.Request;
-import heartwood.server.command.CommandAction.AskNodes;
-import heartwood.server.command.CommandAction.AwaitNodes;
-import heartwood.server.command.CommandAction.ChangeMembers;
 import heartwood.server.command.CommandAction.Family;
-import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.OnConnection;
-import heartwood.server.command.CommandAction.Once;
 import heartwood.server.command.CommandAction.Read;
-import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandAction.Write;
-import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.StreamBlockSize;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,8 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,17 +63,11 @@ public final class CommandTable {
   private static final List<String> GROUPS_AT_SENTINEL =
       List.of("connection", "pubsub", "server", SENTINEL_GROUP);
 
-  /** The id of the internal command that sets {@code notify-keyspace-events} on all nodes. */
-  public static final int SET_KEY_EVENTS = 1340;
-
-  /** The id of the internal command that sets {@code stream-node-max-entries} on all nodes. */
-  public static final int SET_STREAM_BLOCK_SIZE = 1509;
-
   private static final int MAX_SHOWN_BYTES = 128;
-  private static final int ROOM_FOR_INTERNAL_IDS = 100;
 
   private final Map<String, CommandDescription> facts = new HashMap<>();
   private final TreeMap<String, CommandSpec> commands = new TreeMap<>();
+  private final Map<String, Function<Request, @Nullable CommandSpec>> substitutes = new HashMap<>();
   private final WordIndex index = new WordIndex();
   private final CommandSpec[] byId;
 
@@ -108,7 +91,10 @@ public final class CommandTable {
         maxId = Math.max(maxId, command.id());
       }
     }
-    byId = new CommandSpec[maxId + 1 + ROOM_FOR_INTERNAL_IDS];
+    for (InternalCommand command : InternalCommand.values()) {
+      maxId = Math.max(maxId, command.id());
+    }
+    byId = new CommandSpec[maxId + 1];
   }
 
   /**
@@ -116,7 +102,7 @@ public final class CommandTable {
    * container|subcommand}.
    */
   public void write(String name, KeyspaceCommand command) {
-    add(new CommandSpec(described(name), new Write(command)));
+    register(name, new Write(command));
   }
 
   /**
@@ -125,17 +111,12 @@ public final class CommandTable {
    * @param command never waits: it replies with null in a transaction
    */
   public void blocking(String name, BlockingRequest.Reader reader, KeyspaceCommand command) {
-    add(new CommandSpec(described(name), new Write(command, reader)));
-  }
-
-  /** Registers a blocking command that only reads, so all waiting clients get the same elements. */
-  public void blockingRead(String name, BlockingRequest.Reader reader, KeyspaceCommand command) {
-    add(new CommandSpec(described(name), new Read(command, reader)));
+    register(name, new Write(command, reader));
   }
 
   /** Registers a command that reads the keyspace. */
   public void read(String name, KeyspaceCommand command) {
-    add(new CommandSpec(described(name), new Read(command)));
+    register(name, new Read(command));
   }
 
   /**
@@ -143,13 +124,15 @@ public final class CommandTable {
    * requests run as another command, which is registered already and only reads.
    */
   public void writeOrRead(String name, String reader, KeyspaceCommand command) {
-    write(name, command);
-    Objects.requireNonNull(named(name)).setReader(Objects.requireNonNull(named(reader)));
+    CommandSpec readOnly = Objects.requireNonNull(named(reader));
+    CommandSpec writer = new CommandSpec(described(name), new Write(command));
+    substitute(name, request -> writer.mayOverwrite(request) ? null : readOnly);
+    add(writer);
   }
 
   /** Registers a command about the connection or the node. */
   public void connection(String name, ConnectionCommand command) {
-    add(new CommandSpec(described(name), new OnConnection(null, command)));
+    register(name, new OnConnection(null, command));
   }
 
   /**
@@ -157,110 +140,40 @@ public final class CommandTable {
    * before the command runs.
    */
   public void connection(String name, MomentFinder moment, ConnectionCommand command) {
-    add(new CommandSpec(described(name), new OnConnection(moment, command)));
+    register(name, new OnConnection(moment, command));
   }
 
-  /** Registers AT, which runs other commands on the past. */
-  public void at(String name) {
-    add(new CommandSpec(described(name), new ReadPast(this)));
+  /** Registers a command of any kind. The methods above are short forms for the usual kinds. */
+  public void register(String name, CommandAction action) {
+    add(new CommandSpec(described(name), action));
   }
 
-  /** Registers ONCE, which gives other commands a token. */
-  public void once(String name) {
-    add(new CommandSpec(described(name), new Once(this)));
+  /** Registers an internal command. It has an id, and no name in the table. */
+  public void register(InternalCommand command, CommandAction action) {
+    register(command, action, (request, visitor) -> {});
   }
 
-  /** Registers a command that waits until enough nodes have the connection's writes. */
-  public void waiting(String name, WaitCommand command) {
-    add(new CommandSpec(described(name), new AwaitNodes(command)));
+  /** Registers an internal command that carries other commands. */
+  public void register(InternalCommand command, CommandAction action, CarriedCommands carried) {
+    takeId(new CommandSpec(command.facts(), action, carried));
   }
 
   /**
-   * Registers a command that the leader answers with the help of all nodes.
+   * Lets other commands run in place of one that is registered later.
    *
-   * @param inner what it does inside a transaction or a script
+   * @param substitute the command for a request; null if the named one runs
    */
-  public void asking(String name, NodesCommand question, KeyspaceCommand inner) {
-    add(new CommandSpec(described(name), new AskNodes(question, inner, true)));
-  }
-
-  /** Registers a command that the leader runs with all nodes, and that must not run twice. */
-  public void telling(String name, NodesCommand message, KeyspaceCommand inner) {
-    add(new CommandSpec(described(name), new AskNodes(message, inner, false)));
-  }
-
-  /** Registers a command of transactions. */
-  public void transaction(InTransaction.Step step) {
-    String name = step.name().toLowerCase(Locale.ROOT);
-    add(new CommandSpec(described(name), new InTransaction(step)));
-  }
-
-  /**
-   * Registers a command that clients cannot call: nodes send it in place of another. It has an id
-   * for the log, and no name in the table.
-   */
-  public void internal(
-      int id, int clusterVersion, String name, Set<CommandFlag> flags, CommandAction action) {
-    internal(id, clusterVersion, name, flags, action, (request, visitor) -> {});
-  }
-
-  /** Registers an internal command with traits. */
-  public void internal(
-      int id,
-      int clusterVersion,
-      String name,
-      Set<CommandFlag> flags,
-      Set<CommandTrait> traits,
-      CommandAction action) {
-    CommandDescription facts = CommandDescription.internal(id, clusterVersion, name, flags, traits);
-    byId[id] = new CommandSpec(facts, action, (request, visitor) -> {});
-  }
-
-  /**
-   * Registers an internal command that carries other commands.
-   *
-   * @param clusterVersion the first version of the cluster that has the command
-   * @param name the name of the client's command, or empty if only the carried commands count
-   */
-  public void internal(
-      int id,
-      int clusterVersion,
-      String name,
-      Set<CommandFlag> flags,
-      CommandAction action,
-      CarriedCommands carried) {
-    CommandDescription facts =
-        CommandDescription.internal(id, clusterVersion, name, flags, Set.of());
-    byId[id] = new CommandSpec(facts, action, carried);
-  }
-
-  /** Registers an internal command of cluster version 1. */
-  public void internal(int id, String name, Set<CommandFlag> flags, CommandAction action) {
-    internal(id, 1, name, flags, action);
-  }
-
-  /** Registers an internal command of cluster version 1 that carries other commands. */
-  public void internal(
-      int id, String name, Set<CommandFlag> flags, CommandAction action, CarriedCommands carried) {
-    internal(id, 1, name, flags, action, carried);
-  }
-
-  /** Registers a command that changes the users by an internal command. */
-  public void userChange(String name, UserChange change, int internalId) {
-    add(new CommandSpec(described(name), new CommandAction.ChangeUsers(change, internalId)));
-  }
-
-  /** Registers a command that changes the members. */
-  public void membership(String name, ChangeMembers change) {
-    add(new CommandSpec(described(name), change));
+  public void substitute(String name, Function<Request, @Nullable CommandSpec> substitute) {
+    if (named(name) != null || substitutes.put(name, substitute) != null) {
+      throw new IllegalStateException(name + ": registered already");
+    }
   }
 
   /**
    * The command or subcommand that a request calls, or null if it is {@link #unknown}. If a request
-   * names only a container, the container is returned, and its arity refuses the request. For
-   * CONFIG SET of a setting that all nodes share, this returns the command that sets it in the log,
-   * such as TIMELINE SET. That has the same arguments. For SORT without STORE, this returns
-   * SORT_RO.
+   * names only a container, the container is returned, and its arity refuses the request. The
+   * result may be a {@link #substitute} with the same arguments, such as SORT_RO for a SORT without
+   * STORE.
    */
   public @Nullable CommandSpec lookup(Request request) {
     CommandSpec command = index.find(request, 0);
@@ -275,19 +188,7 @@ public final class CommandTable {
       return command.forRequest(request);
     }
     CommandSpec subcommand = command.subcommand(request);
-    if (subcommand == null || subcommand != named("config|set") || request.count() != 4) {
-      return subcommand;
-    }
-    if (AsciiWords.equal(request, 2, KeyEventFlags.NAME)) {
-      return requireId(SET_KEY_EVENTS);
-    }
-    if (AsciiWords.equal(request, 2, StreamBlockSize.NAME)) {
-      return requireId(SET_STREAM_BLOCK_SIZE);
-    }
-    if (SharedLimitText.namedBy(request) != null) {
-      return requireId(SharedLimitText.SET);
-    }
-    return HistorySettingsText.isConfigSet(request) ? named("timeline|set") : subcommand;
+    return subcommand == null ? null : subcommand.forRequest(request);
   }
 
   /**
@@ -340,6 +241,10 @@ public final class CommandTable {
       throw new UnknownCommandException(id);
     }
     return command;
+  }
+
+  public CommandSpec get(InternalCommand command) {
+    return requireId(command.id());
   }
 
   /** AT, which runs other commands on the past. */
@@ -397,8 +302,14 @@ public final class CommandTable {
     } else {
       index.put(command.name(), command);
     }
+    command.setSubstitute(substitutes.get(command.name()));
+    takeId(command);
+  }
+
+  private void takeId(CommandSpec command) {
     if (byId[command.id()] != null) {
-      throw new IllegalStateException(command + " and " + byId[command.id()] + ": one id");
+      throw new IllegalStateException(
+          "'" + command + "' and '" + byId[command.id()] + "' have one id: " + command.id());
     }
     byId[command.id()] = command;
   }

@@ -22,8 +22,8 @@ public final class SlicedRewind {
   /** The id of REWIND itself. */
   public static final int REWIND = 911;
 
-  public static final int BEGIN = 990;
-  public static final int SLICE = 991;
+  public static final int BEGIN = InternalCommand.REWIND_BEGIN.id();
+  public static final int SLICE = InternalCommand.REWIND_SLICE.id();
 
   private static final byte[] NAME = "rewind".getBytes(StandardCharsets.US_ASCII);
   private static final int LIMITS_BYTES = 8;

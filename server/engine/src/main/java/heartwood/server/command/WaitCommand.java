@@ -1,6 +1,7 @@
 package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
+import heartwood.server.command.CommandAction.AwaitNodes;
 
 /**
  * A command that waits until enough nodes have the writes of its connection. A majority always has
@@ -71,8 +72,8 @@ public enum WaitCommand {
   };
 
   public static void register(CommandTable table) {
-    table.waiting("wait", WAIT);
-    table.waiting("waitaof", WAITAOF);
+    table.register("wait", new AwaitNodes(WAIT));
+    table.register("waitaof", new AwaitNodes(WAITAOF));
   }
 
   /** What to wait for; throws {@link CommandException}. */

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;

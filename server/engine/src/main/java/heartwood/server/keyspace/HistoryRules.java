@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
@@ -10,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * keys that are excluded from history, and the floors. A revision changes the rules at once. {@link
  * #keep} commits the change, {@link #discard} undoes it. Confined to the thread of its keyspace.
  */
-final class HistoryRules {
+public final class HistoryRules {
   private HistorySettings settings;
   private HistorySettings keptSettings;
   private Exclusions exclusions;
@@ -47,7 +49,29 @@ final class HistoryRules {
     return exclusions;
   }
 
-  /** Sets the rules that hold from this revision on. */
+  /**
+   * Stores new settings, which hold from this revision on.
+   *
+   * @return false, without any change, if the patterns were changed too often: old patterns are
+   *     kept until the horizon has passed them
+   */
+  public boolean change(HistorySettings newSettings, Keyspace keyspace) {
+    Exclusions newExclusions =
+        exclusions.with(
+            newSettings.rawPatterns(),
+            keyspace.context().revision(),
+            keyspace.state().nextObjectId().now(),
+            keyspace.past().horizon());
+    if (newExclusions == null) {
+      return false;
+    }
+    keyspace.writer().putRow(SettingRow.HISTORY.rawKey(), newSettings.encode());
+    newExclusions.write(keyspace);
+    set(newSettings, newExclusions);
+    return true;
+  }
+
+  /** Sets the rules that hold from this revision on, without storing them. */
   void set(HistorySettings newSettings, Exclusions newExclusions) {
     settings = newSettings;
     exclusions = newExclusions;

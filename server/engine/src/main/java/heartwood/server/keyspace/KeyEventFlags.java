@@ -2,8 +2,9 @@ package heartwood.server.keyspace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.storage.ReadTxn;
-import heartwood.storage.Row;
+import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -78,17 +79,13 @@ public record KeyEventFlags(
 
   /** The value that all nodes share; null if CONFIG SET has never set one. */
   static @Nullable KeyEventFlags read(ReadTxn txn) {
-    Row row = txn.get(rawKey());
-    return row == null ? null : parse(UTF_8.decode(row.value().duplicate()).toString());
+    ByteBuffer row = SettingRow.KEY_EVENTS.read(txn);
+    return row == null ? null : parse(UTF_8.decode(row).toString());
   }
 
   /** Sets the value for all nodes. */
   public void write(Keyspace keyspace) {
-    keyspace.writer().putRow(rawKey(), toString().getBytes(UTF_8));
+    keyspace.writer().putRow(SettingRow.KEY_EVENTS.rawKey(), toString().getBytes(UTF_8));
     keyspace.events().share(this);
-  }
-
-  private static byte[] rawKey() {
-    return KeyLayout.metaKey(KeyLayout.META_KEY_EVENTS);
   }
 }

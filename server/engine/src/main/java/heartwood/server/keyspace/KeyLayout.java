@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 07                                         → see HistorySettings
  *              01 │ 08                                         → see Exclusions
  *              01 │ 09                                         → see KeyEventFlags
- *              01 │ 10                                         → see StreamBlockSize
+ *              01 │ 10                                         → see SharedLimit
  *              01 │ 19                                         → see SharedLimit
  *              01 │ 1B                                         → see ImportMode
  *              01 │ 40…                                        not used by the keyspace
@@ -84,7 +84,7 @@ import org.jspecify.annotations.Nullable;
  * raw key has at most 445 bytes (a floor's), so a store can add some bytes and stay within LMDB's
  * 511.
  */
-final class KeyLayout {
+public final class KeyLayout {
   static final byte META = 1;
   static final byte DIRECTORY = 2;
   static final byte ELEMENT = 3;
@@ -95,22 +95,19 @@ final class KeyLayout {
   static final byte FLOOR = 0x43;
   static final byte SCRIPT = 0x44;
   static final byte JOB = 0x45;
-  static final byte USER = 0x46;
+  public static final byte USER = 0x46;
   static final byte ONCE_TOKEN = 0x47;
   static final byte ONCE_REPLY = 0x48;
 
   private static final byte FIRST_WITHOUT_PAST = 0x40;
 
+  // The kinds 07, 09, 10 and 19 are in SettingRow.
   static final byte META_CLUSTER = 1;
   static final byte META_DATABASE = 2;
   static final byte META_COUNTS = 3;
   static final byte META_NEXT_NAMESPACE = 5;
   static final byte META_PIN = 6;
-  static final byte META_HISTORY_SETTINGS = 7;
   static final byte META_EXCLUSIONS = 8;
-  static final byte META_KEY_EVENTS = 9;
-  static final byte META_STREAM_BLOCK_SIZE = 16;
-  static final byte META_SHARED_LIMITS = 0x19;
   static final byte META_IMPORT = 0x1B;
 
   static final byte COUNTER_NEXT_OBJECT = 1;
@@ -500,7 +497,7 @@ final class KeyLayout {
   }
 
   /** Copies the remaining bytes of a buffer without changing its position. */
-  static byte[] bytes(ByteBuffer buffer) {
+  public static byte[] bytes(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(buffer.position(), bytes);
     return bytes;

@@ -408,13 +408,13 @@ public final class KeyWriter {
   }
 
   /** Writes a row that belongs to no key. */
-  void putRow(byte[] rawKey, byte[] value) {
+  public void putRow(byte[] rawKey, byte[] value) {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value);
   }
 
-  void deleteRow(byte[] rawKey) {
+  public void deleteRow(byte[] rawKey) {
     writeCount++;
     keyspace.writes().delete(rawKey);
   }

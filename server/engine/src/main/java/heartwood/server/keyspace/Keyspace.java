@@ -348,7 +348,7 @@ public final class Keyspace {
     return writer;
   }
 
-  HistoryRules history() {
+  public HistoryRules history() {
     return state().history();
   }
 
@@ -593,7 +593,7 @@ public final class Keyspace {
     return loadedState;
   }
 
-  ReadTxn reads() {
+  public ReadTxn reads() {
     ReadTxn begun = reads;
     if (begun == null) {
       throw new IllegalStateException("no command has begun");

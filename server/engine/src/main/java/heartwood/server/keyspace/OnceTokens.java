@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -62,12 +63,12 @@ public final class OnceTokens {
   }
 
   private static long floorMillis(ReadTxn txn, long stampMillis) {
-    long retentionMillis = SharedLimit.Values.read(txn).get(SharedLimit.ONCE_RETENTION);
+    long retentionMillis = SharedLimit.ONCE_RETENTION.read(txn);
     return Math.max(Head.read(txn).floorMillis(), stampMillis - retentionMillis);
   }
 
   /** Stores the floor before the retention changes, so that a longer one cannot lower it. */
-  static void keepFloor(Keyspace keyspace) {
+  public static void keepFloor(Keyspace keyspace) {
     keyspace.writer().putRow(HEAD, row(count(keyspace.reads()), floorMillis(keyspace)));
   }
 
@@ -78,7 +79,7 @@ public final class OnceTokens {
 
   public static boolean isFull(Keyspace keyspace) {
     ReadTxn txn = keyspace.reads();
-    return count(txn) >= SharedLimit.Values.read(txn).get(SharedLimit.ONCE_MAX_TOKENS);
+    return count(txn) >= SharedLimit.ONCE_MAX_TOKENS.read(txn);
   }
 
   /** Returns null if the user has not used the token, or if it was swept. */

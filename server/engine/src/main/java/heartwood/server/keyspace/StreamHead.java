@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.settings.SharedLimit;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,8 @@ final class StreamHead {
   private long firstBlockCount;
   private long nextNumber = 1;
 
-  /** See {@link StreamBlockSize}. It may change only while the stream is empty. */
-  int blockSize = StreamBlockSize.DEFAULT;
+  /** See {@link SharedLimit#STREAM_BLOCK_SIZE}. It may change only while the stream is empty. */
+  int blockSize = (int) SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
 
   /** Null until the stream's first XADD IDMP or XCFGSET. */
   IdempotentIds.@Nullable Summary idempotentIds;
@@ -83,7 +84,7 @@ final class StreamHead {
     ByteBuffer target =
         ByteBuffer.allocate(
             MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
-    boolean hasBlockSize = blockSize != StreamBlockSize.DEFAULT;
+    boolean hasBlockSize = blockSize != SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
     int flags =
         (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS) | (hasBlockSize ? HAS_BLOCK_SIZE : 0);
     target.put((byte) (FORMAT | flags));

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
@@ -22,7 +23,10 @@ public final class StreamValue implements Value {
   /** Means that the number of entries is unknown. */
   public static final long UNKNOWN = -1;
 
-  private static final int PAGE_ROWS = StreamBlockSize.MAX_ENTRIES; // A page holds any block.
+  /** The greatest block, also for the setting 0. Redis' limit of 4 KB has about this effect. */
+  private static final int MAX_BLOCK_SIZE = 512;
+
+  private static final int PAGE_ROWS = MAX_BLOCK_SIZE; // A page holds any block.
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
@@ -210,7 +214,8 @@ public final class StreamValue implements Value {
   public void add(StreamId id, List<ByteBuffer> parts) {
     create();
     if (size() == 0) {
-      head.blockSize = StreamBlockSize.forEmptyStream(keyspace);
+      long setting = SharedLimit.STREAM_BLOCK_SIZE.read(keyspace.reads());
+      head.blockSize = (int) (setting == 0 ? MAX_BLOCK_SIZE : Math.min(setting, MAX_BLOCK_SIZE));
     }
     putRow(KeyLayout.streamKey(entry.objectId(), id), StreamEntry.encode(head.add(id), parts));
     save(size() + 1);

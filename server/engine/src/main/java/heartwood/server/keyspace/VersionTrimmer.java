@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.storage.Hash64;
 import heartwood.storage.Past;
 

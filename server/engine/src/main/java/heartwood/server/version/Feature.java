@@ -12,6 +12,9 @@ public enum Feature {
   /** The cluster has transactions, pub/sub, scripts, lists, sets and sorted sets. */
   TRANSACTIONS(1),
 
+  /** The cluster has keyspace notifications and client-side caching. */
+  NOTIFICATIONS(1),
+
   /** Floats may be hexadecimal, as in Redis. */
   HEXADECIMAL_FLOATS(1),
 

@@ -49,6 +49,15 @@ class CommandTableTest {
   }
 
   @Test
+  void internalCommandCannotTakeAnIdThatIsTaken() {
+    CommandAction action = new CommandAction.Write((args, keyspace, reply) -> reply.ok());
+    table.register(InternalCommand.BLOCKED_RETRY, action);
+
+    assertThatThrownBy(() -> table.register(InternalCommand.BLOCKED_RETRY, action))
+        .hasMessageEndingWith("have one id: 640");
+  }
+
+  @Test
   void describedButUnregisteredCommandIsUnknown() {
     assertThat(table.lookup(Arguments.of("hset", "k", "f", "v"))).isNull();
     assertThat(table.named("hset")).isNull();

@@ -3,10 +3,12 @@ package heartwood.server.command.node;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandAction.ChangeUsers;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Logins;
@@ -62,13 +64,16 @@ final class AclCommands {
     table.connection("acl|genpass", this::generatePassword);
     table.connection("acl|log", this::log);
     table.connection("acl|save", this::save);
-    table.userChange("acl|setuser", this::setUser, UserWrites.SET);
-    table.userChange(
-        "acl|deluser", (args, connection) -> Arguments.copyOf(args), UserWrites.DELETE);
-    table.userChange(
+    table.register("acl|setuser", new ChangeUsers(this::setUser, InternalCommand.SET_USER));
+    table.register(
+        "acl|deluser",
+        new ChangeUsers(
+            (args, connection) -> Arguments.copyOf(args), InternalCommand.DELETE_USERS));
+    table.register(
         "acl|load",
-        (args, connection) -> UserWrites.loadRequest(file.load(connection), false, logins),
-        UserWrites.LOAD);
+        new ChangeUsers(
+            (args, connection) -> UserWrites.loadRequest(file.load(connection), false, logins),
+            InternalCommand.LOAD_USERS));
   }
 
   /** ACL SETUSER username [rule ...]: applies all rules or none. */

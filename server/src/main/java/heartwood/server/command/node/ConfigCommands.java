@@ -1,15 +1,16 @@
 package heartwood.server.command.node;
 
+import static heartwood.server.command.settings.SettingText.failure;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.Login;
 import heartwood.server.command.RedisText;
-import heartwood.server.command.SharedLimitText;
 import heartwood.server.command.acl.Logins;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
@@ -18,8 +19,6 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.keyspace.GlobPattern;
-import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.users.PasswordHash;
 import java.nio.charset.StandardCharsets;
@@ -34,11 +33,6 @@ import java.util.stream.Stream;
 
 /** CONFIG: reads and changes this node's configuration. */
 final class ConfigCommands {
-  /** The settings that are part of the state, and no directives. */
-  private static final List<String> SHARED =
-      Stream.of(HistorySettingsText.NAMES, List.of(StreamBlockSize.NAME), SharedLimitText.NAMES)
-          .flatMap(List::stream)
-          .toList();
 
   private final LiveConfig config;
   private final NodeStatistics statistics;
@@ -80,8 +74,13 @@ final class ConfigCommands {
       }
     }
     ServerConfig current = config.current();
-    List<String> shared = SHARED.stream().filter(matchesAny(args)).toList();
-    List<String> inert = InertSettings.names().stream().filter(matchesAny(args)).toList();
+    Predicate<String> isAsked = matchesAny(args);
+    List<SharedSetting> shared =
+        Stream.of(SharedSetting.values())
+            .filter(
+                each -> Directives.named(each.setting()) == null && isAsked.test(each.setting()))
+            .toList();
+    List<String> inert = InertSettings.names().stream().filter(isAsked).toList();
     reply.map(shownNames.size() + shared.size() + inert.size());
     for (String name : inert) {
       reply.bulk(name);
@@ -92,19 +91,10 @@ final class ConfigCommands {
           reply.bulk(name);
           reply.bulk(current.text(directive));
         });
-    for (String name : shared) {
-      reply.bulk(name);
-      reply.bulk(sharedValue(name));
+    for (SharedSetting each : shared) {
+      reply.bulk(each.setting());
+      reply.bulk(each.text(statistics.history().settings(), statistics.sharedLimits()));
     }
-  }
-
-  private String sharedValue(String name) {
-    if (SharedLimitText.NAMES.contains(name)) {
-      return SharedLimitText.get(statistics.sharedLimits(), name);
-    }
-    return name.equals(StreamBlockSize.NAME)
-        ? Long.toString(statistics.streamBlockSize())
-        : HistorySettingsText.get(statistics.history().settings(), name);
   }
 
   /** Whether one of the patterns matches a name. */
@@ -136,7 +126,7 @@ final class ConfigCommands {
     for (int i = 2; i < args.count(); i += 2) {
       Directive<?> directive = Directives.named(args.text(i));
       String name = args.text(i).toLowerCase(Locale.ROOT);
-      if (SHARED.contains(name) || name.equals(KeyEventFlags.NAME)) {
+      if (SharedSetting.named(name) != null) {
         reply.error(
             failure(args.text(i), "all nodes share this setting: set it in a command of its own"));
         return;
@@ -198,10 +188,6 @@ final class ConfigCommands {
     } else {
       config.set(values);
     }
-  }
-
-  private static String failure(String directive, String reason) {
-    return "ERR CONFIG SET failed (possibly related to argument '" + directive + "') - " + reason;
   }
 
   /** CONFIG RESETSTAT. */

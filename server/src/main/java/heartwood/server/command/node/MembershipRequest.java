@@ -42,6 +42,6 @@ public sealed interface MembershipRequest {
 
   /** Registers a command that changes the members. */
   static void register(CommandTable table, String name, Reader reader) {
-    table.membership(name, reader);
+    table.register(name, reader);
   }
 }

@@ -1,12 +1,12 @@
 package heartwood.server.command.node;
 
 import heartwood.server.command.Connection;
-import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Denial.Reason;
 import heartwood.server.command.acl.Users;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.keyspace.BusiestKeys;
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ErrorCounts;
 import heartwood.server.report.NodeStatistics;
@@ -268,9 +268,11 @@ final class StatisticsSections {
   void history(Connection connection, InfoLines lines) {
     Storage storage = statistics.storage();
     History history = statistics.history();
-    for (String name : HistorySettingsText.NAMES) {
-      String field = name.replace('-', '_');
-      lines.put(field, HistorySettingsText.get(history.settings(), name));
+    for (SharedSetting each : SharedSetting.values()) {
+      if (each.isOfHistory()) {
+        String field = each.setting().replace('-', '_');
+        lines.put(field, each.text(history.settings(), statistics.sharedLimits()));
+      }
     }
     lines.put("history_revision", storage.revision());
     lines.put("history_horizon_revision", history.horizonRevision());

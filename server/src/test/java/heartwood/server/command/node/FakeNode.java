@@ -23,9 +23,8 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.dispatch.Admission;
 import heartwood.server.keyspace.BusiestKeys;
-import heartwood.server.keyspace.HistorySettings;
-import heartwood.server.keyspace.SharedLimit;
-import heartwood.server.keyspace.StreamBlockSize;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
@@ -323,11 +322,6 @@ public final class FakeNode
   @Override
   public boolean startedWithoutState() {
     return false;
-  }
-
-  @Override
-  public long streamBlockSize() {
-    return StreamBlockSize.DEFAULT;
   }
 
   @Override

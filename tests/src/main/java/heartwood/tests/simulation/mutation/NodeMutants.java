@@ -83,7 +83,7 @@ final class NodeMutants {
     all.add(
         node(
             "a longer retention revives swept tokens",
-            ENGINE + "keyspace/SharedLimit.java",
+            ENGINE + "command/settings/SharedSetting.java",
             "OnceTokens.keepFloor(keyspace);",
             ""));
   }

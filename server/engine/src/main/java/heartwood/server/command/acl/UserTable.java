@@ -1,7 +1,6 @@
 package heartwood.server.command.acl;
 
 import heartwood.server.command.Login;
-import heartwood.server.keyspace.UserRows;
 import heartwood.storage.ReadTxn;
 import java.util.Arrays;
 import java.util.Collection;

@@ -8,20 +8,15 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Login;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.UserRows;
 import heartwood.server.users.PasswordChange;
-import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class UserWrites {
-  public static final int SET = 1710;
-  public static final int DELETE = 1711;
-  public static final int LOAD = 1712;
 
   /** Every node keeps all users in memory, and every change reads them. */
   private static final int MAX_USERS = 10_000;
@@ -54,20 +46,14 @@ public final class UserWrites {
   private UserWrites() {}
 
   public static void register(CommandTable table) {
-    // Without DENYOOM, so that a full disk does not prevent a revocation.
-    Set<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.ADMIN);
-    Set<CommandTrait> traits =
-        EnumSet.of(CommandTrait.TAKES_EFFECT_LOCALLY, CommandTrait.HAS_RULES);
-    table.internal(
-        SET, Feature.USERS.since(), "acl|setuser", flags, traits, new Write(UserWrites::set));
-    table.internal(
-        DELETE, Feature.USERS.since(), "acl|deluser", flags, traits, new Write(UserWrites::delete));
-    table.internal(
-        LOAD, Feature.USERS.since(), "acl|load", flags, traits, new Write(UserWrites::load));
+    table.register(InternalCommand.SET_USER, new Write(UserWrites::set));
+    table.register(InternalCommand.DELETE_USERS, new Write(UserWrites::delete));
+    table.register(InternalCommand.LOAD_USERS, new Write(UserWrites::load));
   }
 
   public static boolean is(CommandSpec spec) {
-    return spec.id() >= SET && spec.id() <= LOAD;
+    return spec.id() >= InternalCommand.SET_USER.id()
+        && spec.id() <= InternalCommand.LOAD_USERS.id();
   }
 
   /**

@@ -1,10 +1,10 @@
 package heartwood.server.command.data;
 
 import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.CommandAction.Once;
+import heartwood.server.command.CommandAction.ReadPast;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.SharedLimitText;
 import heartwood.server.command.acl.UserWrites;
-import heartwood.server.command.data.common.SharedNotifications;
 import heartwood.server.command.data.dump.DumpCommands;
 import heartwood.server.command.data.generic.DatabaseCommands;
 import heartwood.server.command.data.generic.ExpiryCommands;
@@ -34,6 +34,7 @@ import heartwood.server.command.data.string.StringRangeCommands;
 import heartwood.server.command.data.zset.BlockingSortedSetCommands;
 import heartwood.server.command.data.zset.SortedSetCommands;
 import heartwood.server.command.script.ScriptCommands;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.command.tracking.AttributedCommands;
 import heartwood.server.command.transaction.TransactionCommands;
 
@@ -42,9 +43,9 @@ public final class DataCommands {
   private DataCommands() {}
 
   public static void register(CommandTable table) {
-    SharedNotifications.register(table);
-    table.at("at");
-    table.at("timeline|wait");
+
+    table.register("at", new ReadPast(table));
+    table.register("timeline|wait", new ReadPast(table));
     KeyCommands.register(table);
     DumpCommands.register(table);
     ImportCommands.register(table);
@@ -76,8 +77,8 @@ public final class DataCommands {
     RewindCommand.register(table);
     ScriptCommands.register(table);
     TransactionCommands.register(table);
-    table.once("once");
-    SharedLimitText.register(table);
+    table.register("once", new Once(table));
+    SharedSetting.register(table);
     UserWrites.register(table);
     AttributedCommands.register(table);
   }

@@ -1,7 +1,7 @@
 package heartwood.server.command.feed;
 
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.storage.Past;
 
 /**
@@ -19,7 +19,7 @@ public final class CursorAge {
   /** The limits of the present, computed once for all readers. Valid until the next write. */
   public record Limits(Past past, long lastRevision, long minMillis, long minWrittenBytes) {
     public static Limits of(Keyspace present, long clockMillis) {
-      HistorySettings settings = HistorySettings.of(present);
+      HistorySettings settings = HistorySettings.read(present.reads());
       long last = present.lastRevision();
       return new Limits(
           present.past(),

@@ -6,10 +6,10 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.keyspace.ChangeId;
 import heartwood.server.keyspace.ChangeScan;
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.settings.HistorySettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -155,7 +155,7 @@ public final class FeedRead {
   }
 
   private void requireKept(Keyspace present) {
-    if (HistorySettings.of(present).isOff()) {
+    if (HistorySettings.read(present.reads()).isOff()) {
       throw new CommandException("ERR the change feed needs history, but history-retention is 0");
     }
     if (position.isKeptIn(present)) {

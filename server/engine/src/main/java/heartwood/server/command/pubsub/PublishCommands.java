@@ -2,6 +2,7 @@ package heartwood.server.command.pubsub;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
@@ -30,11 +31,17 @@ final class PublishCommands {
   static void register(CommandTable table) {
     registerPublish(table, "publish", Kind.PUBLISH);
     registerPublish(table, "spublish", Kind.SPUBLISH);
-    table.asking("pubsub|numsub", args -> counts(Kind.NUMSUB, args), NOT_INSIDE);
-    table.asking("pubsub|shardnumsub", args -> counts(Kind.SHARDNUMSUB, args), NOT_INSIDE);
-    table.asking("pubsub|channels", args -> names(Kind.CHANNELS, args), NOT_INSIDE);
-    table.asking("pubsub|shardchannels", args -> names(Kind.SHARDCHANNELS, args), NOT_INSIDE);
-    table.asking("pubsub|numpat", PublishCommands::patterns, NOT_INSIDE);
+    table.register(
+        "pubsub|numsub", new AskNodes(args -> counts(Kind.NUMSUB, args), NOT_INSIDE, true));
+    table.register(
+        "pubsub|shardnumsub",
+        new AskNodes(args -> counts(Kind.SHARDNUMSUB, args), NOT_INSIDE, true));
+    table.register(
+        "pubsub|channels", new AskNodes(args -> names(Kind.CHANNELS, args), NOT_INSIDE, true));
+    table.register(
+        "pubsub|shardchannels",
+        new AskNodes(args -> names(Kind.SHARDCHANNELS, args), NOT_INSIDE, true));
+    table.register("pubsub|numpat", new AskNodes(PublishCommands::patterns, NOT_INSIDE, true));
   }
 
   /**
@@ -47,16 +54,18 @@ final class PublishCommands {
             new Asked(
                 new PubSubRequest(kind, null, List.of(args.bytes(1), args.bytes(2))),
                 (tally, reply) -> reply.integer(tally.of(new byte[0])));
-    table.telling(
+    table.register(
         name,
-        outside,
-        (args, keyspace, reply) -> {
-          if (!keyspace.isWriting()) {
-            throw new CommandException(READ_ONLY);
-          }
-          keyspace.events().publish(kind == Kind.SPUBLISH, args.bytes(1), args.bytes(2));
-          reply.integer(0);
-        });
+        new AskNodes(
+            outside,
+            (args, keyspace, reply) -> {
+              if (!keyspace.isWriting()) {
+                throw new CommandException(READ_ONLY);
+              }
+              keyspace.events().publish(kind == Kind.SPUBLISH, args.bytes(1), args.bytes(2));
+              reply.integer(0);
+            },
+            false));
   }
 
   /** PUBSUB NUMSUB [channel ...]: replies with each channel and its number of subscribers. */

@@ -9,12 +9,11 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandCall;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.KeyspaceCommand;
-import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.KeyspaceChanges;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
 
 /**
  * Internal commands that carry a write or a script, and identify its sender. A NOLOOP client is
@@ -38,25 +37,23 @@ public record AttributedCommands(CommandSpec adding, CommandSpec freeing, Comman
   /** Added to the author if the keys that scripts read must be tracked. */
   public static final long TRACKS_READS = Long.MIN_VALUE;
 
-  private static final int ADDING = 1341;
-  private static final int FREEING = 1342;
-  private static final int READING = 1343;
   private static final int AUTHOR_BYTES = 8;
   private static final int HEAD_BYTES = AUTHOR_BYTES + 4;
 
   public static void register(CommandTable table) {
     KeyspaceCommand run = (args, keyspace, reply) -> run(table, args, keyspace, reply);
-    EnumSet<CommandFlag> adds = EnumSet.of(CommandFlag.WRITE, CommandFlag.DENYOOM);
     CarriedCommands signed = (request, visitor) -> visit(table, request, visitor);
-    table.internal(ADDING, 1, "", adds, new Write(run), signed);
-    table.internal(FREEING, 1, "", EnumSet.of(CommandFlag.WRITE), new Write(run), signed);
-    table.internal(READING, 1, "", EnumSet.of(CommandFlag.READONLY), new Read(run), signed);
+    table.register(InternalCommand.SIGNED_ADDING, new Write(run), signed);
+    table.register(InternalCommand.SIGNED_FREEING, new Write(run), signed);
+    table.register(InternalCommand.SIGNED_READING, new Read(run), signed);
   }
 
   /** The internal commands of a table. */
   public static AttributedCommands of(CommandTable table) {
     return new AttributedCommands(
-        table.requireId(ADDING), table.requireId(FREEING), table.requireId(READING));
+        table.get(InternalCommand.SIGNED_ADDING),
+        table.get(InternalCommand.SIGNED_FREEING),
+        table.get(InternalCommand.SIGNED_READING));
   }
 
   /** Whether a command can be signed. Audited commands and blocking commands cannot. */

@@ -9,12 +9,12 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandCall;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.KeyspaceCommand;
-import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights.Place;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
+import java.util.Locale;
 
 /**
  * The commands of transactions, and the internal ones that do their work on the keyspace.
@@ -26,34 +26,26 @@ import java.util.EnumSet;
  */
 public record TransactionCommands(
     CommandSpec run, CommandSpec runFreeing, CommandSpec runReading, CommandSpec versions) {
-  private static final int RUN = 1160;
-  private static final int RUN_FREEING = 1161;
-  private static final int RUN_READING = 1162;
-  private static final int VERSIONS = 1163;
 
   public static void register(CommandTable table) {
     for (InTransaction.Step step : InTransaction.Step.values()) {
-      table.transaction(step);
+      table.register(step.name().toLowerCase(Locale.ROOT), new InTransaction(step));
     }
     KeyspaceCommand run = (args, keyspace, reply) -> run(table, args, keyspace, reply);
     CarriedCommands queued = (request, visitor) -> forEach(table, request, visitor);
-    EnumSet<CommandFlag> writes = EnumSet.of(CommandFlag.WRITE, CommandFlag.SKIP_SLOWLOG);
-    EnumSet<CommandFlag> adds =
-        EnumSet.of(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.SKIP_SLOWLOG);
-    EnumSet<CommandFlag> reads = EnumSet.of(CommandFlag.READONLY, CommandFlag.SKIP_SLOWLOG);
-    table.internal(RUN, 1, "exec", adds, new Write(run), queued);
-    table.internal(RUN_FREEING, 1, "exec", writes, new Write(run), queued);
-    table.internal(RUN_READING, 1, "exec", reads, new Read(run), queued);
-    table.internal(VERSIONS, 1, "watch", reads, new Read(TransactionCommands::versions));
+    table.register(InternalCommand.EXEC_ADDING, new Write(run), queued);
+    table.register(InternalCommand.EXEC_FREEING, new Write(run), queued);
+    table.register(InternalCommand.EXEC_READING, new Read(run), queued);
+    table.register(InternalCommand.WATCH_VERSIONS, new Read(TransactionCommands::versions));
   }
 
   /** The internal commands of a table. */
   public static TransactionCommands of(CommandTable table) {
     return new TransactionCommands(
-        table.requireId(RUN),
-        table.requireId(RUN_FREEING),
-        table.requireId(RUN_READING),
-        table.requireId(VERSIONS));
+        table.get(InternalCommand.EXEC_ADDING),
+        table.get(InternalCommand.EXEC_FREEING),
+        table.get(InternalCommand.EXEC_READING),
+        table.get(InternalCommand.WATCH_VERSIONS));
   }
 
   private static void run(

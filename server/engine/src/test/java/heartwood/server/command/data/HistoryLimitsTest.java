@@ -2,8 +2,9 @@ package heartwood.server.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.HistorySettingsText;
-import heartwood.server.keyspace.HistorySettings;
+import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -243,7 +244,8 @@ class HistoryLimitsTest extends SteppedServer {
 
     assertThat(settings.maxVersionsPerKey()).isEqualTo(7);
     assertThat(settings.excludePatterns()).isEqualTo(List.of("a*", "b?"));
-    assertThat(HistorySettingsText.get(settings, "history-exclude-pattern")).isEqualTo("a* b?");
+    assertThat(SharedSetting.HISTORY_EXCLUDE_PATTERN.text(settings, SharedLimit.Values.DEFAULT))
+        .isEqualTo("a* b?");
     assertThat(call("TIMELINE SET history-max-versions-per-key -1"))
         .isEqualTo("-ERR invalid number of versions '-1': expected 0 (no limit) to 10000");
     assertThat(call("TIMELINE SET history-max-versions-per-key many")).startsWith("-ERR invalid");

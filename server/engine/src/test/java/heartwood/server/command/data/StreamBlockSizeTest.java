@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
-import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.TreeSink;
-import heartwood.server.keyspace.StreamBlockSize;
 import org.junit.jupiter.api.Test;
 
 /** The setting {@code stream-node-max-entries}. */
@@ -47,8 +46,8 @@ class StreamBlockSizeTest {
   private String set(String value) {
     TreeSink sink = new TreeSink();
     server.executor.write(
-        DataServer.TABLE.requireId(CommandTable.SET_STREAM_BLOCK_SIZE).keyspaceCommand(),
-        Arguments.of("CONFIG", "SET", StreamBlockSize.NAME, value),
+        DataServer.TABLE.get(InternalCommand.SET_STREAM_BLOCK_SIZE).keyspaceCommand(),
+        Arguments.of("CONFIG", "SET", "stream-node-max-entries", value),
         0,
         server.store.write(++server.revision),
         server.context(),

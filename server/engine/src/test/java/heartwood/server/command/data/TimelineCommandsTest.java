@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.command.HistorySettingsText;
+import heartwood.server.command.settings.SharedSetting;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -315,9 +316,13 @@ class TimelineCommandsTest {
     run("TIMELINE SET History-Retention 1h30m", "TIMELINE SET history-max-bytes 2gb");
     HistorySettings settings = HistorySettings.read(server.store.read());
     assertThat(settings).isEqualTo(new HistorySettings(5_400_000, 2L << 30, 0, List.of()));
-    assertThat(HistorySettingsText.get(settings, "history-retention")).isEqualTo("90m");
-    assertThat(HistorySettingsText.get(settings, "history-max-bytes")).isEqualTo("2147483648");
-    assertThat(HistorySettingsText.get(HistorySettings.DEFAULT, "history-retention"))
+    assertThat(SharedSetting.HISTORY_RETENTION.text(settings, SharedLimit.Values.DEFAULT))
+        .isEqualTo("90m");
+    assertThat(SharedSetting.HISTORY_MAX_BYTES.text(settings, SharedLimit.Values.DEFAULT))
+        .isEqualTo("2147483648");
+    assertThat(
+            SharedSetting.HISTORY_RETENTION.text(
+                HistorySettings.DEFAULT, SharedLimit.Values.DEFAULT))
         .isEqualTo("24h");
 
     run("TIMELINE SET history-retention 0", "TIMELINE SET history-max-bytes 0");

@@ -8,9 +8,9 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.Timeline;
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.version.Feature;
 import java.util.List;
 
@@ -91,7 +91,8 @@ public final class PinCommands {
   private static void requireWithinLimits(Pins.Pin pin, Keyspace keyspace) {
     long dueMillis = pin.expiry() - Pins.MAX_EXTRA_MILLIS;
     if (dueMillis > keyspace.context().stampMillis()
-        && dueMillis - pin.stampMillis() > HistorySettings.of(keyspace).retentionMillis()) {
+        && dueMillis - pin.stampMillis()
+            > HistorySettings.read(keyspace.reads()).retentionMillis()) {
       throw new CommandException(
           "NOPERM Only an administrator can keep a moment for more than 7 days beyond"
               + " history-retention");

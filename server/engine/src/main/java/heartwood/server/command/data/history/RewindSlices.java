@@ -6,18 +6,15 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.DiscardException;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
-import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RewindJob;
 import heartwood.server.keyspace.Rights;
-import heartwood.server.version.Feature;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * Runs the internal commands of {@link SlicedRewind}. The slice that ends the job has the reply of
@@ -35,10 +32,8 @@ final class RewindSlices {
   private RewindSlices() {}
 
   static void register(CommandTable table) {
-    Set<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.DENYOOM);
-    int version = Feature.SLICED_REWIND.since();
-    table.internal(SlicedRewind.BEGIN, version, "rewind", flags, new Write(RewindSlices::begin));
-    table.internal(SlicedRewind.SLICE, version, "rewind", flags, new Write(RewindSlices::slice));
+    table.register(InternalCommand.REWIND_BEGIN, new Write(RewindSlices::begin));
+    table.register(InternalCommand.REWIND_SLICE, new Write(RewindSlices::slice));
   }
 
   private static void begin(Arguments request, Keyspace keyspace, ReplySink reply) {

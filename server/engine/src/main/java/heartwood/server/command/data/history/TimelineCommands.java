@@ -5,15 +5,14 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
-import heartwood.server.command.HistorySettingsText;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.data.common.ScanOptions;
 import heartwood.server.keyspace.GlobPattern;
-import heartwood.server.keyspace.HistorySettings;
 import heartwood.server.keyspace.KeyDiff;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.settings.HistorySettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +33,6 @@ public final class TimelineCommands {
     table.read("timeline|resolve", TimelineCommands::resolve);
     table.read("timeline|info", TimelineCommands::info);
     table.read("timeline|diff", TimelineCommands::diff);
-    table.write("timeline|set", TimelineCommands::set);
   }
 
   /** TIMELINE NOW: replies with the last revision and its time, as milliseconds and as text. */
@@ -61,7 +59,7 @@ public final class TimelineCommands {
   /** TIMELINE INFO: replies with a map of the oldest and the last moment, and the settings. */
   private static void info(Arguments args, Keyspace keyspace, ReplySink reply) {
     long last = new Moments(keyspace).find(new Moment.Now()).revision();
-    HistorySettings settings = HistorySettings.of(keyspace);
+    HistorySettings settings = HistorySettings.read(keyspace.reads());
     reply.map(10);
     infoMoment("horizon", keyspace, keyspace.past().horizon(), reply);
     infoMoment("last", keyspace, last, reply);
@@ -187,17 +185,5 @@ public final class TimelineCommands {
     if (!diff.accepts(cursor)) {
       throw new CommandException(Errors.INVALID_CURSOR);
     }
-  }
-
-  /** TIMELINE SET name value, or CONFIG SET: a setting that all nodes share. */
-  private static void set(Arguments args, Keyspace keyspace, ReplySink reply) {
-    HistorySettings present = HistorySettings.of(keyspace);
-    HistorySettings changed =
-        HistorySettingsText.with(present, args.text(2).toLowerCase(Locale.ROOT), args.text(3));
-    if (!changed.write(keyspace)) {
-      throw new CommandException(
-          "ERR the patterns were changed too often: try again after history-retention has passed");
-    }
-    reply.ok();
   }
 }

@@ -8,6 +8,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.DiscardException;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.SilentSink;
 import heartwood.server.command.spec.CommandFlag;
@@ -58,7 +59,9 @@ final class ImportBatch {
   /** Returns the error, or null. */
   private @Nullable String call(Arguments command) {
     CommandSpec spec =
-        command.is(0, StreamParts.NAME) ? table.requireId(StreamParts.ID) : table.lookup(command);
+        command.is(0, StreamParts.NAME)
+            ? table.get(InternalCommand.RESTORE_STREAM_PART)
+            : table.lookup(command);
     if (spec == null || spec.facts().clusterVersion() > keyspace.clusterVersion()) {
       return "unknown command";
     }

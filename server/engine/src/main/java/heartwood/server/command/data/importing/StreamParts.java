@@ -6,14 +6,13 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.DiscardException;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Numbers;
-import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.StreamConsumer;
 import heartwood.server.keyspace.StreamGroup;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamValue;
-import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * An id is two arguments: its parts as signed numbers. CONSUMER may be repeated with more entries.
  */
 final class StreamParts {
-  static final int ID = 1660;
   static final String NAME = "xrestore";
 
   private static final int WORDS_A_PENDING_ENTRY = 4;
@@ -38,8 +36,7 @@ final class StreamParts {
   private StreamParts() {}
 
   static void register(CommandTable table) {
-    EnumSet<CommandFlag> flags = EnumSet.of(CommandFlag.WRITE, CommandFlag.DENYOOM);
-    table.internal(ID, 3, "restore", flags, new Write(StreamParts::run));
+    table.register(InternalCommand.RESTORE_STREAM_PART, new Write(StreamParts::run));
   }
 
   private static void run(Arguments args, Keyspace keyspace, ReplySink reply) {

@@ -2,23 +2,18 @@ package heartwood.server.command.data.stream;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.feed.FeedName;
-import heartwood.server.command.spec.CommandFlag;
-import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.IdempotentIds;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.NotificationClass;
-import heartwood.server.keyspace.StreamBlockSize;
 import heartwood.server.keyspace.StreamId;
 import heartwood.server.keyspace.StreamValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +38,7 @@ public final class StreamCommands {
     table.read("xlen", StreamCommands::xlen);
     table.read("xrange", (args, keyspace, reply) -> range(args, keyspace, reply, false));
     table.read("xrevrange", (args, keyspace, reply) -> range(args, keyspace, reply, true));
-    table.internal(
-        CommandTable.SET_STREAM_BLOCK_SIZE,
-        3,
-        "config|set",
-        EnumSet.of(CommandFlag.WRITE, CommandFlag.ADMIN),
-        EnumSet.of(CommandTrait.TAKES_EFFECT_LOCALLY),
-        new CommandAction.Write(StreamCommands::setBlockSize));
+
     StreamReadCommands.register(table);
     StreamGroupCommands.register(table);
     StreamClaimCommands.register(table);
@@ -287,18 +276,6 @@ public final class StreamCommands {
       throw new CommandException(name + " must be between 1 and " + max + " " + unit);
     }
     return value;
-  }
-
-  /** CONFIG SET stream-node-max-entries count: applies to all nodes. */
-  private static void setBlockSize(Arguments args, Keyspace keyspace, ReplySink reply) {
-    String failed =
-        "ERR CONFIG SET failed (possibly related to argument '" + args.text(2) + "') - argument ";
-    long setting = Numbers.requireLong(args, 3, failed + "couldn't be parsed into an integer");
-    if (setting < 0) {
-      throw new CommandException(failed + "must be between 0 and " + Long.MAX_VALUE + " inclusive");
-    }
-    StreamBlockSize.write(keyspace, setting);
-    reply.ok();
   }
 
   /** XLEN key: replies with the number of entries. */

@@ -6,6 +6,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
+import heartwood.server.command.CommandAction.Read;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.command.feed.FeedName;
@@ -29,7 +30,7 @@ final class StreamReadCommands {
   private StreamReadCommands() {}
 
   static void register(CommandTable table) {
-    table.blockingRead("xread", StreamReadCommands::ofXread, StreamReadCommands::xread);
+    table.register("xread", new Read(StreamReadCommands::xread, StreamReadCommands::ofXread));
     table.blocking("xreadgroup", StreamReadCommands::ofXreadgroup, StreamReadCommands::xreadgroup);
   }
 

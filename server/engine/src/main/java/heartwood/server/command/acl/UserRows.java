@@ -1,7 +1,9 @@
-package heartwood.server.keyspace;
+package heartwood.server.command.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -18,7 +20,7 @@ import java.util.TreeMap;
  *   46 │ 02 │ name │ 00   →   the user, see {@code UserFormat}
  * </pre>
  */
-public final class UserRows {
+final class UserRows {
   private static final byte FORMAT = 1;
   private static final byte HEAD = 1;
   private static final byte USER = 2;
@@ -28,13 +30,13 @@ public final class UserRows {
    * @param revision of the last change; 0 if the users were never changed
    * @param nextNumber the number of the next new user. Numbers are never reused
    */
-  public record Head(long revision, int nextNumber) {
-    public static final Head UNCHANGED = new Head(0, 1);
+  record Head(long revision, int nextNumber) {
+    static final Head UNCHANGED = new Head(0, 1);
   }
 
   private UserRows() {}
 
-  public static Head head(ReadTxn txn) {
+  static Head head(ReadTxn txn) {
     Row row = txn.get(new byte[] {KeyLayout.USER, HEAD});
     if (row == null) {
       return Head.UNCHANGED;
@@ -47,12 +49,12 @@ public final class UserRows {
     return new Head(value.getLong(), value.getInt());
   }
 
-  public static Head head(Keyspace keyspace) {
+  static Head head(Keyspace keyspace) {
     return head(keyspace.reads());
   }
 
   /** The encoded users by name. The caller may change the map. */
-  public static SortedMap<String, byte[]> all(ReadTxn txn) {
+  static SortedMap<String, byte[]> all(ReadTxn txn) {
     SortedMap<String, byte[]> users = new TreeMap<>();
     try (Cursor cursor =
         txn.scan(new byte[] {KeyLayout.USER, USER}, new byte[] {KeyLayout.USER, USER + 1})) {
@@ -65,20 +67,20 @@ public final class UserRows {
     return users;
   }
 
-  public static SortedMap<String, byte[]> all(Keyspace keyspace) {
+  static SortedMap<String, byte[]> all(Keyspace keyspace) {
     return all(keyspace.reads());
   }
 
-  public static void put(Keyspace keyspace, String name, byte[] user) {
+  static void put(Keyspace keyspace, String name, byte[] user) {
     keyspace.writer().putRow(keyOf(name), user);
   }
 
-  public static void delete(Keyspace keyspace, String name) {
+  static void delete(Keyspace keyspace, String name) {
     keyspace.writer().deleteRow(keyOf(name));
   }
 
   /** Records that the current revision has changed the users. */
-  public static void markChanged(Keyspace keyspace, int nextNumber) {
+  static void markChanged(Keyspace keyspace, int nextNumber) {
     ByteBuffer head = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES);
     head.put(FORMAT).putLong(keyspace.context().revision()).putInt(nextNumber);
     keyspace.writer().putRow(new byte[] {KeyLayout.USER, HEAD}, head.array());

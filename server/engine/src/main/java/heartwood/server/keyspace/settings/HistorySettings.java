@@ -1,9 +1,8 @@
-package heartwood.server.keyspace;
+package heartwood.server.keyspace.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.storage.ReadTxn;
-import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,11 +48,11 @@ public record HistorySettings(
 
   /** Reads the settings of a state. */
   public static HistorySettings read(ReadTxn txn) {
-    Row row = txn.get(rawKey());
-    if (row == null) {
+    ByteBuffer value = SettingRow.HISTORY.read(txn);
+    if (value == null) {
       return DEFAULT;
     }
-    ByteBuffer value = row.value().duplicate();
+
     byte format = value.get();
     if (format != FORMAT) {
       throw new IllegalStateException("format of the history settings: " + format);
@@ -70,42 +69,17 @@ public record HistorySettings(
     return new HistorySettings(retentionMillis, maxBytes, maxVersionsPerKey, List.copyOf(patterns));
   }
 
-  /** Reads the settings that a command sees. */
-  public static HistorySettings of(Keyspace keyspace) {
-    return read(keyspace.reads());
+  /** The patterns as bytes. */
+  public List<byte[]> rawPatterns() {
+    return excludePatterns.stream().map(each -> each.getBytes(UTF_8)).toList();
   }
 
-  /**
-   * Stores these settings, which hold from this revision on.
-   *
-   * @return false, without any change, if the patterns were changed too often: old patterns are
-   *     kept until the horizon has passed them
-   */
-  public boolean write(Keyspace keyspace) {
-    List<byte[]> patterns = excludePatterns.stream().map(each -> each.getBytes(UTF_8)).toList();
-    Exclusions exclusions =
-        keyspace
-            .history()
-            .exclusions()
-            .with(
-                patterns,
-                keyspace.context().revision(),
-                keyspace.state().nextObjectId().now(),
-                keyspace.past().horizon());
-    if (exclusions == null) {
-      return false;
-    }
+  public byte[] encode() {
+    List<byte[]> patterns = rawPatterns();
     int bytes = patterns.stream().mapToInt(each -> 2 + each.length).sum();
     ByteBuffer row = ByteBuffer.allocate(25 + bytes).put(FORMAT);
     row.putLong(retentionMillis).putLong(maxBytes).putLong(maxVersionsPerKey);
     patterns.forEach(each -> row.putShort((short) each.length).put(each));
-    keyspace.writer().putRow(rawKey(), row.array());
-    exclusions.write(keyspace);
-    keyspace.history().set(this, exclusions);
-    return true;
-  }
-
-  private static byte[] rawKey() {
-    return KeyLayout.metaKey(KeyLayout.META_HISTORY_SETTINGS);
+    return row.array();
   }
 }

@@ -1,0 +1,155 @@
+package heartwood.server.command.settings;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.settings.HistorySettings;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Reads and writes the values of settings in the form that users write, such as {@code 24h}, {@code
+ * 10gb} or {@code "session:* cache:*"}. An invalid value is a {@link CommandException}. Stateless.
+ */
+public final class SettingText {
+
+  private static final int MAX_PATTERNS = 64;
+
+  private SettingText() {}
+
+  static String duration(long millis) {
+    if (millis == 0) {
+      return "0";
+    }
+    if (millis % 1000 != 0) {
+      return millis + "ms";
+    }
+    long seconds = millis / 1000;
+    if (seconds % 60 != 0) {
+      return seconds + "s";
+    }
+    return seconds % 3600 == 0 ? seconds / 3600 + "h" : seconds / 60 + "m";
+  }
+
+  static long duration(String text) {
+    if (text.equals("0")) {
+      return 0;
+    }
+    try {
+      if (Moment.parse("-" + text) instanceof Moment.Ago ago && ago.millis() > 0) {
+        return ago.millis();
+      }
+    } catch (CommandException e) {
+      // Its hint is about moments. The exception below has the right one.
+    }
+    throw new CommandException("ERR invalid duration '" + text + "': write it as 24h, or 0");
+  }
+
+  static long bytes(String text) {
+    String lower = text.toLowerCase(Locale.ROOT);
+    int digits = 0;
+    while (digits < lower.length() && lower.charAt(digits) >= '0' && lower.charAt(digits) <= '9') {
+      digits++;
+    }
+    long unit = unitBytes(lower.substring(digits));
+    try {
+      if (unit != 0) {
+        return Math.multiplyExact(Long.parseLong(lower.substring(0, digits)), unit);
+      }
+    } catch (NumberFormatException | ArithmeticException e) {
+      // Reported by the exception below.
+    }
+    throw new CommandException("ERR invalid size '" + text + "': write it as 10gb, or 0");
+  }
+
+  /** The size of a unit in lower case, as in redis.conf; 0 if there is no such unit. */
+  public static long unitBytes(String unit) {
+    return switch (unit) {
+      case "", "b" -> 1;
+      case "k" -> 1000;
+      case "kb" -> 1 << 10;
+      case "m" -> 1000_000;
+      case "mb" -> 1 << 20;
+      case "g" -> 1000_000_000;
+      case "gb" -> 1 << 30;
+      default -> 0;
+    };
+  }
+
+  static long onceRetention(String text) {
+    long millis = duration(text);
+    if (millis < 1000) {
+      throw new CommandException("ERR once-retention must be at least 1s");
+    }
+    return millis;
+  }
+
+  static long count(Arguments args) {
+    String invalid = "ERR invalid number '" + args.text(3) + "': expected 0 or more";
+    long count = Numbers.requireLong(args, 3, invalid);
+    if (count < 0) {
+      throw new CommandException(invalid);
+    }
+    return count;
+  }
+
+  static long blockSize(Arguments args) {
+    long size =
+        Numbers.requireLong(
+            args, 3, failure(args.text(2), "argument couldn't be parsed into an integer"));
+    if (size < 0) {
+      throw new CommandException(
+          failure(args.text(2), "argument must be between 0 and " + Long.MAX_VALUE + " inclusive"));
+    }
+    return size;
+  }
+
+  static KeyEventFlags keyEvents(Arguments args) {
+    KeyEventFlags flags = KeyEventFlags.parse(args.text(3));
+    if (flags == null) {
+      throw new CommandException(failure(args.text(2), KeyEventFlags.INVALID));
+    }
+    return flags;
+  }
+
+  /** Redis' error for a value that CONFIG SET refuses. */
+  public static String failure(String setting, String reason) {
+    return "ERR CONFIG SET failed (possibly related to argument '" + setting + "') - " + reason;
+  }
+
+  static long versions(String text) {
+    try {
+      long count = Long.parseLong(text);
+      if (count >= 0 && count <= HistorySettings.MAX_VERSIONS_PER_KEY) {
+        return count;
+      }
+    } catch (NumberFormatException e) {
+      // Reported by the exception below.
+    }
+    throw new CommandException(
+        "ERR invalid number of versions '"
+            + text
+            + "': expected 0 (no limit) to "
+            + HistorySettings.MAX_VERSIONS_PER_KEY);
+  }
+
+  static List<String> patterns(String text) {
+    List<String> patterns =
+        Arrays.stream(text.split(" ")).filter(each -> !each.isEmpty()).distinct().toList();
+    if (patterns.size() > MAX_PATTERNS) {
+      throw new CommandException("ERR more than " + MAX_PATTERNS + " patterns");
+    }
+    for (String each : patterns) {
+      if (each.getBytes(UTF_8).length > HistorySettings.MAX_PATTERN_BYTES) {
+        throw new CommandException(
+            "ERR a pattern has more than " + HistorySettings.MAX_PATTERN_BYTES + " bytes");
+      }
+    }
+    return patterns;
+  }
+}

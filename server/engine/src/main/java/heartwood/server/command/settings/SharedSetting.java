@@ -1,0 +1,146 @@
+package heartwood.server.command.settings;
+
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandAction.Write;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.spec.AsciiWords;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceTokens;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings that are part of the state, each with the command that the log has in place of its
+ * CONFIG SET. Older nodes know only the settings that a command had when it was released, so a new
+ * setting needs a new command.
+ */
+public enum SharedSetting {
+  HISTORY_RETENTION(null, null),
+  HISTORY_MAX_BYTES(null, null),
+  HISTORY_MAX_VERSIONS_PER_KEY(null, null),
+  HISTORY_EXCLUDE_PATTERN(null, null),
+  STREAM_NODE_MAX_ENTRIES(InternalCommand.SET_STREAM_BLOCK_SIZE, SharedLimit.STREAM_BLOCK_SIZE),
+  ONCE_RETENTION(InternalCommand.SET_LIMIT, SharedLimit.ONCE_RETENTION),
+  ONCE_MAX_TOKENS(InternalCommand.SET_LIMIT, SharedLimit.ONCE_MAX_TOKENS),
+  MAX_DATA_BYTES(InternalCommand.SET_LIMIT, SharedLimit.MAX_DATA_BYTES),
+
+  /** It is also a directive, which follows the shared value. */
+  NOTIFY_KEYSPACE_EVENTS(InternalCommand.SET_KEY_EVENTS, null);
+
+  private final String setting = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+  /** Null for the settings of history, whose command is TIMELINE SET. */
+  private final @Nullable InternalCommand command;
+
+  private final @Nullable SharedLimit limit;
+
+  SharedSetting(@Nullable InternalCommand command, @Nullable SharedLimit limit) {
+    this.command = command;
+    this.limit = limit;
+  }
+
+  public static void register(CommandTable table) {
+    table.write("timeline|set", setter(null));
+    Arrays.stream(values())
+        .map(each -> each.command)
+        .filter(Objects::nonNull)
+        .distinct()
+        .forEach(command -> table.register(command, new Write(setter(command))));
+    table.substitute("config|set", request -> commandFor(request, table));
+  }
+
+  /** The setting with a name in lower case; null if no shared setting has it. */
+  public static @Nullable SharedSetting named(String name) {
+    return Arrays.stream(values()).filter(each -> each.setting.equals(name)).findAny().orElse(null);
+  }
+
+  /** The name in CONFIG GET and CONFIG SET. */
+  public String setting() {
+    return setting;
+  }
+
+  public boolean isOfHistory() {
+    return command == null;
+  }
+
+  /** The value in a form that CONFIG SET accepts. A directive shows its own value. */
+  public String text(HistorySettings history, SharedLimit.Values limits) {
+    return switch (this) {
+      case HISTORY_RETENTION -> SettingText.duration(history.retentionMillis());
+      case HISTORY_MAX_BYTES -> Long.toString(history.maxBytes());
+      case HISTORY_MAX_VERSIONS_PER_KEY -> Long.toString(history.maxVersionsPerKey());
+      case HISTORY_EXCLUDE_PATTERN -> String.join(" ", history.excludePatterns());
+      case ONCE_RETENTION -> SettingText.duration(limits.get(SharedLimit.ONCE_RETENTION));
+      default -> Long.toString(limits.get(Objects.requireNonNull(limit)));
+    };
+  }
+
+  /** The command for a CONFIG SET of one shared setting; null for any other CONFIG SET. */
+  private static @Nullable CommandSpec commandFor(Request request, CommandTable table) {
+    for (SharedSetting each : values()) {
+      if (request.count() == 4 && AsciiWords.equal(request, 2, each.setting)) {
+        return each.command == null ? table.named("timeline|set") : table.get(each.command);
+      }
+    }
+    return null;
+  }
+
+  /** CONFIG SET name value, or TIMELINE SET name value, for the settings of one command. */
+  private static KeyspaceCommand setter(@Nullable InternalCommand command) {
+    return (args, keyspace, reply) -> {
+      String name = args.text(2).toLowerCase(Locale.ROOT);
+      SharedSetting setting = named(name);
+      if (setting == null || setting.command != command) {
+        throw new CommandException("ERR unknown setting '" + name + "'");
+      }
+      if (setting.isOfHistory()) {
+        setting.setHistory(args.text(3), keyspace);
+      } else if (setting.limit != null) {
+        setLimit(setting.limit, args, keyspace);
+      } else {
+        SettingText.keyEvents(args).write(keyspace);
+      }
+      reply.ok();
+    };
+  }
+
+  private void setHistory(String text, Keyspace keyspace) {
+    HistorySettings old = HistorySettings.read(keyspace.reads());
+    HistorySettings changed =
+        new HistorySettings(
+            this == HISTORY_RETENTION ? SettingText.duration(text) : old.retentionMillis(),
+            this == HISTORY_MAX_BYTES ? SettingText.bytes(text) : old.maxBytes(),
+            this == HISTORY_MAX_VERSIONS_PER_KEY
+                ? SettingText.versions(text)
+                : old.maxVersionsPerKey(),
+            this == HISTORY_EXCLUDE_PATTERN ? SettingText.patterns(text) : old.excludePatterns());
+    if (!keyspace.history().change(changed, keyspace)) {
+      throw new CommandException(
+          "ERR the patterns were changed too often: try again after history-retention has passed");
+    }
+  }
+
+  private static void setLimit(SharedLimit limit, Arguments args, Keyspace keyspace) {
+    long value =
+        switch (limit) {
+          case STREAM_BLOCK_SIZE -> SettingText.blockSize(args);
+          case ONCE_RETENTION -> SettingText.onceRetention(args.text(3));
+          case ONCE_MAX_TOKENS -> SettingText.count(args);
+          case MAX_DATA_BYTES -> SettingText.bytes(args.text(3));
+        };
+    if (limit == SharedLimit.ONCE_RETENTION) {
+      OnceTokens.keepFloor(keyspace);
+    }
+    byte[] row = limit.encode(value, keyspace.reads(), keyspace.clusterVersion());
+    keyspace.writer().putRow(limit.row().rawKey(), row);
+  }
+}

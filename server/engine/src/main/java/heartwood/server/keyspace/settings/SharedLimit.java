@@ -1,0 +1,110 @@
+package heartwood.server.keyspace.settings;
+
+import heartwood.server.version.Feature;
+import heartwood.storage.ReadTxn;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits that all nodes share.
+ *
+ * <pre>
+ *   a row   format 1 (1 byte) │ 8 bytes for each limit of the row, in the order below
+ * </pre>
+ *
+ * A limit that its row lacks has its default. A new limit goes at the end, with a new feature. Rows
+ * contain it only once the cluster has that feature, so an old entry writes the same bytes as ever.
+ */
+public enum SharedLimit {
+  /** How many entries form a block of a stream, which decides what trimming with ~ removes. */
+  STREAM_BLOCK_SIZE(SettingRow.STREAM_BLOCK_SIZE, 100, Feature.SHARED_LIMITS),
+
+  /** How long a token of ONCE is valid, in milliseconds. */
+  ONCE_RETENTION(SettingRow.LIMITS, 10 * 60_000, Feature.SHARED_LIMITS),
+
+  /** The most tokens of ONCE that are stored. */
+  ONCE_MAX_TOKENS(SettingRow.LIMITS, 10_000_000, Feature.SHARED_LIMITS),
+
+  /** The size of the state above which a leader refuses to add data; 0 for no limit. */
+  MAX_DATA_BYTES(SettingRow.LIMITS, 0, Feature.SHARED_LIMITS);
+
+  private static final byte FORMAT = 1;
+  private static final List<SharedLimit> ALL = List.of(values());
+
+  private final SettingRow row;
+  private final long defaultValue;
+  private final Feature feature;
+
+  SharedLimit(SettingRow row, long defaultValue, Feature feature) {
+    this.row = row;
+    this.defaultValue = defaultValue;
+    this.feature = feature;
+  }
+
+  /** The values of all limits at one revision. Immutable. */
+  @SuppressWarnings("EnumOrdinal") // The array has a place for each limit.
+  public static final class Values {
+    public static final Values DEFAULT = new Values();
+
+    private final long[] values = new long[ALL.size()];
+
+    private Values() {
+      Arrays.setAll(values, i -> ALL.get(i).defaultValue);
+    }
+
+    public static Values read(ReadTxn txn) {
+      Values read = new Values();
+      ByteBuffer bytes = null;
+      for (SharedLimit limit : ALL) {
+        bytes = limit.position() == 0 ? limit.row.read(txn) : bytes;
+        read.values[limit.ordinal()] = limit.valueIn(bytes);
+      }
+      return read;
+    }
+
+    public long get(SharedLimit limit) {
+      return values[limit.ordinal()];
+    }
+  }
+
+  public long defaultValue() {
+    return defaultValue;
+  }
+
+  public SettingRow row() {
+    return row;
+  }
+
+  public long read(ReadTxn txn) {
+    return valueIn(row.read(txn));
+  }
+
+  /** The bytes of this limit's row after the limit has changed. */
+  public byte[] encode(long value, ReadTxn txn, int clusterVersion) {
+    List<SharedLimit> stored =
+        ALL.stream()
+            .filter(each -> each.row == row)
+            .filter(each -> each.compareTo(this) <= 0 || each.feature.isIn(clusterVersion))
+            .toList();
+    ByteBuffer before = stored.size() == 1 ? null : row.read(txn);
+    ByteBuffer after = ByteBuffer.allocate(1 + stored.size() * Long.BYTES).put(FORMAT);
+    stored.forEach(each -> after.putLong(each == this ? value : each.valueIn(before)));
+    return after.array();
+  }
+
+  private long valueIn(@Nullable ByteBuffer bytes) {
+    int offset = 1 + position() * Long.BYTES;
+    return bytes != null && offset < bytes.limit() ? bytes.getLong(offset) : defaultValue;
+  }
+
+  /** The number of limits before this one in its row. The limits of a row are neighbours. */
+  private int position() {
+    int position = 0;
+    for (SharedLimit each : ALL) {
+      position += each.row == row && each.compareTo(this) < 0 ? 1 : 0;
+    }
+    return position;
+  }
+}
