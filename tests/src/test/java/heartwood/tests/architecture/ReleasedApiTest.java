@@ -7,6 +7,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import heartwood.tests.docs.DocPages;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +18,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Programs that were written against a release still compile and link. {@code released-api.txt} has
@@ -33,8 +39,8 @@ public class ReleasedApiTest {
   /** The classes that API.md names, with their nested classes. */
   private static final Pattern API =
       Pattern.compile(
-          "heartwood\\.(raft|storage|resp)\\..*"
-              + "|heartwood\\.server\\.(ServerNode|StartException"
+          "heartwood\\.(raft|storage|resp|embedded)\\..*"
+              + "|heartwood\\.server\\.(ServerNode|StartException|trace\\.(Span|SpanSink)"
               + "|config\\.(ServerConfig|ConfigReader|Directives))(\\$.*)?");
 
   /**
@@ -49,17 +55,20 @@ public class ReleasedApiTest {
               + " removed: heartwood.storage.snapshot.SnapshotId id()");
 
   @Test
-  void everyReleasedSignatureStillExists() throws IOException {
-    if (Boolean.getBoolean("api.record")) {
-      recordCurrentSignatures();
-    }
-
+  void everyReleasedSignatureStillExists(@TempDir Path embedded) throws IOException {
+    compileEmbedded(embedded);
     List<String> breaks = new ArrayList<>();
-    readBaseline()
-        .forEach(
-            (type, released) ->
-                Signatures.breaks(released, signaturesOf(type))
-                    .forEach(each -> breaks.add(type + ": " + each)));
+    try (URLClassLoader loader =
+        new URLClassLoader(new URL[] {embedded.toUri().toURL()}, getClass().getClassLoader())) {
+      if (Boolean.getBoolean("api.record")) {
+        recordCurrentSignatures(loader);
+      }
+      readBaseline()
+          .forEach(
+              (type, released) ->
+                  Signatures.breaks(released, signaturesOf(type, loader))
+                      .forEach(each -> breaks.add(type + ": " + each)));
+    }
 
     assertThat(breaks).containsExactlyInAnyOrderElementsOf(KNOWN_BREAKS);
   }
@@ -102,9 +111,22 @@ public class ReleasedApiTest {
     default void flush(boolean all) {}
   }
 
-  private static Set<String> signaturesOf(String type) {
+  /** No module may depend on {@code embedded}, because its jar has its own copy of the node. */
+  private static void compileEmbedded(Path target) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d", target.toString()));
+    arguments.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    try (Stream<Path> files =
+        Files.walk(DocPages.root().resolve("server/embedded/src/main/java"))) {
+      files.map(Path::toString).filter(name -> name.endsWith(".java")).forEach(arguments::add);
+    }
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    assertThat(compiler.run(null, null, null, arguments.toArray(String[]::new))).isZero();
+  }
+
+  private static Set<String> signaturesOf(String type, ClassLoader loader) {
     try {
-      return Signatures.of(Class.forName(type, false, ReleasedApiTest.class.getClassLoader()));
+      return Signatures.of(Class.forName(type, false, loader));
     } catch (ClassNotFoundException e) {
       return Set.of();
     }
@@ -123,14 +145,15 @@ public class ReleasedApiTest {
     return types;
   }
 
-  static void recordCurrentSignatures() throws IOException {
+  private static void recordCurrentSignatures(URLClassLoader loader) throws IOException {
     Map<String, Set<String>> types = readBaseline();
-    for (JavaClass each :
-        new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("heartwood")) {
+    ClassFileImporter importer =
+        new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests());
+    List<JavaClass> classes = new ArrayList<>(importer.importPackages("heartwood"));
+    classes.addAll(importer.importUrls(List.of(loader.getURLs())));
+    for (JavaClass each : classes) {
       if (API.matcher(each.getName()).matches()) {
-        for (String line : signaturesOf(each.getName())) {
+        for (String line : signaturesOf(each.getName(), loader)) {
           types.computeIfAbsent(each.getName(), type -> new TreeSet<>()).add(line);
         }
       }
