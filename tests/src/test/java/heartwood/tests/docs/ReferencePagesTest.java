@@ -2,7 +2,6 @@ package heartwood.tests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.CommandReference;
 import heartwood.server.config.ConfigHelp;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package heartwood.tools.backup;
 
+import heartwood.server.command.settings.SettingText;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.ToolRights;
@@ -9,6 +10,7 @@ import heartwood.tools.console.Failure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
 
 /** The options that say which nodes to read from, and how fast. A picocli mixin. */
 final class SourceOptions {
-  private static final Pattern RATE = Pattern.compile("(?i)(\\d{1,9})(kb|mb|gb)?");
+  private static final Pattern RATE = Pattern.compile("(?i)(\\d{1,9})(kb|mb|gb|)");
 
   @Option(
       names = {"-p", "--ports"},
@@ -66,8 +68,7 @@ final class SourceOptions {
       throw Failure.usage(
           "--rate '" + rate + "' (expected: bytes per second, such as 500kb or 50mb)");
     }
-    String unit = parts.group(2);
-    int power = unit == null ? 0 : 1 + "kmg".indexOf(Character.toLowerCase(unit.charAt(0)));
-    return Long.parseLong(parts.group(1)) << (10 * power);
+    return Long.parseLong(parts.group(1))
+        * SettingText.unitBytes(parts.group(2).toLowerCase(Locale.ROOT));
   }
 }

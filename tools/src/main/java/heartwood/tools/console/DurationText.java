@@ -1,5 +1,6 @@
 package heartwood.tools.console;
 
+import heartwood.server.command.Moment;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,12 +22,6 @@ public final class DurationText implements ITypeConverter<Duration> {
           "'" + text + "' is not a duration (expected: 500ms, 30s, 5m or 1h)");
     }
     long count = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofDays(count);
-    };
+    return Duration.ofMillis(count * Moment.unitMillis(matcher.group(2)));
   }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * thread before it is shared, then immutable and thread-safe.
  */
 public final class CommandTable {
-  static final List<String> GROUPS =
+  public static final List<String> GROUPS =
       List.of(
           "connection",
           "pubsub",

@@ -218,7 +218,7 @@ public sealed interface Moment {
   }
 
   /** The length of a unit of a time ago; 0 if there is no such unit. */
-  static long unitMillis(String unit) {
+  public static long unitMillis(String unit) {
     return switch (unit) {
       case "ms" -> 1;
       case "s" -> 1000;

@@ -1,5 +1,6 @@
-package heartwood.server.command;
+package heartwood.tests.docs;
 
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
 import heartwood.server.command.spec.SyntaxText;
@@ -10,11 +11,11 @@ import java.util.Locale;
 /**
  * Writes all commands as Markdown, with a table for each group, from the command files. Stateless.
  */
-public final class CommandReference {
+final class CommandReference {
   private CommandReference() {}
 
   /** The tables, each under a heading. */
-  public static String markdown() {
+  static String markdown() {
     StringBuilder text = new StringBuilder();
     List<String> groups = new ArrayList<>(CommandTable.GROUPS);
     groups.add(CommandTable.SENTINEL_GROUP);
