@@ -1,13 +1,13 @@
 package heartwood.server;
 
 import heartwood.server.admin.AdminServer;
-import heartwood.server.command.node.NodeControls;
-import heartwood.server.command.node.NodeIdentity;
-import heartwood.server.command.node.NodeServices;
-import heartwood.server.command.node.SharedPassword;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.fault.Faults;
+import heartwood.server.local.NodeControls;
+import heartwood.server.local.NodeIdentity;
+import heartwood.server.local.NodeServices;
+import heartwood.server.local.SharedPassword;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.ProxyCaller;
 import heartwood.server.status.ClusterState;

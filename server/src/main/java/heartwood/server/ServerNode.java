@@ -11,8 +11,6 @@ import heartwood.server.auth.UserSharing;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserTable;
-import heartwood.server.command.node.NodeCommands;
-import heartwood.server.command.node.NodeServices;
 import heartwood.server.config.AccessDirectives;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.LiveConfig;
@@ -20,7 +18,13 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
 import heartwood.server.directory.UnusableDirectoryException;
 import heartwood.server.founding.ClusterIds;
+import heartwood.server.local.NodeCommands;
+import heartwood.server.local.NodeServices;
 import heartwood.server.net.peer.PeerGossip;
+import heartwood.server.start.CannotStartException;
+import heartwood.server.start.FirstStart;
+import heartwood.server.start.PortGuide;
+import heartwood.server.start.StartCheck;
 import heartwood.server.trace.SpanSink;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
@@ -89,7 +93,7 @@ public final class ServerNode implements AutoCloseable {
       NodeData data =
           NodeData.exists(config) ? NodeData.open(config) : FirstStart.createData(config);
       return start(config, configFile, clock, data);
-    } catch (UnusableDirectoryException e) {
+    } catch (UnusableDirectoryException | CannotStartException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }
@@ -128,7 +132,7 @@ public final class ServerNode implements AutoCloseable {
    * @throws StartException if they are not allowed or not free
    */
   public static void requireUsableNetwork(ServerConfig config) {
-    StartCheck.requireUsableNetwork(config);
+    check(() -> StartCheck.requireUsableNetwork(config));
   }
 
   /**
@@ -138,7 +142,15 @@ public final class ServerNode implements AutoCloseable {
    * @throws StartException with all problems, one on each line
    */
   public static void requireStartable(ServerConfig config) {
-    StartCheck.requireStartable(config);
+    check(() -> StartCheck.requireStartable(config));
+  }
+
+  private static void check(Runnable check) {
+    try {
+      check.run();
+    } catch (CannotStartException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   private ServerNode(LiveConfig config, Clock clock, NodeData data) {

@@ -1,8 +1,6 @@
 package heartwood.server.backup;
 
 import heartwood.server.command.CommandException;
-import heartwood.server.command.node.BackupCommands;
-import heartwood.server.command.node.Backups;
 import heartwood.storage.FileFault;
 import heartwood.storage.snapshot.StateCopy;
 import java.util.HashMap;

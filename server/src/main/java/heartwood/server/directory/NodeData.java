@@ -12,7 +12,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.dispatch.MembershipRequests;
+import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.replication.ReplicatedKeyspace;

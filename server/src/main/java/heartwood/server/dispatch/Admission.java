@@ -14,10 +14,15 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.MomentCheck;
 import heartwood.server.command.acl.UserWrites;
+import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
 import heartwood.server.dispatch.ScriptExemptions.Verdict;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +38,9 @@ public final class Admission {
 
   /** A client with this many unanswered bytes is not read from until all are answered. */
   private static final int MAX_UNANSWERED_BYTES = 1 << 20;
+
+  private static final String MULTI_REFUSED =
+      "ERR MULTI was refused, so the command was not executed; DISCARD ends the transaction";
 
   private final CommandTable table;
   private final AppliedView applied;
@@ -86,10 +94,10 @@ public final class Admission {
    */
   @Nullable Outcome refuse(DispatchedClient client, @Nullable CommandSpec spec, Request request) {
     if (client.refusedMulti().isOpen()) {
-      Outcome outcome = client.refusedMulti().refuse(client, spec, request, answers);
-      if (outcome != null) {
-        return outcome;
+      if (spec == null || !spec.has(CommandTrait.ENDS_TRANSACTION)) {
+        return refuseAfterMulti(client, request);
       }
+      client.refusedMulti().end();
     }
     CommandTable commands = client.commands(table);
     ClientState state = client.state();
@@ -121,6 +129,25 @@ public final class Admission {
     }
     String mistyped = spec.isWrite() ? MomentCheck.refusal(spec, request) : null;
     return mistyped == null ? null : transactions.refuse(client, spec, mistyped);
+  }
+
+  /** Refuses a request that follows a refused MULTI, until EXEC or DISCARD. */
+  private Outcome refuseAfterMulti(DispatchedClient client, Request request) {
+    boolean isExec = isWord(request, "exec");
+    boolean isDiscard = isWord(request, "discard");
+    Outcome outcome =
+        isDiscard
+            ? answers.ok(client)
+            : answers.error(client, isExec ? TransactionPath.ABORTED : MULTI_REFUSED);
+    if (outcome == Outcome.TAKEN && (isExec || isDiscard)) {
+      client.refusedMulti().end();
+    }
+    return outcome;
+  }
+
+  /** Whether the request is just this word, ignoring case. */
+  private static boolean isWord(Request request, String word) {
+    return request.count() == 1 && AsciiWords.equal(request, 0, word);
   }
 
   /** Every user may find the master. Listing or disconnecting other clients needs the right. */
@@ -197,7 +224,7 @@ public final class Admission {
     }
     client.transaction().spoil();
     Outcome outcome = answers.reject(client, spec, ErrorReplies.needsVersion(spec));
-    if (outcome == Outcome.TAKEN && RefusedMulti.isWord(request, "multi")) {
+    if (outcome == Outcome.TAKEN && isWord(request, "multi")) {
       client.refusedMulti().begin(System.nanoTime());
     }
     return outcome;

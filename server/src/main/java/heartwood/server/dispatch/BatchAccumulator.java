@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.dispatch.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.ReadReplyOrder;
 

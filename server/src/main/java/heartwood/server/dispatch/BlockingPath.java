@@ -7,9 +7,15 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.dispatch.InFlightCommands.Lane;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
-import heartwood.server.dispatch.Waiter.Ending;
+import heartwood.server.dispatch.client.BlockedState;
+import heartwood.server.dispatch.client.BlockedState.Ending;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.WaitedKey;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Ticket;
 import heartwood.server.report.CommandObserver;
@@ -30,15 +36,13 @@ final class BlockingPath {
   private final LocalReplies answers;
   private final HeldClients held;
   private final Forwarding forwarding;
-  private final PendingBytes backlog;
 
   BlockingPath(
       CommandEngine engine,
       LoopThreads threads,
       LocalReplies answers,
       HeldClients held,
-      Forwarding forwarding,
-      PendingBytes backlog) {
+      Forwarding forwarding) {
     this.threads = threads;
     this.routes = engine.routes();
     this.observer = engine.observer();
@@ -47,7 +51,6 @@ final class BlockingPath {
     this.answers = answers;
     this.held = held;
     this.forwarding = forwarding;
-    this.backlog = backlog;
   }
 
   /**
@@ -70,7 +73,7 @@ final class BlockingPath {
     long now = leaderWait.nowNanos();
     client
         .inFlight()
-        .enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request), backlog);
+        .enter(isLeader ? Lane.WAIT : Lane.FORWARD, CommandBatch.commandBytes(request));
     if (!client.isWaitingForElements()) {
       client.blocked().beginForElements(now, asked.timeoutMillis());
       observer.blocked(spec, arguments, client, client.database());

@@ -11,9 +11,26 @@ import heartwood.server.command.ClientPause;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.acl.Logins;
-import heartwood.server.command.node.ClientRegistry;
+import heartwood.server.dispatch.blocking.BlockedClients;
+import heartwood.server.dispatch.blocking.FeedWaits;
+import heartwood.server.dispatch.blocking.ReplicationWaits;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.dispatch.client.WaitedKey;
+import heartwood.server.dispatch.consensus.BatchCompletion;
+import heartwood.server.dispatch.consensus.BoundedStaleness;
+import heartwood.server.dispatch.consensus.ClusterUpgrade;
+import heartwood.server.dispatch.consensus.LogTimeAdvancer;
+import heartwood.server.dispatch.consensus.MembershipRequests;
+import heartwood.server.dispatch.consensus.ReadPath;
+import heartwood.server.dispatch.consensus.SweepThrottle;
+import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.keyspace.JobLimits;
 import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.leadership.LeadershipView;
+import heartwood.server.local.ClientRegistry;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.LongReads;
@@ -183,7 +200,15 @@ public final class CommandEngine {
     writes.attachTo(newNode, blocked);
     logTimeAdvancer =
         new LogTimeAdvancer(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
-    upgrade = new ClusterUpgrade(self, newNode, writes, state, settings, clock::monotonicNanos);
+    upgrade =
+        new ClusterUpgrade(
+            self,
+            newNode,
+            writes,
+            state,
+            settings.maxClusterVersion(),
+            settings.maxBudgetBytes(),
+            clock::monotonicNanos);
     ReadPath reads = new ReadPath(newNode, apply, ends, settings.readsAtFollowers(), leaderWait);
     routes =
         new Routes(

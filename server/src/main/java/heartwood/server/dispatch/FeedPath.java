@@ -6,8 +6,9 @@ import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.feed.FeedName;
-import heartwood.server.dispatch.InFlightCommands.Lane;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.KeyspaceChanges;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.FeedReader;
@@ -32,19 +33,12 @@ final class FeedPath {
   private final LoopThreads threads;
   private final LocalReplies answers;
   private final HeldClients held;
-  private final PendingBytes backlog;
 
-  FeedPath(
-      CommandEngine engine,
-      LoopThreads threads,
-      LocalReplies answers,
-      HeldClients held,
-      PendingBytes backlog) {
+  FeedPath(CommandEngine engine, LoopThreads threads, LocalReplies answers, HeldClients held) {
     this.engine = engine;
     this.threads = threads;
     this.answers = answers;
     this.held = held;
-    this.backlog = backlog;
   }
 
   /** A node forwards a read with the name of a feed only if that name is a real key. */
@@ -66,7 +60,7 @@ final class FeedPath {
       return answers.reject(client, spec, e.reply());
     }
     long now = engine.leaderWait().nowNanos();
-    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
     if (wait != null) {
       client.blocked().beginForElements(now, wait.timeoutMillis());
       engine.observer().blocked(spec, arguments, client, client.database());

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.dispatch.client.DispatchedClient;
 
 /** Sends commands to the leader that this node may not answer itself. Each event loop has one. */
 public interface Forwarding {

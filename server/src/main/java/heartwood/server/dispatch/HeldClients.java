@@ -1,5 +1,9 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.AppliedView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -6,8 +6,13 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
-import heartwood.server.dispatch.InFlightCommands.Lane;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +34,6 @@ final class HistoryReadPath {
   private final BatchAccumulator accumulator;
   private final HeldClients held;
   private final Forwarding forwarding;
-  private final PendingBytes backlog;
   private final HistoryReadRouting routing;
 
   /**
@@ -44,8 +48,7 @@ final class HistoryReadPath {
       LocalReplies answers,
       BatchAccumulator accumulator,
       HeldClients held,
-      Forwarding forwarding,
-      PendingBytes backlog) {
+      Forwarding forwarding) {
     table = engine.table();
     leadership = engine.leadership();
     applied = engine.state().applied();
@@ -56,7 +59,6 @@ final class HistoryReadPath {
     this.accumulator = accumulator;
     this.held = held;
     this.forwarding = forwarding;
-    this.backlog = backlog;
     routing = new HistoryReadRouting(applied, engine.logClock()::millis, momentWaitMillis);
   }
 
@@ -179,7 +181,7 @@ final class HistoryReadPath {
 
   private void enter(DispatchedClient client, Lane lane, Request request) {
     client.blocked().endMomentWait();
-    client.inFlight().enter(lane, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(lane, CommandBatch.commandBytes(request));
     if (isAsking) {
       client.query().begin();
     }

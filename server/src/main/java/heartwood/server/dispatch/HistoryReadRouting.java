@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.server.command.Moment;
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.replication.AppliedView;
 import java.util.function.LongSupplier;
 

@@ -4,8 +4,10 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.dispatch.InFlightCommands.Lane;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;
 import heartwood.server.report.CommandObserver;
@@ -17,22 +19,16 @@ import org.jspecify.annotations.Nullable;
  * connection. Each waits for its turn behind the client's unanswered commands. Confined to the
  * loop.
  */
-final class LocalReplies {
+public final class LocalReplies {
   private static final int OK_BYTES = "+OK\r\n".length();
 
   private final ReplyScratch scratch;
   private final BatchAccumulator accumulator;
-  private final PendingBytes backlog;
   private final CommandObserver observer;
 
-  LocalReplies(
-      ReplyScratch scratch,
-      BatchAccumulator accumulator,
-      PendingBytes backlog,
-      CommandObserver observer) {
+  LocalReplies(ReplyScratch scratch, BatchAccumulator accumulator, CommandObserver observer) {
     this.scratch = scratch;
     this.accumulator = accumulator;
-    this.backlog = backlog;
     this.observer = observer;
   }
 
@@ -69,7 +65,7 @@ final class LocalReplies {
       client.write(bytes, 0, length);
       return;
     }
-    client.inFlight().enter(lane, length, backlog);
+    client.inFlight().enter(lane, length);
     accumulator.batch(lane, client.inFlight().term()).addAnswer(client, bytes, length);
   }
 

@@ -22,10 +22,22 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
-import heartwood.server.command.node.MembershipRequest;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.dispatch.InFlightCommands.Lane;
 import heartwood.server.dispatch.ScriptExemptions.Verdict;
+import heartwood.server.dispatch.blocking.ReplicationWait;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.Dispatcher;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.dispatch.client.ReplyBackpressure;
+import heartwood.server.dispatch.client.UnexecutedCommand;
+import heartwood.server.dispatch.consensus.RaftLoopRequest;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.leadership.LeadershipView;
+import heartwood.server.local.MembershipRequest;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandObserver;
 import java.util.List;
@@ -38,15 +50,7 @@ import java.util.List;
  * Commands about the connection run at once, so that the next command already sees their effect.
  * Their replies still wait for their turn.
  */
-public final class LoopDispatcher {
-  /** What the dispatcher did with a command. */
-  public enum Outcome {
-    /** It was sent on, or answered. */
-    TAKEN,
-    /** Not taken: dispatch it again when the client is resumed. */
-    HELD
-  }
-
+public final class LoopDispatcher implements Dispatcher {
   private final LoopThreads threads;
   private final CommandTable table;
   private final CommandObserver observer;
@@ -94,12 +98,12 @@ public final class LoopDispatcher {
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, routes.applied(), leaderWait);
     slots = new SlotRules(engine.settings().allowsCrossSlot());
-    answers = new LocalReplies(scratch, accumulator, backlog, observer);
-    past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding, backlog);
+    answers = new LocalReplies(scratch, accumulator, observer);
+    past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding);
     tracking = new TrackingPath(table, engine.copies(), leadership);
-    blocking = new BlockingPath(engine, threads, answers, held, forwarding, backlog);
-    feeds = new FeedPath(engine, threads, answers, held, backlog);
-    sliced = new SlicedPath(engine, threads, backlog);
+    blocking = new BlockingPath(engine, threads, answers, held, forwarding);
+    feeds = new FeedPath(engine, threads, answers, held);
+    sliced = new SlicedPath(engine, threads);
     local = new LocalCommands(engine, slots, answers, held, past);
     transactions =
         new TransactionPath(engine, slots, answers, local, tracking, backlog, this::route);
@@ -386,7 +390,7 @@ public final class LoopDispatcher {
     } catch (CommandException e) {
       return reject(client, spec, e.reply());
     }
-    client.inFlight().enter(Lane.WAIT, 0, backlog);
+    client.inFlight().enter(Lane.WAIT, 0);
     client.blocked().begin();
     threads.raftLoop().execute(() -> routes.waits().add(wait));
     return Outcome.TAKEN;
@@ -409,7 +413,7 @@ public final class LoopDispatcher {
       return reject(client, spec, e.reply());
     }
     RaftLoopRequest ask = new RaftLoopRequest(client, spec, arguments);
-    client.inFlight().enter(Lane.WAIT, 0, backlog);
+    client.inFlight().enter(Lane.WAIT, 0);
     threads.raftLoop().execute(() -> routes.membership().submit(ask, asked));
     return Outcome.TAKEN;
   }
@@ -433,7 +437,7 @@ public final class LoopDispatcher {
         || !client.inFlight().canEnter(lane)) {
       return false;
     }
-    client.inFlight().enter(lane, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(lane, CommandBatch.commandBytes(request));
     if (hasData) {
       client.inFlight().backpressure().onSent();
     }
@@ -444,7 +448,7 @@ public final class LoopDispatcher {
     if (!client.inFlight().canEnter(lane)) {
       return false;
     }
-    client.inFlight().enter(lane, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(lane, CommandBatch.commandBytes(request));
     return true;
   }
 
@@ -454,13 +458,9 @@ public final class LoopDispatcher {
 
   // ---- Commands that came back ----
 
-  /**
-   * Dispatches a returned command again, with the client's original settings.
-   *
-   * @param isTooLate whether the command has kept coming back for the whole time that it may wait
-   *     for a leader
-   */
-  Outcome dispatchAgain(DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
+  @Override
+  public Outcome dispatchAgain(
+      DispatchedClient client, UnexecutedCommand command, boolean isTooLate) {
     if (!client.inFlight().mayGoUnder(leadership.present().term(), this)) {
       return Outcome.HELD;
     }
@@ -499,11 +499,13 @@ public final class LoopDispatcher {
             });
   }
 
-  void holdForRetry(DispatchedClient client) {
+  @Override
+  public void holdForRetry(DispatchedClient client) {
     held.holdForRetry(client);
   }
 
-  void onReturning(int moreClients) {
+  @Override
+  public void onReturning(int moreClients) {
     returningCount += moreClients;
   }
 
@@ -521,7 +523,13 @@ public final class LoopDispatcher {
     return backlog.bytes() == 0 && returningCount == 0;
   }
 
-  LeaderWait leaderWait() {
+  @Override
+  public PendingBytes backlog() {
+    return backlog;
+  }
+
+  @Override
+  public LeaderWait leaderWait() {
     return leaderWait;
   }
 

@@ -8,6 +8,7 @@ import heartwood.server.command.OnceRequest;
 import heartwood.server.command.once.Fingerprint;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.client.DispatchedClient;
 import java.util.Locale;
 
 /** Turns {@code ONCE token command} into the command with a token. Stateless. */

@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.ReplySink;
+import heartwood.server.dispatch.client.DispatchedClient;
 
 /**
  * The buffer for replies that an event loop makes itself. Confined to the loop, which reuses it.

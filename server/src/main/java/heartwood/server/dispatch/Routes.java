@@ -1,5 +1,13 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.dispatch.blocking.BlockedClients;
+import heartwood.server.dispatch.blocking.FeedWaits;
+import heartwood.server.dispatch.blocking.ReplicationWaits;
+import heartwood.server.dispatch.consensus.BatchCompletion;
+import heartwood.server.dispatch.consensus.BoundedStaleness;
+import heartwood.server.dispatch.consensus.MembershipRequests;
+import heartwood.server.dispatch.consensus.ReadPath;
+import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.SliceQueue;
 

@@ -5,11 +5,13 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.script.ScriptFlags;
 import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ScriptLookup;
 import heartwood.server.replication.ReplicatedKeyspace;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a script's flags let it run while writes are refused or paused. Confined to an
@@ -18,25 +20,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Scripts and functions are part of the state, so the apply thread looks their flags up while
  * the client is held. That happens only during such a refusal or pause.
  */
-final class ScriptExemptions {
+public final class ScriptExemptions {
   /** Whether a command may run. */
   enum Verdict {
     EXEMPT,
     NOT_EXEMPT,
     /** The client is resumed when the flags are known. */
     PENDING
-  }
-
-  /** The lookup for a client's held command. */
-  static final class Lookup {
-    private final CommandSpec spec;
-    private final byte[] subject;
-    private @Nullable ScriptFlags flags;
-
-    private Lookup(CommandSpec spec, byte[] subject) {
-      this.spec = spec;
-      this.subject = subject;
-    }
   }
 
   private final ReplicatedKeyspace state;
@@ -65,7 +55,7 @@ final class ScriptExemptions {
 
   /** Whether the flags of the client's held script are still unknown. */
   static boolean isPending(DispatchedClient client) {
-    return client.scriptLookup != null && client.scriptLookup.flags == null;
+    return client.scriptLookup != null && !client.scriptLookup.flags().isDone();
   }
 
   private Verdict verdict(
@@ -75,27 +65,28 @@ final class ScriptExemptions {
     }
     byte[] subject = new byte[request.length(1)];
     request.copyTo(1, subject, 0);
-    Lookup lookup = client.scriptLookup;
-    if (lookup == null || lookup.spec != spec || !Arrays.equals(lookup.subject, subject)) {
-      lookup = new Lookup(spec, subject);
+    ScriptLookup lookup = client.scriptLookup;
+    if (lookup == null || lookup.spec() != spec || !Arrays.equals(lookup.subject(), subject)) {
+      lookup = new ScriptLookup(spec, subject, new CompletableFuture<>());
       client.scriptLookup = lookup;
       begin(client, lookup);
     }
-    if (lookup.flags == null) {
+    ScriptFlags flags = lookup.flags().getNow(null);
+    if (flags == null) {
       return Verdict.PENDING;
     }
-    return exempts.test(lookup.flags) ? Verdict.EXEMPT : Verdict.NOT_EXEMPT;
+    return exempts.test(flags) ? Verdict.EXEMPT : Verdict.NOT_EXEMPT;
   }
 
-  private void begin(DispatchedClient client, Lookup lookup) {
+  private void begin(DispatchedClient client, ScriptLookup lookup) {
     apply.execute(
         () -> {
-          ScriptFlags found = state.scriptFlags(lookup.spec, lookup.subject);
+          ScriptFlags found = state.scriptFlags(lookup.spec(), lookup.subject());
           client
               .loop()
               .execute(
                   () -> {
-                    lookup.flags = found;
+                    lookup.flags().complete(found);
                     client.inFlight().goOn();
                   });
         });

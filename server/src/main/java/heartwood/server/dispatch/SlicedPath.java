@@ -4,8 +4,9 @@ import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.dispatch.InFlightCommands.Lane;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.SlicedWrite;
 import heartwood.server.version.Feature;
@@ -20,13 +21,11 @@ final class SlicedPath {
   private final CommandEngine engine;
   private final Routes routes;
   private final LoopThreads threads;
-  private final PendingBytes backlog;
 
-  SlicedPath(CommandEngine engine, LoopThreads threads, PendingBytes backlog) {
+  SlicedPath(CommandEngine engine, LoopThreads threads) {
     this.engine = engine;
     this.routes = engine.routes();
     this.threads = threads;
-    this.backlog = backlog;
   }
 
   boolean takes(CommandSpec spec) {
@@ -37,7 +36,7 @@ final class SlicedPath {
     if (client.lane() != Lane.NONE) {
       return Outcome.HELD;
     }
-    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request), backlog);
+    client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
     CommandBatch asked = new CommandBatch();
     asked.term(client.inFlight().term());
     asked.addWrite(client, spec, request);

@@ -7,7 +7,7 @@ import heartwood.server.keyspace.Slots;
 import java.util.function.BooleanSupplier;
 
 /** Finds the slot of a command's keys. Confined to an event loop, because it reuses its buffers. */
-final class SlotRules {
+public final class SlotRules {
   /** The command names no key. */
   static final int NONE = -1;
 

@@ -7,6 +7,8 @@ import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.command.tracking.AttributedCommands;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.tracking.Tracking;
 import heartwood.server.tracking.TrackingTable;

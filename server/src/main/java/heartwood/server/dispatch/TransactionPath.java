@@ -14,8 +14,14 @@ import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.WatchedKey;
-import heartwood.server.dispatch.InFlightCommands.Lane;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.dispatch.client.PendingBytes;
+import heartwood.server.dispatch.client.Transaction;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import java.util.List;
@@ -49,6 +55,8 @@ final class TransactionPath {
       return outcome; // The question was refused, or waits for a leader.
     }
   }
+
+  static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
 
   private final CommandSpec versions;
   private final LocalReplies answers;
@@ -127,8 +135,7 @@ final class TransactionPath {
           yield answers.reject(client, spec, "ERR EXEC without MULTI");
         }
         transaction.end();
-        yield answers.reject(
-            client, spec, "EXECABORT Transaction discarded because of previous errors.");
+        yield answers.reject(client, spec, ABORTED);
       }
       case DISCARD -> {
         if (!transaction.isOpen()) {

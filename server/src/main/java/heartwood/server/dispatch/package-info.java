@@ -39,7 +39,7 @@
  * <p>This package knows Raft and commands, but not Netty. Begin with {@link
  * heartwood.server.dispatch.Admission}, which checks a command, {@link
  * heartwood.server.dispatch.LoopDispatcher}, which chooses the route, and {@link
- * heartwood.server.dispatch.InFlightCommands}, which keeps the order. Their helpers:
+ * heartwood.server.dispatch.client.InFlightCommands}, which keeps the order. Their helpers:
  *
  * <pre>
  *   LocalCommands  commands about the connection and the node

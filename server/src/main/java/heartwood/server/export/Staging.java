@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.RdbFormat;
 import heartwood.server.command.CommandException;
-import heartwood.server.command.node.Exports;
+import heartwood.server.local.Exports;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.StateView;
 import heartwood.server.report.NodeStatistics.Disk;

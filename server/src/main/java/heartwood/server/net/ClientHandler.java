@@ -7,7 +7,7 @@ import heartwood.resp.netty.RespDecoder;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.OutputLimits;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.Outcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.channel.ChannelHandlerContext;

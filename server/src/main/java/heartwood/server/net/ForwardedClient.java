@@ -7,7 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.OnceRequest;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;
@@ -111,7 +111,7 @@ final class ForwardedClient extends NettyClient {
    * clients cannot call by name.
    */
   @Override
-  protected @Nullable CommandSpec called(CommandTable table, Request request) {
+  public @Nullable CommandSpec called(CommandTable table, Request request) {
     return table.byId(commandId);
   }
 
@@ -126,13 +126,13 @@ final class ForwardedClient extends NettyClient {
   }
 
   @Override
-  protected void onWaitResolved(byte[] command) {
+  public void onWaitResolved(byte[] command) {
     server.send(ReplyRecord.resolved(id, command));
   }
 
   /** Only the client's node can see whether the client has closed its sending side. */
   @Override
-  protected void onPaused() {
+  public void onPaused() {
     if (!isPauseReported && unansweredCount() == 0 && Feature.REPLY_KINDS.isIn(clusterVersion())) {
       isPauseReported = true;
       server.send(ReplyRecord.paused(id));

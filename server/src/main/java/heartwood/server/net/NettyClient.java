@@ -1,7 +1,7 @@
 package heartwood.server.net;
 
 import heartwood.resp.EncodedReply;
-import heartwood.server.dispatch.DispatchedClient;
+import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.replication.NoResult;

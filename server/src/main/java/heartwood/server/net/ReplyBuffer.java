@@ -2,8 +2,8 @@ package heartwood.server.net;
 
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
-import heartwood.server.dispatch.DispatchedClient;
 import heartwood.server.dispatch.ReplyScratch;
+import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.keyspace.MemoryBounds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

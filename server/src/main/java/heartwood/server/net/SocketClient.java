@@ -11,7 +11,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.RawOutput;
 import heartwood.server.config.OutputLimits;
-import heartwood.server.dispatch.HeldPushes;
+import heartwood.server.dispatch.client.HeldPushes;
 import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.Push;
@@ -242,7 +242,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   }
 
   @Override
-  protected CommandTable commands(CommandTable ofData) {
+  public CommandTable commands(CommandTable ofData) {
     return commands;
   }
 
@@ -257,12 +257,12 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   }
 
   @Override
-  protected void onCommandEnded() {
+  public void onCommandEnded() {
     heldPushes.release();
   }
 
   @Override
-  protected void onPaused() {
+  public void onPaused() {
     handler.onPaused();
   }
 

@@ -3,7 +3,7 @@
  * commands.
  *
  * <p>The package has records for the data, and interfaces to read it. {@code server.status}
- * collects the data from the running parts, and {@code command.node} writes it into replies. {@link
+ * collects the data from the running parts, and {@code server.local} writes it into replies. {@link
  * heartwood.server.report.CommandObserver} sees every command, and passes it to the statistics, the
  * slow log and the audit log.
  *

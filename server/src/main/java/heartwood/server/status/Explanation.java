@@ -5,7 +5,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
-import heartwood.server.dispatch.Leadership;
+import heartwood.server.leadership.Leadership;
 import heartwood.server.replication.LogClock;
 import java.util.ArrayList;
 import java.util.List;

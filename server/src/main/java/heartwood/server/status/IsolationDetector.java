@@ -1,7 +1,7 @@
 package heartwood.server.status;
 
 import heartwood.raft.message.NodeId;
-import heartwood.server.dispatch.Leadership;
+import heartwood.server.leadership.Leadership;
 import heartwood.server.report.FailedMembers;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

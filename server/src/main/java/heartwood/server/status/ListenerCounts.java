@@ -1,7 +1,7 @@
 package heartwood.server.status;
 
 import heartwood.server.command.ClientState;
-import heartwood.server.command.node.ClientRegistry;
+import heartwood.server.local.ClientRegistry;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.NodeStatistics.Listeners;

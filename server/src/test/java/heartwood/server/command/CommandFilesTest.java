@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.node.FakeNode;
 import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
@@ -12,6 +11,7 @@ import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.command.spec.KeySpec;
 import heartwood.server.command.spec.LegacyRange;
 import heartwood.server.command.spec.SyntaxText;
+import heartwood.server.local.FakeNode;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package heartwood.server.command;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.command.node.FakeConnection;
-import heartwood.server.command.node.FakeNode;
 import heartwood.server.command.spec.AclCategory;
+import heartwood.server.local.FakeConnection;
+import heartwood.server.local.FakeNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

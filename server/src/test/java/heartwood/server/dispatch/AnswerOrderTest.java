@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.Outcome;
 import org.junit.jupiter.api.Test;
 
 /** No answer of a connection passes an earlier one, however either of them ends. */

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.dispatch.client.InFlightCommands;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.UnexecutedCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.ClientPause;
 import heartwood.server.command.ClientPause.Mode;
+import heartwood.server.dispatch.client.ErrorReplies;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 

@@ -27,8 +27,8 @@ class CommandNamesTest {
     CommandTable table = new CommandTable();
     DataCommands.register(table);
     List<String> literals = new ArrayList<>();
-    try (Stream<Path> files = Files.list(SOURCES)) {
-      for (Path file : files.toList()) {
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
         LITERAL.matcher(Files.readString(file)).results().forEach(m -> literals.add(m.group(1)));
       }
     }

@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.NoResult;

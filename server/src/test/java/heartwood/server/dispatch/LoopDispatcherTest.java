@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.dispatch.consensus.WritePath;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

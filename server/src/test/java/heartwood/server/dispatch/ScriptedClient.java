@@ -6,8 +6,10 @@ import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
-import heartwood.server.command.node.FakeConnection;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.HeldPushes;
+import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.local.FakeConnection;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.replication.RecordedReplies;
 import heartwood.server.replication.Ticket;
@@ -79,7 +81,7 @@ final class ScriptedClient extends DispatchedClient implements ReplyReceiver {
   }
 
   @Override
-  protected void onCommandEnded() {
+  public void onCommandEnded() {
     release.run();
   }
 

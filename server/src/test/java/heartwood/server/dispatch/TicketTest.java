@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.replication.Ticket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.raft.message.LogEntry;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserSpread;
-import heartwood.server.command.node.ConnectionFamilies;
+import heartwood.server.local.ConnectionFamilies;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
 import java.util.List;

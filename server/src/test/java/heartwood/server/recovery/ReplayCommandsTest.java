@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.node.FakeNode;
+import heartwood.server.local.FakeNode;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

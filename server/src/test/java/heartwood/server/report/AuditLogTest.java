@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.Caller;
-import heartwood.server.command.node.FakeNode;
+import heartwood.server.local.FakeNode;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;

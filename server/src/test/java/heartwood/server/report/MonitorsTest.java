@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.node.FakeNode;
 import heartwood.server.config.ConfigException;
+import heartwood.server.local.FakeNode;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;

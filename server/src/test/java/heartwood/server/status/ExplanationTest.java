@@ -7,7 +7,7 @@ import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
-import heartwood.server.dispatch.Leadership;
+import heartwood.server.leadership.Leadership;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.dispatch.Leadership;
+import heartwood.server.leadership.Leadership;
 import heartwood.server.report.FailedMembers;
 import java.util.List;
 import java.util.Set;

@@ -9,7 +9,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.LoopDispatcher;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.tracking.TrackingOptions;
 import heartwood.server.tracking.TrackingOptions.Mode;

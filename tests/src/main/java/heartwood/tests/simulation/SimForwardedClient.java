@@ -7,7 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.OnceRequest;
-import heartwood.server.dispatch.LoopDispatcher.Outcome;
+import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
 import heartwood.server.replication.CommandHeader;
@@ -69,7 +69,7 @@ final class SimForwardedClient extends SimReceiver {
   }
 
   @Override
-  protected @Nullable CommandSpec called(CommandTable table, Request request) {
+  public @Nullable CommandSpec called(CommandTable table, Request request) {
     return table.byId(CommandHeader.commandId(unread.getFirst().command(), 0));
   }
 
@@ -93,7 +93,7 @@ final class SimForwardedClient extends SimReceiver {
   }
 
   @Override
-  protected void onWaitResolved(byte[] command) {
+  public void onWaitResolved(byte[] command) {
     wire.reply(ReplyRecord.resolved(id, command));
   }
 

@@ -4,7 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
-import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.trace.Span;
 import heartwood.server.version.Feature;

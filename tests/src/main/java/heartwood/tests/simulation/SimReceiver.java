@@ -1,6 +1,6 @@
 package heartwood.tests.simulation;
 
-import heartwood.server.dispatch.DispatchedClient;
+import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.replication.NoResult;
 
 /** A client that gets replies from the apply thread of a process. Confined to the simulation. */

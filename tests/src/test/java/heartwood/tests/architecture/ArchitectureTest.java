@@ -239,7 +239,7 @@ class ArchitectureTest {
               "heartwood.tools..", // clients of their own
               "heartwood.tests..")
           .and()
-          .doNotHaveFullyQualifiedName("heartwood.server.NodeThreads") // owns the loops
+          .doNotHaveFullyQualifiedName("heartwood.server.threads.NodeThreads") // owns the loops
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..");

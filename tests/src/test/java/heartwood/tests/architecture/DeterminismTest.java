@@ -1,6 +1,5 @@
 package heartwood.tests.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,19 +31,18 @@ import java.util.stream.Stream;
  */
 @AnalyzeClasses(packages = "heartwood", importOptions = ImportOption.DoNotIncludeTests.class)
 class DeterminismTest {
-  /** Includes subpackages, so that new code is covered. Commands about one node are not logged. */
+  /** Includes subpackages, so that new code is covered. */
   private static final Predicate<JavaClass> RUNS_IN_APPLY =
       resideInAnyPackage(
-              "heartwood.lua..",
-              "heartwood.rdb",
-              "heartwood.resp",
-              "heartwood.server.command..",
-              "heartwood.server.keyspace..",
-              "heartwood.server.replication..",
-              "heartwood.storage",
-              "heartwood.storage.history..",
-              "heartwood.storage.version..")
-          .and(resideInAPackage("heartwood.server.command.node..").negate());
+          "heartwood.lua..",
+          "heartwood.rdb",
+          "heartwood.resp",
+          "heartwood.server.command..",
+          "heartwood.server.keyspace..",
+          "heartwood.server.replication..",
+          "heartwood.storage",
+          "heartwood.storage.history..",
+          "heartwood.storage.version..");
 
   /**
    * These classes may call {@link System#nanoTime}, and nothing else that is forbidden. They time

@@ -2,7 +2,7 @@ package heartwood.tools.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import heartwood.server.command.node.Backups.Point;
+import heartwood.server.backup.Backups.Point;
 import heartwood.server.users.PasswordChange;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;

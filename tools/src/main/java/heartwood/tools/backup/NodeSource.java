@@ -1,10 +1,10 @@
 package heartwood.tools.backup;
 
 import heartwood.resp.Reply;
+import heartwood.server.backup.BackupCommands;
+import heartwood.server.backup.Backups.Copy;
+import heartwood.server.backup.Backups.Point;
 import heartwood.server.backup.EntryBlock;
-import heartwood.server.command.node.BackupCommands;
-import heartwood.server.command.node.Backups.Copy;
-import heartwood.server.command.node.Backups.Point;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;

@@ -5,10 +5,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import heartwood.raft.message.MalformedException;
 import heartwood.server.StartException;
+import heartwood.server.backup.Backups.Point;
 import heartwood.server.backup.EntryBlock;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
-import heartwood.server.command.node.Backups.Point;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.HeapTooSmallException;

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * its command line. The pid file alone is not trusted: if another process has got the same number,
  * its command line differs, and it never gets a signal. Confined to one thread.
  */
-final class NodeProcess {
+public final class NodeProcess {
   private static final String MAIN_CLASS = "heartwood.tools.Main";
 
   /** Tells a process which node of a local cluster it is. */

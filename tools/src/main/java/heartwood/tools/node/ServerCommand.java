@@ -1,13 +1,13 @@
 package heartwood.tools.node;
 
 import heartwood.server.ServerNode;
-import heartwood.server.StartCheck;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
+import heartwood.server.start.StartCheck;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;

@@ -3,7 +3,7 @@ package heartwood.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import heartwood.server.command.node.Backups.Point;
+import heartwood.server.backup.Backups.Point;
 import heartwood.server.users.PasswordChange;
 import heartwood.tools.console.Failure;
 import java.io.ByteArrayInputStream;

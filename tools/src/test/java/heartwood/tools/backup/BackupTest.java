@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.AdjustableClock;
 import heartwood.server.StartException;
-import heartwood.server.command.node.Backups.Point;
+import heartwood.server.backup.Backups.Point;
 import heartwood.storage.Directories;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.console.ExitCode;

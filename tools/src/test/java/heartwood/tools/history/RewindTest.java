@@ -3,7 +3,7 @@ package heartwood.tools.history;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.dispatch.ErrorReplies;
+import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
 import java.io.IOException;

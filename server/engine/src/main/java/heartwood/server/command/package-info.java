@@ -10,7 +10,6 @@
  * <pre>
  *   command          the table, arguments, errors, moments of the past, the state of a connection
  *   command.data     commands on keys: functions of their arguments and the keyspace
- *   command.node     commands about a connection or a node: CLIENT, CONFIG, INFO, RAFT
  *   command.transaction, .script, .pubsub, .tracking     MULTI, EVAL, SUBSCRIBE, CLIENT TRACKING
  * </pre>
  *

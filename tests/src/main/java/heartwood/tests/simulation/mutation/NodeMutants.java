@@ -14,8 +14,8 @@ final class NodeMutants {
   private static final String STATE = SERVER + "replication/ReplicatedKeyspace.java";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";
   private static final String BATCH_READS = SERVER + "replication/BatchReads.java";
-  private static final String BLOCKED = SERVER + "dispatch/BlockedClients.java";
-  private static final String WRITE_PATH = SERVER + "dispatch/WritePath.java";
+  private static final String BLOCKED = SERVER + "dispatch/blocking/BlockedClients.java";
+  private static final String WRITE_PATH = SERVER + "dispatch/consensus/WritePath.java";
   private static final String PROPOSALS =
       "raft/src/main/java/heartwood/raft/node/OpenProposals.java";
   private static final String DRIVER =
@@ -55,7 +55,7 @@ final class NodeMutants {
     all.add(
         node(
             "the feed is read without a read index",
-            SERVER + "dispatch/FeedWaits.java",
+            SERVER + "dispatch/blocking/FeedWaits.java",
             "    readers.add(reader);",
             "readers.add(reader); apply.execute(() -> readers.start(reader));"
                 + " if (reader != null) { return; }"));
@@ -71,7 +71,7 @@ final class NodeMutants {
     all.add(
         node(
             "a command that comes back loses its token",
-            SERVER + "dispatch/UnexecutedCommand.java",
+            SERVER + "dispatch/client/UnexecutedCommand.java",
             "CommandHeader.token(bytes, offset)",
             "null"));
     all.add(

@@ -1,0 +1,89 @@
+package heartwood.server.dispatch.blocking;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.spec.CommandTrait;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.dispatch.client.WaitedKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Works out from a command's arguments which keys may gain elements that blocked clients wait for.
+ * Confined to the raft loop.
+ */
+final class AddedElements {
+  /** The usual form of a score. */
+  private static final Pattern SCORE = Pattern.compile("\\d+(\\.\\d+)?");
+
+  private static final int MAX_SCORE_BYTES = 24;
+
+  /**
+   * The data types that have blocking commands. A blocking command can take only elements of its
+   * own type.
+   */
+  private static final Set<String> GROUPS_WITH_CLIENTS = Set.of("list", "sorted-set", "stream");
+
+  private final KeyPositions positions = new KeyPositions();
+
+  /** The keys at which a command may create a non-empty value. */
+  List<WaitedKey> keys(CommandSpec spec, Arguments args, int database) {
+    List<WaitedKey> keys = new ArrayList<>();
+    if (spec.has(CommandTrait.EXTENDS_ONLY)) {
+      return keys;
+    }
+    spec.findKeys(args, positions);
+    for (int i = 0; i < positions.count(); i++) {
+      List<String> flags = positions.spec(i).flags();
+      if (flags.contains("insert")
+          || flags.contains("OW")
+          || spec.has(CommandTrait.ADDS_SCORES)
+          || spec.has(CommandTrait.ADDS_ENTRIES)
+          || spec.has(CommandTrait.RUNS_SCRIPT)) {
+        keys.add(WaitedKey.at(positions.position(i), args, database));
+      }
+    }
+    return keys;
+  }
+
+  /** All keys that a command names. */
+  List<WaitedKey> allKeys(CommandSpec spec, Arguments args, int database) {
+    List<WaitedKey> keys = new ArrayList<>();
+    spec.findKeys(args, positions);
+    for (int i = 0; i < positions.count(); i++) {
+      keys.add(WaitedKey.at(positions.position(i), args, database));
+    }
+    return keys;
+  }
+
+  /** How many elements a command adds, unless its key has another type. */
+  static int most(CommandSpec spec, Arguments args) {
+    if (spec.has(CommandTrait.PUSHES)) {
+      return args.count() - 2;
+    }
+    return spec.has(CommandTrait.ADDS_SCORES) ? (args.count() - 2) / 2 : 1;
+  }
+
+  /**
+   * Whether {@link #most} elements are certain to exist after the command, so that each can serve a
+   * client.
+   */
+  static boolean isSure(CommandSpec spec, Arguments args) {
+    return spec.has(CommandTrait.PUSHES) || setsOneScore(spec, args);
+  }
+
+  private static boolean setsOneScore(CommandSpec spec, Arguments args) {
+    return spec.has(CommandTrait.ADDS_SCORES)
+        && args.count() == 4
+        && args.length(2) <= MAX_SCORE_BYTES
+        && SCORE.matcher(args.text(2)).matches();
+  }
+
+  /** Whether a blocking command may take what another command adds. */
+  static boolean mayTake(CommandSpec blocking, CommandSpec adding) {
+    String added = adding.has(CommandTrait.ADDS_SCORES) ? "sorted-set" : adding.facts().group();
+    return !GROUPS_WITH_CLIENTS.contains(added) || blocking.facts().group().equals(added);
+  }
+}

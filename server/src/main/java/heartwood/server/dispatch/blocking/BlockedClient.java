@@ -1,0 +1,97 @@
+package heartwood.server.dispatch.blocking;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.ScheduledRetry;
+import heartwood.server.replication.Ticket;
+import java.nio.ByteBuffer;
+
+/**
+ * A client in a blocking command that takes elements, such as BLPOP. Confined to the raft loop,
+ * except where {@link ScheduledRetry} says otherwise.
+ */
+final class BlockedClient extends Waiter implements ScheduledRetry {
+  /** The maximum number of bytes that a retry adds to the client's own command. */
+  private static final int TRY_HEAD_BYTES = 64;
+
+  private final BlockedClients owner;
+  private final CommandBatch batch;
+  private final ByteBuffer group;
+  private final boolean isTimed;
+  private final Ticket ticket;
+
+  /** Whether the command was never tried. Such a client gets errors about keys of other types. */
+  boolean isFirst = true;
+
+  boolean isInEntry;
+
+  /** Identifies the client within one entry. */
+  int number;
+
+  BlockedClient(
+      BlockedClients owner,
+      CommandBatch batch,
+      BlockingRequest asked,
+      Ticket ticket,
+      long untilNanos) {
+    super(batch, asked, untilNanos);
+    this.ticket = ticket;
+    this.owner = owner;
+    this.batch = batch;
+    this.group = asked.group();
+    this.isTimed = asked.isTimed();
+  }
+
+  @Override
+  boolean mayBeServed() {
+    return isInEntry;
+  }
+
+  /** The client's consumer group, or {@link BlockingRequest#EVERYONE}. */
+  ByteBuffer group() {
+    return group;
+  }
+
+  /** See {@link BlockingRequest#isTimed}. */
+  boolean isTimed() {
+    return isTimed;
+  }
+
+  boolean isOfGroup() {
+    return !group.equals(BlockingRequest.EVERYONE);
+  }
+
+  /** The maximum size of a retry in an entry. */
+  int tryBytes() {
+    return TRY_HEAD_BYTES + batch.writeLength();
+  }
+
+  @Override
+  public CommandBatch batch() {
+    return batch;
+  }
+
+  @Override
+  public byte[] logCommand() {
+    Arguments request =
+        BlockedRetry.request(ticket.number(), number, spec(), args(), database(), isFirst);
+    int user = batch.user(0);
+    int bytes = CommandHeader.bytes(user) + (int) Arguments.encodedBytes(request);
+    byte[] command = new byte[bytes];
+    CommandBatch.encode(owner.retrySpec(), database(), user, request, command, 0);
+    return command;
+  }
+
+  @Override
+  public void tried(boolean isDone) {
+    owner.tried(this, isDone);
+  }
+
+  @Override
+  public void failed(boolean isUnknown) {
+    owner.failed(this, isUnknown);
+  }
+}

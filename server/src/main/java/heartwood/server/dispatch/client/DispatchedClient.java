@@ -1,0 +1,278 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.resp.EncodedReply;
+import heartwood.resp.Request;
+import heartwood.resp.RespVersion;
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
+import heartwood.server.command.PortKind;
+import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.NoResult;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client as the dispatcher sees it: its {@link InFlightCommands}, its {@link BlockedState}, its
+ * {@link InternalQuery} and its {@link Transaction}. The transport extends it. Confined to the
+ * client's event loop.
+ */
+public abstract class DispatchedClient implements Client {
+  private final InFlightCommands inFlight = new InFlightCommands(this);
+  private final BlockedState blocked = new BlockedState();
+  private final InternalQuery query = new InternalQuery();
+  private final RefusedMulti refusedMulti = new RefusedMulti();
+  private final Transaction transaction = new Transaction();
+  private final UserState userState = new UserState();
+
+  /** The flags of the script that the held command calls; null if they were not needed. */
+  public @Nullable ScriptLookup scriptLookup;
+
+  private boolean hasGivenUp;
+
+  // ---- What the transport supplies ----
+
+  /** Unique on its node. */
+  public abstract long id();
+
+  /** The event loop that this client belongs to. */
+  public abstract Executor loop();
+
+  /** The client as connection commands see it. A forwarded client has no connection here. */
+  public abstract Connection connection();
+
+  /** Sends bytes to the client after everything sent before. They leave with the next flush. */
+  public abstract void write(byte[] bytes, int offset, int length);
+
+  /** Like {@link #write(byte[], int, int)}, for {@code count} commands that have no result. */
+  public void write(NoResult why, int count) {
+    byte[] reply = why.reply();
+    for (int i = 0; i < count; i++) {
+      write(reply, 0, reply.length);
+    }
+  }
+
+  /** The client may dispatch its held commands again. */
+  public abstract void resume();
+
+  /** Whether another node has forwarded this client's commands. They are never forwarded twice. */
+  public boolean isForwarded() {
+    return false;
+  }
+
+  /** The commands that the client can call. By default these are the data commands. */
+  public CommandTable commands(CommandTable ofData) {
+    return ofData;
+  }
+
+  /** The command that a request calls; null if there is none. */
+  public @Nullable CommandSpec called(CommandTable table, Request request) {
+    return table.lookup(request);
+  }
+
+  /** The client is about to run this command. */
+  public void onCommand(CommandSpec spec) {}
+
+  /** CLIENT PAUSE holds the current command. Called each time that it is dispatched. */
+  public void onPaused() {}
+
+  /** Called when the dispatcher has finished with the current command. */
+  public void onCommandEnded() {}
+
+  /** All commands that came back were sent again or answered, so held commands may follow. */
+  protected void onRetried() {
+    resume();
+  }
+
+  /**
+   * Called when the leader has replaced {@code $} with ids in the client's blocking read.
+   *
+   * @param command the command to send if the leader changes, in the format of an entry
+   */
+  public void onWaitResolved(byte[] command) {}
+
+  // ---- The client's settings ----
+
+  public ClientState state() {
+    return connection().state();
+  }
+
+  @Override
+  public String name() {
+    return state().name();
+  }
+
+  @Override
+  public int userNumber() {
+    return state().login().number();
+  }
+
+  @Override
+  public String user() {
+    return state().login().name();
+  }
+
+  @Override
+  public int database() {
+    return state().database();
+  }
+
+  @Override
+  public RespVersion version() {
+    return state().version();
+  }
+
+  @Override
+  public boolean isSilent() {
+    return !state().wantsReply() && !isAsking();
+  }
+
+  /** Whether the client has sent READONLY, so that this node may answer from its own state. */
+  public boolean isReadOnly() {
+    return state().isReadonly();
+  }
+
+  /** Whether the client came by the proxy port, and so must not be redirected. */
+  public boolean isProxied() {
+    return isForwarded() || connection().portKind().isProxied();
+  }
+
+  /**
+   * Whether the client can be redirected to the leader. A redirect names no database, so a client
+   * would continue in database 0 there. Commands of a client that has selected another database are
+   * forwarded instead.
+   */
+  public final boolean followsRedirects() {
+    return mayBeRedirected() && database() == 0;
+  }
+
+  public final boolean mayBeRedirected() {
+    return !isProxied() && !isAtPrimary();
+  }
+
+  /** Whether the client came by a port that has a share of the slots. */
+  public final boolean isAtPrimary() {
+    return !isProxied() && connection().portKind() == PortKind.PRIMARY;
+  }
+
+  // ---- What the transport reports ----
+
+  /**
+   * The client has sent something.
+   *
+   * @param isFirst whether everything that it sent before has been dispatched
+   */
+  public final void onSent(boolean isFirst) {
+    if (refusedMulti.isOpen()) {
+      refusedMulti.onSent(System.nanoTime(), isFirst);
+    }
+  }
+
+  /** Records that {@code count} commands are about to be answered, and the size of the replies. */
+  public final void onAnswered(int count, int bytes) {
+    if (blocked.isForElements()) {
+      blocked.end();
+    }
+    inFlight.onAnswered(count, bytes);
+  }
+
+  /** Whether the next reply is the result of an internal query, and not for the client. */
+  public final boolean isAsking() {
+    return query.isInFlight();
+  }
+
+  protected final void onQueryResult(EncodedReply result) {
+    query.complete(result);
+  }
+
+  /** Takes back a command that was not executed, after those that came back before. */
+  public final void takeBack(UnexecutedCommand command) {
+    if (hasGivenUp) {
+      connection().close();
+    }
+    if (isGone()) {
+      return; // The client waits for no reply.
+    }
+    if (isAsking()) { // The held command will ask again.
+      query.end();
+      onAnswered(1, 0);
+      loop().execute(this::resume);
+    } else {
+      inFlight.takeBack(command);
+    }
+  }
+
+  /**
+   * The client has stopped waiting. It gets the replies to commands that have begun, and no other
+   * command of it is dispatched.
+   */
+  public final void onGaveUp() {
+    hasGivenUp = true;
+    if (inFlight.hasReturned()) {
+      connection().close();
+    } else if (!hasBegunCommand()) {
+      connection().closeAfterReply();
+    }
+  }
+
+  /** Releases everything that is charged to a client that has disconnected. */
+  public final void onLeft() {
+    inFlight.discharge();
+    inFlight.endReturn();
+    transaction.end();
+  }
+
+  // ---- The client's commands ----
+
+  public final int unansweredCount() {
+    return inFlight.unansweredCount();
+  }
+
+  /** Whether the next command has already run in part, and so must be completed. */
+  public final boolean hasBegunCommand() {
+    return query.isOpen() || transaction.result() != null || userState.changeResult != null;
+  }
+
+  /** Whether the client is in a blocking command such as BLPOP, its only unanswered one. */
+  public final boolean isWaitingForElements() {
+    return blocked.isForElements();
+  }
+
+  /**
+   * Whether the client is in a command that waits. Redis drops such a client when it closes its
+   * sending side. Any thread.
+   */
+  public final boolean isBlocked() {
+    return blocked.number() != 0;
+  }
+
+  public final Lane lane() {
+    return inFlight.lane();
+  }
+
+  public final InFlightCommands inFlight() {
+    return inFlight;
+  }
+
+  public final BlockedState blocked() {
+    return blocked;
+  }
+
+  public final InternalQuery query() {
+    return query;
+  }
+
+  public final Transaction transaction() {
+    return transaction;
+  }
+
+  public final RefusedMulti refusedMulti() {
+    return refusedMulti;
+  }
+
+  public final UserState userState() {
+    return userState;
+  }
+}

@@ -1,0 +1,25 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.server.leadership.LeaderWait;
+
+/** What a client's unanswered commands need from the dispatcher. Called on the event loop. */
+public interface Dispatcher {
+  /** The account of the unanswered commands of this event loop. */
+  PendingBytes backlog();
+
+  LeaderWait leaderWait();
+
+  /**
+   * Dispatches a returned command again, with the client's original settings.
+   *
+   * @param isTooLate whether the command has kept coming back for the whole time that it may wait
+   *     for a leader
+   */
+  Outcome dispatchAgain(DispatchedClient client, UnexecutedCommand command, boolean isTooLate);
+
+  /** Holds a client until another node leads, or until the next tick. */
+  void holdForRetry(DispatchedClient client);
+
+  /** Counts the clients whose commands came back and must be sent again. */
+  void onReturning(int moreClients);
+}

@@ -1,0 +1,79 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.raft.message.Member;
+import heartwood.server.command.CommandAction.ChangeMembers;
+import heartwood.server.command.CommandAction.InTransaction;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.replication.NoResult;
+
+/**
+ * The errors that clients get from the dispatcher. Clients rely on the first word, so it never
+ * changes.
+ */
+public final class ErrorReplies {
+  public static final String NO_LEADER =
+      "CLUSTERDOWN No leader elected yet, the command was not executed";
+  public static final String NOT_EXECUTED = NoResult.NOT_EXECUTED.error();
+  public static final String INTERRUPTED =
+      "ERR REWIND was interrupted because the leader changed, and changed nothing";
+  public static final String FEED_WITHOUT_LEADER =
+      "CLUSTERDOWN This node cannot reach a leader, so it receives no changes";
+  public static final String TOO_STALE =
+      "MASTERDOWN Link with MASTER is down and this node's data may be older than"
+          + " read-staleness-max";
+  public static final String UNCERTAIN = NoResult.UNCERTAIN.error();
+  public static final String UNCERTAIN_CHANGE =
+      "UNCERTAIN The leader was lost before it could answer: RAFT MEMBERS shows the result";
+  public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
+  public static final String NO_MASTER_ANY_MORE =
+      "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"
+          + " replica?)";
+  public static final String NO_AUTH = "NOAUTH Authentication required.";
+  public static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+  public static final String INTERNAL = "ERR internal error";
+  public static final String TOO_LARGE =
+      "ERR the command is too large for the memory of this node or of another member";
+
+  public static final String OVERLOADED =
+      "OOM command not allowed when waiting commands use an eighth of this node's memory";
+
+  private ErrorReplies() {}
+
+  public static String needsVersion(CommandSpec spec) {
+    return "ERR "
+        + spec.name()
+        + " works when all nodes of the cluster run this release; INFO raft has the version that the"
+        + " cluster has reached";
+  }
+
+  public static String frozen(Moment at, CommandSpec spec) {
+    String where =
+        at instanceof Moment.Resolved resolved
+            ? "@" + resolved.revision() + " (" + Timeline.iso(resolved.millis()) + ")"
+            : "a time that slides along";
+    String wish =
+        spec.isWrite()
+            ? "write"
+            : spec.action() instanceof ChangeMembers
+                ? "change the members"
+                : spec.action() instanceof InTransaction ? "begin a transaction" : "wait";
+    return "ASOF connection is frozen at " + where + "; CLIENT ASOF OFF to " + wish;
+  }
+
+  public static String future(long revision, long reached) {
+    return "FUTURE @" + revision + " does not exist yet: this node is at @" + reached;
+  }
+
+  public static String futureTime(long millis, long clockMillis) {
+    return "FUTURE "
+        + Timeline.iso(millis)
+        + " has not come yet: it is "
+        + Timeline.iso(clockMillis);
+  }
+
+  public static String moved(int slot, Member leader) {
+    return "MOVED " + slot + " " + leader.host() + ":" + leader.redirectPort();
+  }
+}

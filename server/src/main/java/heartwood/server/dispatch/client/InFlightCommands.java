@@ -1,0 +1,183 @@
+package heartwood.server.dispatch.client;
+
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unanswered commands of a client, and which way they went. Confined to the client's event
+ * loop.
+ *
+ * <p>The commands of one client are executed and answered in the order in which it sent them. All
+ * its unanswered commands went the same way, a {@link Lane}, to the same leader, and every lane
+ * keeps their order. A command that must go another way, or to another leader, waits until the lane
+ * is empty. Commands that the old leader did not execute come back before that, see {@link
+ * ReturnedCommands}.
+ */
+public final class InFlightCommands {
+  /** The route that a client's unanswered commands took. */
+  public enum Lane {
+    /** Nothing is unanswered. */
+    NONE,
+    /** Through the log of this leader: writes, and all commands sent after them. */
+    LOG,
+    /** Reads that wait until this node has proof that it still leads. */
+    READ,
+    /** Reads that any node answers from its own state: reads of the past, and after READONLY. */
+    LOCAL,
+    /** Reads after READONLY that wait until this node knows how old its state is. */
+    BOUNDED,
+    /** To the leader, over a peer link. */
+    FORWARD,
+    /** A single command that waits on this leader, such as WAIT, BLPOP or REWIND. */
+    WAIT
+  }
+
+  private final DispatchedClient client;
+  private final ReplyBackpressure backpressure = new ReplyBackpressure();
+  private Lane lane = Lane.NONE;
+
+  /** The term of the leader that the commands were sent to. */
+  private long term;
+
+  private int count;
+
+  /** How many commands were sent so far, answered or not. */
+  private long takenCount;
+
+  /** The bytes of the commands sent since none was in flight. The backlog counts them too. */
+  private long bytes;
+
+  /** Commands that were not executed and must be sent again; null: none. */
+  private @Nullable ReturnedCommands returned;
+
+  /** The dispatcher that sent the commands. */
+  private @Nullable Dispatcher dispatcher;
+
+  InFlightCommands(DispatchedClient client) {
+    this.client = client;
+  }
+
+  Lane lane() {
+    return lane;
+  }
+
+  public long term() {
+    return term;
+  }
+
+  int count() {
+    return count;
+  }
+
+  /** The commands in flight, and those that wait to be sent again. */
+  int unansweredCount() {
+    return returned == null ? count : count + returned.waitingCount();
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  public ReplyBackpressure backpressure() {
+    return backpressure;
+  }
+
+  /**
+   * Whether a command may be sent now. It waits while commands to an earlier leader are in flight.
+   */
+  public boolean mayGoUnder(long currentTerm, Dispatcher by) {
+    dispatcher = by;
+    if (lane == Lane.NONE) {
+      term = currentTerm;
+    }
+    return term == currentTerm;
+  }
+
+  public boolean canEnter(Lane wanted) {
+    return lane == Lane.NONE || lane == wanted;
+  }
+
+  public void enter(Lane newLane, long commandBytes) {
+    lane = newLane;
+    count++;
+    bytes += commandBytes;
+    requireNonNull(dispatcher).backlog().add(commandBytes);
+  }
+
+  /** The dispatcher has taken another command whose reply is still to come. */
+  public void onTaken() {
+    takenCount++;
+  }
+
+  /** A mark after all commands that were sent so far, for {@link #isAnsweredUpTo}. */
+  long takenMark() {
+    return takenCount;
+  }
+
+  boolean isAnsweredUpTo(long mark) {
+    return unansweredCount() <= takenCount - mark; // They are answered in order.
+  }
+
+  void onAnswered(int answered, int replyBytes) {
+    count -= answered;
+    backpressure.onAnswered(answered, replyBytes);
+    if (count == 0) {
+      leaveLane();
+    }
+    if (returned != null) {
+      returned.onAnswered();
+    }
+  }
+
+  /** Leaves the lane once no command is in flight, so that the next command may use any lane. */
+  void leaveLane() {
+    count = 0;
+    if (!client.isWaitingForElements()) {
+      client.blocked().end();
+    }
+    backpressure.onNothingOnItsWay();
+    lane = Lane.NONE;
+    discharge();
+  }
+
+  /** Removes the bytes from the backlog, once the client is answered or has disconnected. */
+  public void discharge() {
+    if (dispatcher != null) {
+      dispatcher.backlog().release(bytes);
+    }
+    bytes = 0;
+  }
+
+  // ---- Commands that came back ----
+
+  void takeBack(UnexecutedCommand command) {
+    if (returned == null) {
+      requireNonNull(dispatcher).onReturning(1);
+      returned = new ReturnedCommands(client, dispatcher);
+    }
+    returned.add(command);
+  }
+
+  /** Whether commands that came back must be sent before any other. */
+  public boolean hasReturned() {
+    return returned != null && !returned.isEmpty();
+  }
+
+  /** Dispatches again: first the commands that came back, then the held ones. */
+  public void goOn() {
+    if (returned != null && !returned.isEmpty()) {
+      returned.goOn();
+    } else {
+      client.resume();
+    }
+  }
+
+  /** All commands that came back were sent again or answered. */
+  void endReturn() {
+    if (returned != null) {
+      returned = null;
+      requireNonNull(dispatcher).onReturning(-1);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.server.keyspace.MemoryBounds;
+
+/**
+ * Limits how many commands of one client may be unanswered at a time if their replies carry data
+ * and cannot be delayed any more. Those are writes that return a value, reads behind unanswered
+ * writes, and everything that another node answers. Confined to the client's event loop.
+ *
+ * <p>The size of a reply is not known in advance, so it is estimated from earlier ones. A new
+ * client begins with a few commands. Each small reply allows one more, and large replies reduce the
+ * number until they fit {@link MemoryBounds#MAX_CLIENT_REPLY_BYTES}.
+ */
+public final class ReplyBackpressure {
+  private static final int FIRST_ALLOWED = 4;
+  private static final int MAX_ALLOWED = 1024;
+
+  private int allowed = FIRST_ALLOWED;
+  private int onTheirWay;
+
+  public boolean allowsAnother() {
+    return onTheirWay < allowed;
+  }
+
+  public void onSent() {
+    onTheirWay++;
+  }
+
+  /** Nothing is unanswered: everything was answered, or came back without being executed. */
+  void onNothingOnItsWay() {
+    onTheirWay = 0;
+  }
+
+  /**
+   * Learns from the sizes of replies. Only replies with data count: a hundred OKs say nothing about
+   * the size of values.
+   *
+   * @param count how many commands were answered, with data or without
+   * @param bytes the total size of their replies
+   */
+  void onAnswered(int count, int bytes) {
+    int withData = Math.min(count, onTheirWay);
+    if (withData == 0) {
+      return;
+    }
+    onTheirWay -= withData;
+    long fitting = MemoryBounds.MAX_CLIENT_REPLY_BYTES / Math.max(1, bytes / withData);
+    long more = (long) allowed + withData;
+    allowed = (int) Math.max(1, Math.min(Math.min(MAX_ALLOWED, fitting), more));
+  }
+}

@@ -1,0 +1,126 @@
+package heartwood.server.dispatch.client;
+
+import java.util.ArrayDeque;
+
+/**
+ * The commands of one client that came back because their leader lost its leadership before it
+ * executed them. They are dispatched again in their old order, and before any later command of the
+ * client. Confined to the client's event loop.
+ *
+ * <pre>
+ *   unanswered    w1   w2   w3   w4      went one way, under one leader
+ *                 OK   OK   back back    executed up to some command, and none after it
+ *   once w1 and w2 are answered: w3, then w4, go to whoever leads now
+ * </pre>
+ *
+ * <p>Invariant: the commands that come back are the last ones of the client's unanswered commands.
+ * So every reply that still arrives belongs to an earlier command.
+ */
+final class ReturnedCommands {
+  private final DispatchedClient client;
+  private final Dispatcher dispatcher;
+
+  /**
+   * Commands that came back while earlier ones are unanswered. They still count as unanswered
+   * themselves.
+   */
+  private final ArrayDeque<UnexecutedCommand> arrived = new ArrayDeque<>();
+
+  /** Commands to be dispatched next. */
+  private final ArrayDeque<UnexecutedCommand> waiting = new ArrayDeque<>();
+
+  /** How often commands came back since the last reply. */
+  private int rounds;
+
+  private long sinceNanos;
+
+  /** The term of the leader from which commands came back last. */
+  private long lastTerm;
+
+  /** When they were sent again. */
+  private long lastSentNanos;
+
+  ReturnedCommands(DispatchedClient client, Dispatcher dispatcher) {
+    this.client = client;
+    this.dispatcher = dispatcher;
+  }
+
+  int waitingCount() {
+    return waiting.size();
+  }
+
+  void add(UnexecutedCommand command) {
+    arrived.addLast(command);
+    maybeBegin();
+  }
+
+  /** Whether no command has to be sent again. */
+  boolean isEmpty() {
+    return arrived.isEmpty() && waiting.isEmpty();
+  }
+
+  /** Another command was answered, so there is a leader that executes commands. */
+  void onAnswered() {
+    rounds = 0;
+    if (client.inFlight().count() < arrived.size()) {
+      throw new IllegalStateException(client + " has more answers than commands");
+    }
+    if (!arrived.isEmpty()) {
+      maybeBegin();
+    } else if (waiting.isEmpty()) {
+      client.inFlight().endReturn(); // All were sent again, and the first is answered.
+    } else if (client.inFlight().count() == 0) {
+      client.loop().execute(this::goOn);
+    }
+  }
+
+  private void maybeBegin() {
+    if (client.inFlight().count() != arrived.size()) {
+      return;
+    }
+    client.inFlight().leaveLane();
+    while (!arrived.isEmpty()) {
+      waiting.addFirst(arrived.removeLast());
+    }
+    if (client.isWaitingForElements()
+        && (client.inFlight().term() != lastTerm
+            || dispatcher.leaderWait().isOver(lastSentNanos))) {
+      rounds = 0; // A blocking command may outlast many leaders without a reply.
+    }
+    lastTerm = client.inFlight().term();
+    if (++rounds == 1) {
+      sinceNanos = dispatcher.leaderWait().nowNanos();
+      client.loop().execute(this::goOn);
+    } else {
+      dispatcher.holdForRetry(client); // This node may not know the new leader yet.
+    }
+  }
+
+  /**
+   * Dispatches the waiting commands as far as possible. The client's later commands follow when all
+   * are sent.
+   */
+  void goOn() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    if (client.isGone()) {
+      waiting.clear();
+      client.inFlight().endReturn();
+      return;
+    }
+    boolean isTooLate = rounds > 1 && dispatcher.leaderWait().isOver(sinceNanos);
+    while (!waiting.isEmpty()) {
+      if (dispatcher.dispatchAgain(client, waiting.getFirst(), isTooLate) == Outcome.HELD) {
+        return;
+      }
+      waiting.removeFirst();
+    }
+    lastSentNanos = dispatcher.leaderWait().nowNanos();
+    if (client.inFlight().count() == 0) {
+      client.blocked().end();
+      client.inFlight().endReturn();
+    }
+    client.onRetried();
+  }
+}

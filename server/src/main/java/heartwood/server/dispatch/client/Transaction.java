@@ -1,0 +1,147 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.resp.EncodedReply;
+import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.command.transaction.WatchedKey;
+import heartwood.server.replication.CommandBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that a client has queued since MULTI, and the keys that it watches. Confined to the
+ * client's event loop.
+ */
+public final class Transaction {
+  private record WatchedName(int database, ByteBuffer key) {}
+
+  private static final int NO_SLOT = -1;
+
+  private boolean isOpen;
+
+  /** Whether a command was refused, so that EXEC will abort the transaction. */
+  private boolean isSpoiled;
+
+  /** Whether EXEC has arrived. It may be held, and dispatched again. */
+  private boolean isExecBegun;
+
+  private final List<QueuedCommand> commands = new ArrayList<>();
+  private final Map<WatchedName, WatchedKey> watched = new LinkedHashMap<>();
+  private final PendingBytes.Share commandBytes = new PendingBytes.Share();
+  private final PendingBytes.Share watchedBytes = new PendingBytes.Share();
+  private int slot = NO_SLOT;
+  private boolean hasSeveralSlots;
+
+  /** The whole transaction, once EXEC has made it; it may have to wait before it is sent. */
+  private @Nullable Arguments request;
+
+  /** The replies to the keyspace commands, kept until the other commands have run. */
+  private @Nullable EncodedReply result;
+
+  public boolean isOpen() {
+    return isOpen;
+  }
+
+  public void begin() {
+    isOpen = true;
+  }
+
+  public boolean isSpoiled() {
+    return isSpoiled;
+  }
+
+  /** Marks the open transaction, if any, as failed because a command was refused. */
+  public void spoil() {
+    isSpoiled = isOpen;
+  }
+
+  /**
+   * @param commandSlot the slot of the command's keys, or a negative number if it has none
+   */
+  public void add(CommandSpec spec, Request command, int commandSlot, PendingBytes backlog) {
+    commands.add(new QueuedCommand(spec, command));
+    commandBytes.add(CommandBatch.commandBytes(command), backlog);
+    hasSeveralSlots |= commandSlot >= 0 && slot >= 0 && commandSlot != slot;
+    slot = commandSlot >= 0 ? commandSlot : slot;
+  }
+
+  public List<QueuedCommand> commands() {
+    return commands;
+  }
+
+  /** Whether the keys of the commands are in several slots. */
+  public boolean hasSeveralSlots() {
+    return hasSeveralSlots;
+  }
+
+  public long bytes() {
+    return commandBytes.bytes() + watchedBytes.bytes();
+  }
+
+  /** Watches a key. If it is watched already, the earlier revision counts. */
+  public void watch(WatchedKey key, PendingBytes backlog) {
+    WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
+    if (watched.putIfAbsent(name, key) == null) {
+      watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, backlog);
+    }
+  }
+
+  public boolean hasWatched() {
+    return !watched.isEmpty();
+  }
+
+  public int watchedCount() {
+    return watched.size();
+  }
+
+  public void unwatch() {
+    watched.clear();
+    watchedBytes.release();
+  }
+
+  /** Returns false if EXEC was dispatched before. */
+  public boolean tryBeginExec() {
+    boolean isFirst = !isExecBegun;
+    isExecBegun = true;
+    return isFirst;
+  }
+
+  /** The request that runs the commands on the keyspace. */
+  public Arguments request() {
+    Arguments made = request;
+    if (made == null) {
+      made = TransactionRequest.of(watched.values(), commands);
+      request = made;
+    }
+    return made;
+  }
+
+  public @Nullable EncodedReply result() {
+    return result;
+  }
+
+  public void result(EncodedReply ofKeyspace) {
+    result = ofKeyspace;
+  }
+
+  /** Forgets the commands and the watched keys. */
+  public void end() {
+    isOpen = false;
+    isSpoiled = false;
+    isExecBegun = false;
+    commands.clear();
+    commandBytes.release();
+    unwatch();
+    slot = NO_SLOT;
+    hasSeveralSlots = false;
+    request = null;
+    result = null;
+  }
+}

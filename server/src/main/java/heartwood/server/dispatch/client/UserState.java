@@ -1,0 +1,34 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.resp.EncodedReply;
+import heartwood.server.command.Arguments;
+import org.jspecify.annotations.Nullable;
+
+/** What the dispatcher remembers of a client for access control. Confined to the client's loop. */
+public final class UserState {
+  /** The internal command of the held ACL command; null if there is none. */
+  public @Nullable Arguments change;
+
+  /** The leader's reply to that command, kept while the other nodes confirm it. */
+  public @Nullable EncodedReply changeResult;
+
+  /** Whether the client's internal query logs the users of the configuration. */
+  public boolean isInitializing;
+
+  /** The last request that may block. It is checked again when the users change. */
+  public @Nullable Arguments blocking;
+
+  private @Nullable Long waitSinceNanos;
+
+  /** How long the next command has waited for the users. The first call starts the wait. */
+  public long waitNanos(long nowNanos) {
+    if (waitSinceNanos == null) {
+      waitSinceNanos = nowNanos;
+    }
+    return nowNanos - waitSinceNanos;
+  }
+
+  public void endWait() {
+    waitSinceNanos = null;
+  }
+}

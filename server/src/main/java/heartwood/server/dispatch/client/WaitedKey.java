@@ -1,0 +1,21 @@
+package heartwood.server.dispatch.client;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockingRequest;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** A key that a client waits for. Immutable. */
+public record WaitedKey(int database, ByteBuffer name) {
+  public static WaitedKey at(int argument, Arguments args, int database) {
+    return new WaitedKey(database, ByteBuffer.wrap(args.bytes(argument)));
+  }
+
+  /** The keys of a blocking command. */
+  public static List<WaitedKey> all(BlockingRequest asked, Arguments args, int database) {
+    return IntStream.range(0, asked.keyCount())
+        .mapToObj(i -> at(asked.firstKey() + i, args, database))
+        .toList();
+  }
+}

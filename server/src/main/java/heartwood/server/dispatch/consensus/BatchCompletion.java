@@ -1,0 +1,286 @@
+package heartwood.server.dispatch.consensus;
+
+import heartwood.raft.message.Member;
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.dispatch.client.ErrorReplies;
+import heartwood.server.dispatch.client.UnexecutedCommand;
+import heartwood.server.keyspace.Slots;
+import heartwood.server.leadership.Leadership;
+import heartwood.server.leadership.LeadershipView;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.NoResult;
+import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.Replies;
+import heartwood.server.replication.SlicedWrite;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.report.ErrorCounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers operations that were not applied, with either "not executed" or "unknown". Confined to
+ * the apply thread, which also answers all other operations, so replies stay in order.
+ */
+public final class BatchCompletion {
+  private final ReplicatedKeyspace state;
+  private final Replies replies;
+  private final CommandObserver observer;
+  private final LeadershipView leadership;
+  private final KeyPositions keys = new KeyPositions();
+
+  public BatchCompletion(
+      ReplicatedKeyspace state,
+      Replies replies,
+      CommandObserver observer,
+      LeadershipView leadership) {
+    this.state = state;
+    this.replies = replies;
+    this.observer = observer;
+    this.leadership = leadership;
+  }
+
+  /** Runs the reads. Must be called at a point where they are linearizable. */
+  void execute(CommandBatch batch) {
+    batch.endInTurn(() -> state.executeReads(batch));
+    replies.flush(); // This also sends replies that waited for this batch.
+  }
+
+  /** Like {@link #execute}, but on a follower, which relies on its leader to advance log time. */
+  void executeAtFollower(CommandBatch batch) {
+    batch.endInTurn(() -> state.executeReadsAtFollower(batch));
+    replies.flush();
+  }
+
+  /** Runs the reads on the present state of this node. */
+  public void executeStale(CommandBatch batch) {
+    batch.endInTurn(() -> state.executeStale(batch));
+    replies.flush();
+  }
+
+  /** The reads were not run: this node's state may be older than their clients accept. */
+  void tooStale(CommandBatch batch) {
+    batch.endInTurn(() -> refuseAll(batch, ErrorReplies.TOO_STALE));
+    replies.flush();
+  }
+
+  /** The reads were not run. */
+  void readsNotExecuted(CommandBatch batch) {
+    batch.endInTurn(() -> state.refuseReads(batch, () -> answer(batch, 0, false)));
+    replies.flush();
+  }
+
+  /**
+   * Returns the operations of an entry that will never be executed. This leader will not execute
+   * later operations of the same clients either. Clients of this node get their commands back, and
+   * dispatch them again. A node that forwarded a command gets "not executed", and sends the command
+   * to the next leader itself.
+   */
+  public void giveBack(List<CommandBatch> failed) {
+    List<CommandBatch> batches = ofClients(failed, false);
+    for (CommandBatch batch : batches) {
+      for (int i = 0; i < batch.count(); i++) {
+        if (((DispatchedClient) batch.client(i)).isForwarded()) {
+          answerOne(batch, i, false);
+        }
+      }
+    }
+    replies.flush(); // Replies to earlier commands must arrive first.
+    for (CommandBatch batch : batches) {
+      if (batch.count() > 0) { // A batch comes from one event loop.
+        ((DispatchedClient) batch.client(0)).loop().execute(() -> takeBack(batch));
+      }
+    }
+  }
+
+  /** On the event loop. */
+  private static void takeBack(CommandBatch batch) {
+    for (int i = 0; i < batch.count(); i++) {
+      DispatchedClient client = (DispatchedClient) batch.client(i);
+      if (!client.isForwarded()) {
+        client.takeBack(UnexecutedCommand.of(batch, i));
+      }
+    }
+  }
+
+  /** No operation of the entry was executed or ever will be. */
+  void notExecuted(List<CommandBatch> batches) {
+    ofClients(batches, false).forEach(batch -> answer(batch, 0, false));
+    replies.flush();
+  }
+
+  /**
+   * Answers an entry whose outcome is unknown. Its writes may or may not take effect; its reads
+   * were not run.
+   */
+  public void unknown(List<CommandBatch> batches) {
+    ofClients(batches, true).forEach(batch -> answer(batch, 0, true));
+    replies.flush();
+  }
+
+  /**
+   * Replaces the failed steps of sliced writes by the commands of their clients. A write that is
+   * interrupted after its first step is answered here and never sent again: a moment such as {@code
+   * -1m} would mean another time by now.
+   */
+  private List<CommandBatch> ofClients(List<CommandBatch> failed, boolean isUnknown) {
+    List<CommandBatch> batches = new ArrayList<>(failed.size());
+    for (CommandBatch batch : failed) {
+      SlicedWrite sliced = batch.sliced();
+      if (sliced == null) {
+        batches.add(batch);
+        continue;
+      }
+      sliced.onFailed();
+      CommandBatch request = sliced.request();
+      if (isUnknown || !sliced.hasBegun()) {
+        batches.add(request);
+      } else {
+        observeBegun(request, 0, ErrorReplies.INTERRUPTED);
+        fail(request, 0, ErrorReplies.INTERRUPTED);
+      }
+    }
+    return batches;
+  }
+
+  /** Fails the reads that wait for log time, because no entry could advance it. */
+  void timeStandsStill() {
+    int from = state.answeredOfFirstWaiting();
+    for (CommandBatch batch = state.pollWaiting(); batch != null; batch = state.pollWaiting()) {
+      answer(batch, from, false);
+      from = 0;
+    }
+    replies.flush();
+  }
+
+  /** Answers a client that waits for the raft loop. */
+  public void answer(RaftLoopRequest ask, Consumer<ReplySink> reply) {
+    answer(List.of(ask), reply);
+  }
+
+  /** Gives several clients the same answer. */
+  public void answer(List<RaftLoopRequest> asks, Consumer<ReplySink> reply) {
+    for (RaftLoopRequest ask : asks) {
+      reply.accept(replies.begin(ask.client(), ask.version()));
+      // The time that a command waits is not counted as work.
+      observer.ran(
+          ask.spec(),
+          ask.args(),
+          ask.client(),
+          ask.database(),
+          0,
+          replies.error(),
+          replies.length());
+      end(ask.client(), ask.isSilent());
+    }
+    replies.flush(); // Each flush wakes the event loops.
+  }
+
+  /** This node no longer leads, so it has not begun the request. */
+  void notExecuted(RaftLoopRequest ask) {
+    observer.rejected(ask.spec(), ErrorReplies.NOT_EXECUTED);
+    end(ask.client(), ask.isSilent(), NoResult.NOT_EXECUTED);
+    replies.flush();
+  }
+
+  private void answer(CommandBatch batch, int from, boolean isUnknown) {
+    for (int i = from; i < batch.count(); i++) {
+      answerOne(batch, i, isUnknown);
+    }
+  }
+
+  private void answerOne(CommandBatch batch, int i, boolean isUnknown) {
+    if (batch.isWrite(i) && isUnknown) {
+      observeBegun(batch, i, ErrorReplies.UNCERTAIN);
+      end(batch.client(i), batch.isSilent(i), NoResult.UNCERTAIN);
+    } else if (!tryRefuse(batch, i, null)) {
+      observeRejected(batch, i, ErrorReplies.NOT_EXECUTED);
+      end(batch.client(i), batch.isSilent(i), NoResult.NOT_EXECUTED);
+    }
+  }
+
+  private void refuseAll(CommandBatch batch, String error) {
+    for (int i = 0; i < batch.count(); i++) {
+      tryRefuse(batch, i, error);
+    }
+  }
+
+  /**
+   * Answers an operation with its ready reply, a redirect, or else the given error. Returns false
+   * if there is none of these.
+   */
+  private boolean tryRefuse(CommandBatch batch, int i, @Nullable String nowhere) {
+    if (!batch.isWrite(i) && !batch.isRead(i)) {
+      int offset = batch.sideOffset(i);
+      replies.ready(batch.client(i), batch.sideBytes(), offset, batch.sideEnd(i) - offset);
+      return true;
+    }
+    String error = whereElse(batch, i, nowhere);
+    if (error != null) {
+      observeRejected(batch, i, error);
+      fail(batch, i, error);
+    }
+    return error != null;
+  }
+
+  private void observeRejected(CommandBatch batch, int i, String error) {
+    observer.rejected(batch.spec(i).isOnlyCarrier() ? null : batch.spec(i), error);
+  }
+
+  /** Observes a failed write that may have run. */
+  private void observeBegun(CommandBatch batch, int i, String error) {
+    if (batch.spec(i).isOnlyCarrier()) {
+      observer.rejected(null, error);
+      return;
+    }
+    String word = ErrorCounts.wordOf(error);
+    observer.ran(batch.spec(i), batch.arguments(i), batch.client(i), batch.database(i), 0, word, 0);
+  }
+
+  private void fail(CommandBatch batch, int i, String error) {
+    replies.begin(batch.client(i), batch.version(i)).error(error);
+    end(batch.client(i), batch.isSilent(i));
+  }
+
+  private void end(Client client, boolean isSilent, NoResult why) {
+    if (isSilent) {
+      replies.none(client);
+    } else {
+      replies.noResult(client, why);
+    }
+  }
+
+  private void end(Client client, boolean isSilent) {
+    if (isSilent) {
+      replies.cancel();
+      replies.none(client);
+    } else {
+      replies.end();
+    }
+  }
+
+  /**
+   * A redirect to the leader for clients that follow redirects. It would not help a read of the
+   * past, which is the same on all nodes, and it cannot name a database.
+   */
+  private @Nullable String whereElse(CommandBatch batch, int i, @Nullable String nowhere) {
+    Leadership present = leadership.present();
+    Member leader = present.isSelf() ? null : present.leader();
+    boolean mayRedirect = ((DispatchedClient) batch.client(i)).mayBeRedirected();
+    if (leader == null || !mayRedirect || batch.isPastRead(i) || batch.database(i) != 0) {
+      return nowhere;
+    }
+    Arguments args = batch.arguments(i);
+    if (!batch.spec(i).findKeys(args, keys) || keys.count() == 0) {
+      return nowhere;
+    }
+    int key = keys.position(0);
+    return ErrorReplies.moved(
+        Slots.slotOf(args.array(), args.offset(key), args.length(key)), leader);
+  }
+}

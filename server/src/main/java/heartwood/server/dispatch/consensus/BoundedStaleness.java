@@ -1,0 +1,120 @@
+package heartwood.server.dispatch.consensus;
+
+import heartwood.raft.node.NodeClock;
+import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ReadRequest;
+import heartwood.server.replication.CommandBatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps a follower from answering after READONLY when its state is too old. Thread-safe.
+ *
+ * <p>To learn how old its state is, a follower asks its leader for a read index. Once it has
+ * applied that much, it has every write that was acknowledged before it asked. A heartbeat does not
+ * prove this, since it may come from a leader that was deposed. Reads trigger the next request
+ * early, before the last answer is too old. If the last answer is already too old, a read waits for
+ * the next one, and is refused if none comes.
+ */
+public final class BoundedStaleness {
+  private final RaftNode node;
+  private final NodeClock clock;
+  private final Executor raftLoop;
+  private final Executor apply;
+  private final BatchCompletion ends;
+  private final LongSupplier maxMillis;
+  private final AtomicBoolean isAsking = new AtomicBoolean();
+  private final LongAdder refused = new LongAdder();
+
+  /** Every write that was acknowledged before this moment is applied here. Zero: not known yet. */
+  private volatile NodeClock.Moment complete = new NodeClock.Moment(0, 0);
+
+  /**
+   * @param maxMillis the maximum age of the state, or 0 for no limit
+   */
+  public BoundedStaleness(
+      RaftNode node,
+      NodeClock clock,
+      Executor raftLoop,
+      Executor apply,
+      BatchCompletion ends,
+      LongSupplier maxMillis) {
+    this.node = node;
+    this.clock = clock;
+    this.raftLoop = raftLoop;
+    this.apply = apply;
+    this.ends = ends;
+    this.maxMillis = maxMillis;
+  }
+
+  /** Whether a read may be answered at once. Asks the leader again before the answer is needed. */
+  public boolean allows() {
+    long maxNanos = maxNanos();
+    if (maxNanos == 0) {
+      return true;
+    }
+    long ageNanos = clock.nanosSince(complete);
+    if (ageNanos >= maxNanos / 2 && isAsking.compareAndSet(false, true)) {
+      raftLoop.execute(this::renew);
+    }
+    return ageNanos <= maxNanos;
+  }
+
+  private long maxNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(maxMillis.getAsLong());
+  }
+
+  /** How many reads were refused because the state was too old, or may have been. */
+  public long refusedCount() {
+    return refused.sum();
+  }
+
+  private void renew() {
+    NodeClock.Moment asked = clock.now();
+    node.readIndex(
+        new ReadRequest() {
+          @Override
+          public void ready() {
+            complete = asked;
+            isAsking.set(false);
+          }
+
+          @Override
+          public void failed() {
+            isAsking.set(false);
+          }
+
+          @Override
+          public int count() {
+            return 0;
+          }
+        });
+  }
+
+  /** Runs the reads once the leader has said how old the state is. Raft loop. */
+  public void read(CommandBatch batch) {
+    NodeClock.Moment asked = clock.now();
+    node.readIndex(
+        new ReadRequest() {
+          @Override
+          public void ready() {
+            complete = asked;
+            ends.executeStale(batch);
+          }
+
+          @Override
+          public void failed() {
+            refused.add(batch.count());
+            apply.execute(() -> ends.tooStale(batch));
+          }
+
+          @Override
+          public int count() {
+            return 0; // These clients accept stale data.
+          }
+        });
+  }
+}

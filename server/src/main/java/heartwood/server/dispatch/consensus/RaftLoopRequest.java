@@ -1,0 +1,25 @@
+package heartwood.server.dispatch.consensus;
+
+import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.dispatch.client.DispatchedClient;
+
+/**
+ * A client that waits for an answer from the raft loop. Immutable.
+ *
+ * @param version the protocol in which the reply is written
+ * @param isSilent whether the client asked for no reply
+ */
+public record RaftLoopRequest(
+    DispatchedClient client,
+    CommandSpec spec,
+    Arguments args,
+    int database,
+    RespVersion version,
+    boolean isSilent) {
+  /** The client's current command. */
+  public RaftLoopRequest(DispatchedClient client, CommandSpec spec, Arguments args) {
+    this(client, spec, args, client.database(), client.version(), client.isSilent());
+  }
+}

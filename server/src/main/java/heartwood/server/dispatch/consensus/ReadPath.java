@@ -1,0 +1,181 @@
+package heartwood.server.dispatch.consensus;
+
+import heartwood.raft.node.RaftNode;
+import heartwood.raft.node.ReadRequest;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.replication.CommandBatch;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Takes linearizable reads of clients that have no unanswered writes. A leader first makes sure
+ * that it still leads. A follower first asks its leader how far it must apply the log. Confined to
+ * the raft loop, except where a method says any thread.
+ *
+ * <p>Reads change nothing, so a failed read is tried again, for as long as a command may wait for a
+ * leader. A leader that was deposed answers it as a follower then. Later reads wait behind it,
+ * since they may be of the same client.
+ */
+public final class ReadPath {
+  private final RaftNode node;
+  private final Executor apply;
+  private final BatchCompletion ends;
+  private final BooleanSupplier isWanted;
+  private final LeaderWait leaderWait;
+  private final ArrayDeque<Asked> parked = new ArrayDeque<>();
+
+  /** A batch with more reads than this is left to the apply thread. */
+  private static final int MAX_QUICK_READS = 64;
+
+  /** Work for the apply thread, once this node has applied everything that was committed. */
+  private interface Reads {
+    void run(boolean isLeader);
+
+    /** No leader said in time what is committed. */
+    void fail();
+
+    boolean isQuick();
+
+    int count();
+  }
+
+  private record Asked(Reads reads, long sinceNanos) {}
+
+  /**
+   * @param isWanted whether followers may answer reads themselves
+   */
+  public ReadPath(
+      RaftNode node,
+      Executor apply,
+      BatchCompletion ends,
+      BooleanSupplier isWanted,
+      LeaderWait leaderWait) {
+    this.node = node;
+    this.apply = apply;
+    this.ends = ends;
+    this.isWanted = isWanted;
+    this.leaderWait = leaderWait;
+  }
+
+  /** Whether a follower answers reads of its proxy port itself. Any thread. */
+  public boolean isWanted() {
+    return isWanted.getAsBoolean();
+  }
+
+  /** Takes a batch of reads. */
+  public void read(CommandBatch batch) {
+    take(
+        new Reads() {
+          @Override
+          public void run(boolean isLeader) {
+            if (isLeader) {
+              ends.execute(batch);
+            } else {
+              ends.executeAtFollower(batch);
+            }
+          }
+
+          @Override
+          public void fail() {
+            ends.readsNotExecuted(batch);
+          }
+
+          @Override
+          public boolean isQuick() {
+            return batch.isQuick(MAX_QUICK_READS);
+          }
+
+          @Override
+          public int count() {
+            return batch.count();
+          }
+        });
+  }
+
+  /**
+   * Waits until this node has applied everything that is committed now. Then the apply thread runs
+   * one of the two actions.
+   */
+  public void catchUp(Runnable onDone, Runnable onFailed) {
+    take(
+        new Reads() {
+          @Override
+          public void run(boolean isLeader) {
+            onDone.run();
+          }
+
+          @Override
+          public void fail() {
+            onFailed.run();
+          }
+
+          @Override
+          public boolean isQuick() {
+            return true;
+          }
+
+          @Override
+          public int count() {
+            return 1;
+          }
+        });
+  }
+
+  private void take(Reads reads) {
+    Asked asked = new Asked(reads, leaderWait.nowNanos());
+    if (!parked.isEmpty()) {
+      parked.addLast(asked);
+    } else {
+      ask(asked);
+    }
+  }
+
+  /** To be called once a tick. */
+  public void tick() {
+    List<Asked> again = List.copyOf(parked);
+    parked.clear();
+    for (Asked asked : again) {
+      if (parked.isEmpty()) {
+        ask(asked);
+      } else {
+        park(asked);
+      }
+    }
+  }
+
+  private void ask(Asked asked) {
+    boolean isLeader = node.isLeader();
+    node.readIndex(
+        new ReadRequest() {
+          @Override
+          public void ready() {
+            asked.reads().run(isLeader);
+          }
+
+          @Override
+          public void failed() {
+            park(asked);
+          }
+
+          @Override
+          public boolean isQuick() {
+            return asked.reads().isQuick();
+          }
+
+          @Override
+          public int count() {
+            return asked.reads().count();
+          }
+        });
+  }
+
+  private void park(Asked asked) {
+    if (leaderWait.isOver(asked.sinceNanos())) {
+      apply.execute(asked.reads()::fail);
+    } else {
+      parked.addLast(asked);
+    }
+  }
+}

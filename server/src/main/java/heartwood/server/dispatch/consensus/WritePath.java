@@ -1,0 +1,356 @@
+package heartwood.server.dispatch.consensus;
+
+import heartwood.raft.core.SplitMix64;
+import heartwood.raft.node.RaftNode;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.EntryProposal;
+import heartwood.server.replication.EntryProposal.Outcome;
+import heartwood.server.replication.EntryProposal.Tries;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns batches into entries of the log, and keeps the order of their answers. Confined to the raft
+ * loop.
+ *
+ * <p>There is no timer: when the log is ready for the next entry, everything that has arrived
+ * becomes that entry. Reads that were sent after unanswered writes join the last entry that is
+ * still open, or get an entry of their own. A round of heartbeats would prove as much as an entry,
+ * but it may take longer than the client's next write, which would then be answered first.
+ *
+ * <p>Failures keep the order too. The failure of an entry is reported only when every earlier entry
+ * is committed or has failed. An entry is proposed only when the log has room for it, so only a
+ * lost leadership can make one entry fail and a later one succeed. And commands sent to the leader
+ * of one term are never executed by the leader of another. So when a command of a client fails, no
+ * later command of that client is executed before the failed one is sent again.
+ */
+public final class WritePath {
+  /** The retries of blocked commands, which entries carry beside their own commands. */
+  public interface Retries {
+    /** The most bytes that {@link #triesFor} may add to an entry. */
+    int maxTryBytes();
+
+    /** Whether there are elements for blocked clients, so that an entry is needed to serve them. */
+    boolean isEntryDue();
+
+    /**
+     * Chooses the blocked commands that an entry with these batches must retry, and their
+     * positions. Marks their clients as being in that entry.
+     */
+    List<Tries> triesFor(List<CommandBatch> batches);
+  }
+
+  /** No more batches are added to an entry of this size. */
+  public static final int MAX_ENTRY_BYTES = 256 * 1024;
+
+  private final Executor apply;
+  private final LongSupplier clockMillis;
+  private final BooleanSupplier isStateFull;
+  private final IntSupplier clusterVersion;
+  private final BatchCompletion ends;
+  private final SplitMix64 seeds;
+
+  private final ArrayDeque<CommandBatch> open = new ArrayDeque<>();
+
+  /** Proposed entries whose outcome is not known yet, in order. */
+  private final ArrayDeque<EntryProposal> proposed = new ArrayDeque<>();
+
+  private @Nullable EntryProposal lastSweep;
+  private @Nullable EntryProposal lastTime;
+  private @Nullable EntryProposal lastRaise;
+
+  /** Commands sent to the leader of this term, or of an earlier one, are not executed any more. */
+  private long endedTerm;
+
+  private boolean isProposing;
+  private RaftNode node;
+  private Retries blocked;
+
+  /**
+   * @param isStateFull whether the state has no memory for more entries: then proposals wait
+   * @param clusterVersion the version of the applied state, see {@code ClusterVersion}
+   */
+  @SuppressWarnings("NullAway") // attachTo() is called before any other method.
+  public WritePath(
+      Executor apply,
+      LongSupplier clockMillis,
+      BooleanSupplier isStateFull,
+      IntSupplier clusterVersion,
+      BatchCompletion ends,
+      long seed) {
+    this.apply = apply;
+    this.clockMillis = clockMillis;
+    this.isStateFull = isStateFull;
+    this.clusterVersion = clusterVersion;
+    this.ends = ends;
+    this.seeds = new SplitMix64(seed);
+    this.node = null;
+    this.blocked = null;
+  }
+
+  /**
+   * Sets the Raft node and the blocked clients. They depend on the write path, so the constructor
+   * cannot take them.
+   */
+  public void attachTo(RaftNode raftNode, Retries blockedClients) {
+    node = raftNode;
+    blocked = blockedClients;
+  }
+
+  /** Takes a batch of an event loop: writes, and commands that must stay behind them. */
+  public void submit(CommandBatch batch) {
+    if (batch.sliced() != null && batch.client(0).isFenced()) {
+      giveBack(batch); // A step may arrive after the fence, since it does not pass the dispatcher.
+      return;
+    }
+    EntryProposal last = proposed.peekLast();
+    // A committed entry can still be in the list behind an orphan, but its batches are being
+    // applied.
+    boolean rides = batch.writeCount() == 0 && open.isEmpty() && !isOver(batch);
+    if (rides && last != null && last.outcome() == Outcome.OPEN) {
+      last.attach(batch);
+      return;
+    }
+    open.addLast(batch);
+    maybePropose();
+  }
+
+  /** The clock from which entries get their time. */
+  public long clockMillis() {
+    return clockMillis.getAsLong();
+  }
+
+  /**
+   * Proposes an empty entry that advances log time to the clock's time or to {@code atLeastMillis},
+   * whichever is later.
+   */
+  public void proposeTime(long atLeastMillis) {
+    lastTime = propose(List.of(), 0, Math.max(clockMillis.getAsLong(), atLeastMillis));
+  }
+
+  /** Raises the version of the cluster, with an entry without commands. */
+  void proposeVersion(int version) {
+    lastRaise = propose(List.of(), 0, version, clockMillis.getAsLong());
+  }
+
+  /** Sets the command budget, and raises the version of the cluster if that is lower. */
+  void proposeBudget(int version, long budgetBytes) {
+    lastRaise =
+        propose(
+            new EntryProposal(
+                budgetBytes, version, clockMillis.getAsLong(), seeds.nextLong(), this::onFate));
+  }
+
+  /** Whether an entry that raises the version or sets the budget is proposed and not finished. */
+  boolean isRaising() {
+    return lastRaise != null && lastRaise.outcome() == Outcome.OPEN;
+  }
+
+  /**
+   * Whether the last entry that was to raise the version or set the budget will never be applied.
+   */
+  boolean hasFailedToRaise() {
+    return lastRaise != null && lastRaise.outcome() == Outcome.NOT_EXECUTED;
+  }
+
+  /** Whether an entry that advances log time is proposed and not finished. */
+  boolean isMovingTime() {
+    return lastTime != null && lastTime.outcome() == Outcome.OPEN;
+  }
+
+  /** Proposes an entry that makes every node remove the same expired keys and deleted rows. */
+  public void proposeSweep() {
+    lastSweep = propose(List.of(), EntryFormat.SWEEP, clockMillis.getAsLong());
+  }
+
+  /** Whether a sweep is proposed and not finished. Clients are served between two sweeps. */
+  public boolean isSweeping() {
+    return lastSweep != null && lastSweep.outcome() == Outcome.OPEN;
+  }
+
+  /** Proposes the open batches, if the log can take an entry soon and the state has room. */
+  public void maybePropose() {
+    if (isProposing) {
+      return; // A proposal that is rejected at once calls this method again.
+    }
+    isProposing = true;
+    try {
+      while (!open.isEmpty()) {
+        if (isOver(open.getFirst())) {
+          giveBack(open.removeFirst());
+          continue;
+        }
+        if (!node.hasProposalSlot() || isStateFull.getAsBoolean()) {
+          return;
+        }
+        int count = nextEntryCount();
+        if (count == 0) {
+          return;
+        }
+        proposeCommands(take(count));
+      }
+      if (blocked.isEntryDue()
+          && node.hasProposalSlot()
+          && !isStateFull.getAsBoolean()
+          && nextEntryHasRoomFor(EntryFormat.HEADER_BYTES)) {
+        proposeCommands(List.of());
+      }
+    } finally {
+      isProposing = false;
+    }
+  }
+
+  /**
+   * Whether the leader that a batch was sent to has lost its leadership. This node may lead again,
+   * but later commands of the same clients must not be executed before those that failed.
+   */
+  private boolean isOver(CommandBatch batch) {
+    return batch.term() > 0 && !(node.isLeader() && node.core().currentTerm() == batch.term());
+  }
+
+  /** The failure is reported after the proposed entries, since some of them may still succeed. */
+  private void giveBack(CommandBatch batch) {
+    EntryProposal never =
+        new EntryProposal(List.of(batch), 0, 0, clockMillis.getAsLong(), 0, this::onFate);
+    proposed.addLast(never);
+    never.notExecuted();
+  }
+
+  /** How many of the open batches fit into the next entry; 0 while the log has no room for one. */
+  private int nextEntryCount() {
+    int count = 0;
+    long bytes = 0;
+    long payloadBytes = EntryFormat.HEADER_BYTES;
+    for (CommandBatch batch : open) {
+      if (isOver(batch) || (count > 0 && mustBeginEntry(batch, bytes))) {
+        break;
+      }
+      bytes += batch.bytes();
+      payloadBytes += batch.writeLength();
+      count++;
+    }
+    return nextEntryHasRoomFor(payloadBytes) ? count : 0;
+  }
+
+  /**
+   * A slice comes first in its entry. After large commands it could fail for lack of budget, and
+   * all earlier slices of its job would be wasted.
+   */
+  private static boolean mustBeginEntry(CommandBatch batch, long entryBytes) {
+    return entryBytes + batch.bytes() > MAX_ENTRY_BYTES
+        || (batch.sliced() != null && batch.spec(0).id() == SlicedRewind.SLICE);
+  }
+
+  /** Whether the log has room for this many bytes plus the retries of blocked clients. */
+  private boolean nextEntryHasRoomFor(long payloadBytes) {
+    return node.core().hasRoomFor(payloadBytes + blocked.maxTryBytes());
+  }
+
+  private List<CommandBatch> take(int count) {
+    List<CommandBatch> batches = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      batches.add(open.removeFirst());
+    }
+    return batches;
+  }
+
+  private void proposeCommands(List<CommandBatch> batches) {
+    propose(
+        batches, blocked.triesFor(batches), 0, clusterVersion.getAsInt(), clockMillis.getAsLong());
+  }
+
+  private EntryProposal propose(List<CommandBatch> batches, int flags, long stampMillis) {
+    return propose(batches, flags, clusterVersion.getAsInt(), stampMillis);
+  }
+
+  private EntryProposal propose(
+      List<CommandBatch> batches, int flags, int version, long stampMillis) {
+    return propose(batches, List.of(), flags, version, stampMillis);
+  }
+
+  private EntryProposal propose(
+      List<CommandBatch> batches, List<Tries> tries, int flags, int version, long stampMillis) {
+    return propose(
+        new EntryProposal(
+            batches, tries, flags, version, stampMillis, seeds.nextLong(), this::onFate));
+  }
+
+  private EntryProposal propose(EntryProposal proposal) {
+    proposed.addLast(proposal);
+    node.propose(proposal);
+    return proposal;
+  }
+
+  /** Whether the outcome of any proposed entry is still unknown. */
+  public boolean hasOpenEntries() {
+    return !proposed.isEmpty();
+  }
+
+  /**
+   * Runs an action on the apply thread once all currently open entries are applied or have failed.
+   */
+  public void afterOpenEntries(Runnable action) {
+    Iterator<EntryProposal> lastFirst = proposed.descendingIterator();
+    while (lastFirst.hasNext()) {
+      EntryProposal each = lastFirst.next();
+      if (each.outcome() == Outcome.OPEN) {
+        each.followUp(action);
+        return;
+      }
+    }
+    apply.execute(action);
+  }
+
+  private void onFate(EntryProposal proposal) {
+    if (proposal.hasFailedAfterCommit()) {
+      // Report this at once, even if an entry from an earlier term is still open ahead of it,
+      // because later entries are already being applied and answered.
+      tellUnknown(proposal);
+    }
+    while (!proposed.isEmpty() && proposed.getFirst().outcome() != Outcome.OPEN) {
+      EntryProposal done = proposed.removeFirst();
+      if (done.outcome() != Outcome.COMMITTED && !done.hasFailedAfterCommit()) {
+        tell(done);
+      }
+    }
+  }
+
+  /**
+   * When another leader's entry has replaced an entry, it has also replaced all later entries of
+   * the same term, whether or not this node has seen that (Raft §5.3, log matching).
+   */
+  private void tell(EntryProposal failed) {
+    List<CommandBatch> batches = failed.batches();
+    long term = batches.isEmpty() ? 0 : batches.get(0).term();
+    if (failed.outcome() == Outcome.UNKNOWN && (term == 0 || term != endedTerm)) {
+      tellUnknown(failed);
+      return;
+    }
+    endTries(failed, false);
+    if (!batches.isEmpty() && isOver(batches.get(0))) {
+      endedTerm = term;
+      apply.execute(() -> ends.giveBack(batches));
+    } else {
+      apply.execute(() -> ends.notExecuted(batches));
+    }
+  }
+
+  private void tellUnknown(EntryProposal failed) {
+    apply.execute(() -> ends.unknown(failed.batches()));
+    endTries(failed, true);
+  }
+
+  private void endTries(EntryProposal failed, boolean isUnknown) {
+    failed.blocked().forEach(each -> each.failed(isUnknown));
+    failed.followUps().forEach(apply::execute);
+  }
+}

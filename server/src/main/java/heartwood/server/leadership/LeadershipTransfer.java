@@ -1,0 +1,78 @@
+package heartwood.server.leadership;
+
+import heartwood.raft.message.NodeId;
+import heartwood.raft.node.RaftNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Hands leadership to another node when this one should not lead, because its disk is full or
+ * because it is stopping.
+ */
+public final class LeadershipTransfer {
+  private static final int MAX_MILLIS = 1000;
+
+  private final NodeId self;
+  private final RaftNode node;
+  private final LeadershipView leadership;
+  private final Executor raftLoop;
+
+  /** Confined to the raft loop. */
+  private final SuccessorSearch successors = new SuccessorSearch();
+
+  public LeadershipTransfer(
+      NodeId self, RaftNode node, LeadershipView leadership, Executor raftLoop) {
+    this.self = self;
+    this.node = node;
+    this.leadership = leadership;
+    this.raftLoop = raftLoop;
+  }
+
+  /**
+   * Makes another node take over while this one has no disk space. Called on the raft loop, once a
+   * tick.
+   */
+  public void giveWay(boolean isDiskLow) {
+    if (!isDiskLow || !node.isLeader()) {
+      successors.reset();
+      return;
+    }
+    List<NodeId> others = new ArrayList<>(node.core().configuration().voters());
+    others.remove(self);
+    NodeId successor = successors.tick(others, node.core()::matchIndex);
+    if (successor != null) {
+      node.transferLeadership(successor);
+    }
+  }
+
+  /**
+   * Makes another node take over because this one is stopping. Blocks until this node no longer
+   * leads, but at most for a second. Must not be called on the raft loop.
+   *
+   * @return false if this node still leads although there are others
+   */
+  public boolean beforeTheEnd() {
+    if (!leadership.present().isSelf() || node.status().configuration().voters().size() == 1) {
+      return true;
+    }
+    CountDownLatch lost = new CountDownLatch(1);
+    Runnable look =
+        () -> {
+          if (!leadership.present().isSelf()) {
+            lost.countDown();
+          }
+        };
+    leadership.onChange(look);
+    look.run(); // Leadership may have changed before the listener was added.
+    raftLoop.execute(() -> node.transferLeadership(null));
+    try {
+      return lost.await(MAX_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

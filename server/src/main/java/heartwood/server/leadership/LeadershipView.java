@@ -1,0 +1,28 @@
+package heartwood.server.leadership;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Shows the present {@link Leadership} to all threads. The raft loop sets it. */
+public final class LeadershipView {
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile Leadership present;
+
+  public LeadershipView(long nowNanos) {
+    present = new Leadership(false, 0, null, null, nowNanos);
+  }
+
+  public Leadership present() {
+    return present;
+  }
+
+  public void set(Leadership leadership) {
+    present = leadership;
+    listeners.forEach(Runnable::run);
+  }
+
+  /** The listener is called on the raft loop after each change. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+}

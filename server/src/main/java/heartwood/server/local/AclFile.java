@@ -1,0 +1,135 @@
+package heartwood.server.local;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
+import heartwood.server.command.HeldException;
+import heartwood.server.command.acl.RuleException;
+import heartwood.server.command.acl.Rules;
+import heartwood.server.command.acl.UserLines;
+import heartwood.server.config.AccessDirectives;
+import heartwood.server.config.ConfigFile;
+import heartwood.server.config.LiveConfig;
+import heartwood.storage.FileFault;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Reads and writes the {@code aclfile} on a thread of its own, because an event loop must not wait
+ * for the disk. A connection has one request at a time. Thread-safe.
+ */
+public final class AclFile {
+  private final LiveConfig config;
+  private final CommandTable table;
+
+  /** Its thread exists only while there is work. */
+  private final ExecutorService worker =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> {
+            Thread thread = new Thread(task, "acl-file");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /** Guarded by this. */
+  private final Map<Connection, CompletableFuture<Map<String, List<String>>>> awaited =
+      new WeakHashMap<>();
+
+  AclFile(LiveConfig config, CommandTable table) {
+    this.config = config;
+    this.table = table;
+  }
+
+  /**
+   * The prepared rules of each user in a file. Blocks.
+   *
+   * @throws RuleException if a line is invalid
+   */
+  public static Map<String, List<String>> read(Path file, CommandTable table) throws IOException {
+    return UserLines.parse(file.toString(), Files.readAllLines(file, ISO_8859_1), table);
+  }
+
+  /**
+   * @throws HeldException until the file is read
+   */
+  Map<String, List<String>> load(Connection connection) {
+    Path file = file();
+    return await(connection, () -> read(file, table));
+  }
+
+  /**
+   * @param lines with one character for each byte
+   * @throws HeldException until the file is durable
+   */
+  void save(Connection connection, Supplier<List<String>> lines) {
+    Path file = file();
+    await(
+        connection,
+        () -> {
+          List<String> texts = new ArrayList<>();
+          for (String line : lines.get()) {
+            texts.add(UTF_8.newDecoder().decode(ByteBuffer.wrap(Rules.bytes(line))).toString());
+          }
+          ConfigFile.replace(file, texts);
+          return Map.of();
+        });
+  }
+
+  private Path file() {
+    String name = config.get(AccessDirectives.ACLFILE);
+    if (name.isEmpty()) {
+      throw new CommandException(
+          "ERR This instance is not configured to use an ACL file. ACL SETUSER needs none: the"
+              + " cluster stores its users");
+    }
+    return Path.of(name);
+  }
+
+  private synchronized Map<String, List<String>> await(
+      Connection connection, Callable<Map<String, List<String>>> work) {
+    CompletableFuture<Map<String, List<String>>> result =
+        awaited.computeIfAbsent(
+            connection, added -> CompletableFuture.supplyAsync(() -> run(work), worker));
+    if (!result.isDone()) {
+      throw new HeldException();
+    }
+    awaited.remove(connection, result);
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof CommandException refusal ? refusal : e;
+    }
+  }
+
+  private static Map<String, List<String>> run(Callable<Map<String, List<String>>> work) {
+    try {
+      return work.call();
+    } catch (RuleException e) {
+      throw new CommandException("ERR " + e.reason() + ". No user was changed");
+    } catch (Exception e) {
+      throw new CommandException("ERR ACL file: " + FileFault.told(e));
+    }
+  }
+}

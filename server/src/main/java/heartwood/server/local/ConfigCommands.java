@@ -1,0 +1,213 @@
+package heartwood.server.local;
+
+import static heartwood.server.command.settings.SettingText.failure;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
+import heartwood.server.command.Login;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.config.ConfigChangeException;
+import heartwood.server.config.Directive;
+import heartwood.server.config.Directives;
+import heartwood.server.config.InertSettings;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.config.TlsDirectives;
+import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.users.PasswordHash;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** CONFIG: reads and changes this node's configuration. */
+final class ConfigCommands {
+
+  private final LiveConfig config;
+  private final NodeStatistics statistics;
+  private final SharedPassword password;
+  private final Logins logins;
+  private final ConfigRewrites rewrites;
+  private final BlockingConfigChanges blockingChanges;
+
+  ConfigCommands(NodeServices node) {
+    this.config = node.config();
+    this.statistics = node.statistics();
+    this.password = node.password();
+    this.logins = node.logins();
+    this.rewrites = new ConfigRewrites(config);
+    this.blockingChanges = new BlockingConfigChanges(config);
+  }
+
+  void register(CommandTable table) {
+    table.connection("config|get", this::get);
+    table.connection("config|set", this::set);
+    table.connection("config|resetstat", this::resetStat);
+    table.connection("config|rewrite", this::rewrite);
+  }
+
+  /**
+   * CONFIG GET pattern [pattern ...]: replies with names and values, and with each name only once.
+   * A name without a wildcard is returned as the client wrote it.
+   */
+  private void get(Arguments args, Connection connection, ReplySink reply) {
+    RedisText.requireShortPatterns(args, 2);
+    Map<Directive<?>, String> shownNames = new LinkedHashMap<>();
+    for (int i = 2; i < args.count(); i++) {
+      String pattern = args.text(i);
+      Directive<?> named = Directives.named(pattern);
+      if (named != null) {
+        shownNames.putIfAbsent(named, pattern);
+      } else {
+        putMatches(pattern, shownNames);
+      }
+    }
+    ServerConfig current = config.current();
+    Predicate<String> isAsked = matchesAny(args);
+    List<SharedSetting> shared =
+        Stream.of(SharedSetting.values())
+            .filter(
+                each -> Directives.named(each.setting()) == null && isAsked.test(each.setting()))
+            .toList();
+    List<String> inert = InertSettings.names().stream().filter(isAsked).toList();
+    reply.map(shownNames.size() + shared.size() + inert.size());
+    for (String name : inert) {
+      reply.bulk(name);
+      reply.bulk(config.inert().get(name));
+    }
+    shownNames.forEach(
+        (directive, name) -> {
+          reply.bulk(name);
+          reply.bulk(current.text(directive));
+        });
+    for (SharedSetting each : shared) {
+      reply.bulk(each.setting());
+      reply.bulk(each.text(statistics.history().settings(), statistics.sharedLimits()));
+    }
+  }
+
+  /** Whether one of the patterns matches a name. */
+  private static Predicate<String> matchesAny(Arguments args) {
+    List<GlobPattern> patterns = new ArrayList<>();
+    for (int i = 2; i < args.count(); i++) {
+      patterns.add(new GlobPattern(RedisText.ascii(args.text(i).toLowerCase(Locale.ROOT))));
+    }
+    return name -> patterns.stream().anyMatch(each -> each.matches(RedisText.ascii(name)));
+  }
+
+  private static void putMatches(String pattern, Map<Directive<?>, String> shownNames) {
+    byte[] lower = pattern.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
+    GlobPattern glob = new GlobPattern(lower);
+    for (Directive<?> directive : Directives.all()) {
+      if (glob.matches(RedisText.ascii(directive.name()))) {
+        shownNames.putIfAbsent(directive, directive.name());
+      }
+    }
+  }
+
+  /** CONFIG SET parameter value [parameter value ...]: changes all or none. */
+  private void set(Arguments args, Connection connection, ReplySink reply) {
+    if (args.count() % 2 != 0) {
+      reply.error("ERR wrong number of arguments for 'config|set' command");
+      return;
+    }
+    Map<String, String> values = new LinkedHashMap<>();
+    for (int i = 2; i < args.count(); i += 2) {
+      Directive<?> directive = Directives.named(args.text(i));
+      String name = args.text(i).toLowerCase(Locale.ROOT);
+      if (SharedSetting.named(name) != null) {
+        reply.error(
+            failure(args.text(i), "all nodes share this setting: set it in a command of its own"));
+        return;
+      }
+      if (!LiveConfig.knows(name)) {
+        String option = args.text(i);
+        reply.error("ERR Unknown option or number of arguments for CONFIG SET - '" + option + "'");
+        return;
+      }
+      String mainName = directive == null ? name : directive.name();
+      String value = args.text(i + 1);
+      if (!Arrays.equals(value.getBytes(StandardCharsets.UTF_8), args.bytes(i + 1))) {
+        if (directive != Directives.REQUIREPASS) {
+          reply.error(failure(mainName, "argument must be UTF-8 text"));
+          return;
+        }
+        value = PasswordHash.withoutText(PasswordHash.of(args.bytes(i + 1)));
+      }
+      if (values.put(mainName, value) != null) {
+        reply.error(failure(mainName, "duplicate parameter"));
+        return;
+      }
+    }
+    boolean hasPassword = values.containsKey(Directives.REQUIREPASS.name());
+    try {
+      if (!password.isAwaited(connection)) { // If it is awaited, this is a retry.
+        if (hasPassword) {
+          confirmLogin(connection);
+        }
+        change(connection, values);
+      }
+      if (hasPassword) {
+        password.requireEverywhere(connection);
+      }
+      reply.ok();
+    } catch (ConfigChangeException e) {
+      reply.error(failure(e.directive(), e.reason()));
+    }
+  }
+
+  /**
+   * A node that lacks the users may have let anyone in, so its clients cannot set the cluster's
+   * password. Elsewhere, the default user is not logged out by its own change.
+   */
+  private void confirmLogin(Connection connection) {
+    Login login = connection.state().login();
+    if (login.unconfirmed() != null && logins.spread().lacksUsers()) {
+      throw new CommandException(Logins.LOADING);
+    }
+    if (login.number() == Login.DEFAULT_NUMBER) {
+      connection.state().logIn(Login.DEFAULT);
+    }
+  }
+
+  private void change(Connection connection, Map<String, String> values)
+      throws ConfigChangeException {
+    if (values.keySet().stream().anyMatch(TlsDirectives::isLive)) {
+      blockingChanges.set(connection, values);
+    } else {
+      config.set(values);
+    }
+  }
+
+  /** CONFIG RESETSTAT. */
+  private void resetStat(Arguments args, Connection connection, ReplySink reply) {
+    statistics.reset();
+    logins.users().resetDenialCounts();
+    reply.ok();
+  }
+
+  /** CONFIG REWRITE. */
+  private void rewrite(Arguments args, Connection connection, ReplySink reply) {
+    if (config.file() == null) {
+      reply.error("ERR The server is running without a config file");
+      return;
+    }
+    String failure = rewrites.failureFor(connection);
+    if (failure.isEmpty()) {
+      reply.ok();
+    } else {
+      reply.error("ERR Rewriting config file: " + failure);
+    }
+  }
+}

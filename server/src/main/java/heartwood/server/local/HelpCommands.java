@@ -1,0 +1,96 @@
+package heartwood.server.local;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Moment;
+import heartwood.server.command.spec.SyntaxText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * HELP for every container, written from the descriptions of its subcommands in the command files.
+ */
+final class HelpCommands {
+  private static final String SUFFIX = "|help";
+
+  /** The forms of a moment that {@link Moment#parse} reads. */
+  private static final List<String> TIMES =
+      List.of(
+          "A time is",
+          "    now",
+          "    -5m or -1h30m: a time ago, with the units w d h m s ms",
+          "    @48213: a revision; or @48213.i7f30a12c, with the incarnation that TIMELINE INFO"
+              + " shows",
+          "    1700000000s or 1700000000000: seconds or milliseconds since 1970",
+          "    2026-11-21T03:15:55.120Z: a date, with Z or an offset",
+          "    #name: a moment named by TIMELINE PIN");
+
+  private static final List<String> REWIND_OPTIONS =
+      List.of(
+          "UNTIL undoes only the changes up to that time. Keys that were written later are skipped.",
+          "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
+              + " and their revision.",
+          "    Repeat the command with CURSOR until the cursor is 0, or let 'heartwood rewind' do"
+              + " that.",
+          "    WITHKEYS adds the result of each key. ONLYREWOUND takes only keys that a REWIND wrote"
+              + " last.",
+          "    WITHMISSING also adds the keys whose history was trimmed, purged or excluded.",
+          "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
+
+  private HelpCommands() {}
+
+  static void register(CommandTable table) {
+    for (String name : table.describedNames()) {
+      if (name.endsWith(SUFFIX)) {
+        register(table, name.substring(0, name.length() - SUFFIX.length()));
+      }
+    }
+  }
+
+  static void register(CommandTable table, String container) {
+    table.connection(
+        container + SUFFIX, (args, connection, reply) -> help(table, container, reply));
+  }
+
+  /** Redis' error for subcommands that check the number of arguments themselves. */
+  static CommandException wrongSubcommand(Arguments args) {
+    return new CommandException(
+        "ERR unknown subcommand or wrong number of arguments for '"
+            + args.text(1)
+            + "'. Try "
+            + args.text(0).toUpperCase(Locale.ROOT)
+            + " HELP.");
+  }
+
+  private static void help(CommandTable table, String container, ReplySink reply) {
+    CommandSpec parent = table.named(container);
+    List<String> lines = new ArrayList<>();
+    if (parent != null && parent.hasOnlyHelp()) {
+      add(parent, lines);
+      if (parent.isWrite()) {
+        lines.addAll(REWIND_OPTIONS);
+      }
+      lines.addAll(TIMES);
+    } else {
+      lines.add(
+          container.toUpperCase(Locale.ROOT)
+              + " <subcommand> [<arg> [value] [opt] ...]. Subcommands are:");
+    }
+    if (parent != null) {
+      parent.subcommands().forEach(each -> add(each, lines));
+    }
+    reply.array(lines.size());
+    lines.forEach(reply::simpleString);
+  }
+
+  private static void add(CommandSpec command, List<String> lines) {
+    String syntax = SyntaxText.of(command.facts().arguments());
+    String word = command.facts().ownName().toUpperCase(Locale.ROOT);
+    lines.add(syntax.isEmpty() ? word : word + " " + syntax);
+    lines.add("    " + command.facts().summary());
+  }
+}

@@ -1,0 +1,48 @@
+package heartwood.server.local;
+
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.WaitCommand;
+import heartwood.server.report.SentinelView;
+
+/** Registers the commands about connections, the node and the cluster. */
+public final class NodeCommands {
+  private NodeCommands() {}
+
+  /**
+   * Registers the commands of the port that answers like Redis Sentinel.
+   *
+   * @param node the node's parts, with the client registry of the Sentinel port
+   */
+  public static void registerAtSentinel(CommandTable table, NodeServices node, SentinelView view) {
+    SentinelCommands sentinel = new SentinelCommands(node, view);
+    sentinel.register(table);
+    new ConnectionCommands(node).registerWithoutData(table);
+    new ClientCommands(node).registerWithoutData(table);
+    new CommandCommands(table).register();
+    InfoCommand.ofSentinel(node, sentinel).register(table);
+    HelpCommands.register(table, "sentinel");
+    HelpCommands.register(table, "client");
+    HelpCommands.register(table, "command");
+  }
+
+  /** Registers all commands of the ports with data. */
+  public static void register(CommandTable table, NodeServices node) {
+    new ConnectionCommands(node).register(table);
+    new ClientCommands(node).register(table);
+    new CommandCommands(table).register();
+    new InfoCommand(node).register(table);
+    new ConfigCommands(node).register(table);
+    new ServerCommands(node).register(table);
+    new SaveCommands(node.exports()).register(table);
+    WaitCommand.register(table);
+    new SlowLogCommands(node.slowLog(), node.logins().users()).register(table);
+    new LatencyCommands(node).register(table);
+    new MemoryCommands(node).register(table);
+    new HotKeysCommands(node).register(table);
+    new ControlCommands(node).register(table);
+    new AclCommands(table, node).register();
+    new ClusterCommands(node).register(table);
+    new RaftCommands(node).register(table);
+    HelpCommands.register(table);
+  }
+}

@@ -1,0 +1,43 @@
+package heartwood.server.local;
+
+import heartwood.server.command.acl.Logins;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.report.ClusterView;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.SlowLog;
+import java.time.Clock;
+
+/**
+ * The parts of the node that its commands need. All parts are thread-safe.
+ *
+ * @param password the password that all nodes share
+ * @param clock the node's own clock, for TIME, idle times and uptime, but never for data
+ */
+public record NodeServices(
+    NodeIdentity identity,
+    ClusterView cluster,
+    NodeStatistics statistics,
+    ClientRegistry clients,
+    LiveConfig config,
+    SlowLog slowLog,
+    NodeControls controls,
+    Exports exports,
+    SharedPassword password,
+    Logins logins,
+    Clock clock) {
+  /** Returns a copy with another port's client registry. */
+  public NodeServices withClients(ClientRegistry others) {
+    return new NodeServices(
+        identity,
+        cluster,
+        statistics,
+        others,
+        config,
+        slowLog,
+        controls,
+        exports,
+        password,
+        logins,
+        clock);
+  }
+}

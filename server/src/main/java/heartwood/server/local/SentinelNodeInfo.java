@@ -1,0 +1,36 @@
+package heartwood.server.local;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.PortKind;
+import heartwood.server.report.ClusterMember;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A node as SENTINEL describes it: names and values, all as texts. Confined to one thread. */
+final class SentinelNodeInfo {
+  private final Map<String, String> facts = new LinkedHashMap<>();
+
+  SentinelNodeInfo with(String name, Object value) {
+    facts.put(name, String.valueOf(value));
+    return this;
+  }
+
+  void writeTo(ReplySink reply) {
+    reply.map(facts.size());
+    facts.forEach(
+        (name, value) -> {
+          reply.bulk(name);
+          reply.bulk(value);
+        });
+  }
+
+  /** The port of a member for plain clients. */
+  static int port(ClusterMember member) {
+    return member.port(PortKind.PROXY);
+  }
+
+  /** The address of a member for plain clients. */
+  static String address(ClusterMember member) {
+    return member.host() + ":" + port(member);
+  }
+}

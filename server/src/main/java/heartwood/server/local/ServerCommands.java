@@ -1,0 +1,111 @@
+package heartwood.server.local;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
+import heartwood.server.command.PortKind;
+import heartwood.server.report.ClusterMember;
+import heartwood.server.report.Topology;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Small commands about the node: TIME, ROLE, LASTSAVE, MODULE LIST. */
+final class ServerCommands {
+  private final NodeServices node;
+
+  ServerCommands(NodeServices node) {
+    this.node = node;
+  }
+
+  void register(CommandTable table) {
+    table.connection("time", this::time);
+    table.connection("role", this::role);
+    table.connection("monitor", ServerCommands::monitor);
+    table.connection("lastsave", this::lastSave);
+    table.connection("module|list", (args, connection, reply) -> reply.array(0));
+  }
+
+  /** MONITOR: from now on, the client gets a line for each command that this node observes. */
+  private static void monitor(Arguments args, Connection connection, ReplySink reply) {
+    if (connection.state().queuedCount() != ClientState.NO_TRANSACTION) {
+      throw new CommandException("ERR MONITOR isn't allowed for DENY BLOCKING client");
+    }
+    connection.beginMonitoring();
+    reply.ok();
+  }
+
+  /** TIME: replies with seconds and microseconds of this node's clock. */
+  private void time(Arguments args, Connection connection, ReplySink reply) {
+    Instant now = node.clock().instant();
+    reply.array(2);
+    reply.bulk(Long.toString(now.getEpochSecond()));
+    reply.bulk(Integer.toString(now.getNano() / 1000));
+  }
+
+  /**
+   * ROLE: a leader replies with {@code master}, its offset and its followers, a follower with
+   * {@code slave} and its leader. On the proxy port, every node is a master, and on the replica
+   * port none is.
+   */
+  private void role(Arguments args, Connection connection, ReplySink reply) {
+    PortKind portKind = connection.portKind();
+    Topology topology = node.cluster().topology(connection);
+    ClusterMember own = topology.own();
+    if (!portKind.isMaster(topology.leads())) {
+      ClusterMember leader = topology.owner();
+      reply.array(5);
+      reply.bulk("slave");
+      reply.bulk(leader.host());
+      reply.integer(leader.port(portKind));
+      reply.bulk(linkState(topology));
+      reply.integer(own.appliedIndex());
+      return;
+    }
+    List<ClusterMember> followers = followers(topology);
+    reply.array(3);
+    reply.bulk("master");
+    reply.integer(own.appliedIndex());
+    reply.array(followers.size());
+    for (ClusterMember follower : followers) {
+      reply.array(3);
+      reply.bulk(follower.host());
+      reply.bulk(Integer.toString(follower.port(portKind)));
+      reply.bulk(Long.toString(follower.appliedIndex()));
+    }
+  }
+
+  /** Redis' name for the state of a follower's link to its leader. */
+  private static String linkState(Topology topology) {
+    if (topology.own().health() == ClusterMember.Health.LOADING) {
+      return "sync";
+    }
+    return isLinked(topology) ? "connected" : "connect";
+  }
+
+  /** Whether a node that calls itself a replica reaches its leader, which may be itself. */
+  static boolean isLinked(Topology topology) {
+    return topology.leads() || (!topology.isSelf(topology.owner()) && topology.isServing());
+  }
+
+  /** The followers that this node can reach as their leader. Empty on a follower. */
+  static List<ClusterMember> followers(Topology topology) {
+    List<ClusterMember> followers = new ArrayList<>();
+    for (ClusterMember member : topology.members()) {
+      boolean isReachable = member.isConnected() && member.health() != ClusterMember.Health.FAILED;
+      if (topology.leads() && !topology.isSelf(member) && isReachable) {
+        followers.add(member);
+      }
+    }
+    return followers;
+  }
+
+  /** LASTSAVE: replies with the time of the last save: see {@link Exports#lastSaveMillis}. */
+  private void lastSave(Arguments args, Connection connection, ReplySink reply) {
+    long checkpointMillis = node.statistics().storage().lastCheckpointMillis();
+    reply.integer(node.exports().lastSaveMillis(checkpointMillis) / 1000);
+  }
+}

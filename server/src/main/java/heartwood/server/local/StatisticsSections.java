@@ -1,0 +1,316 @@
+package heartwood.server.local;
+
+import heartwood.server.command.Connection;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.acl.Denial.Reason;
+import heartwood.server.command.acl.Users;
+import heartwood.server.command.settings.SharedSetting;
+import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.report.BackupStatus;
+import heartwood.server.report.ErrorCounts;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.NodeStatistics.CommandStatistics;
+import heartwood.server.report.NodeStatistics.Cpu;
+import heartwood.server.report.NodeStatistics.DatabaseStatistics;
+import heartwood.server.report.NodeStatistics.Defrag;
+import heartwood.server.report.NodeStatistics.History;
+import heartwood.server.report.NodeStatistics.Listeners;
+import heartwood.server.report.NodeStatistics.LongReadCounts;
+import heartwood.server.report.NodeStatistics.Memory;
+import heartwood.server.report.NodeStatistics.Scrub;
+import heartwood.server.report.NodeStatistics.Storage;
+import heartwood.server.report.NodeStatistics.Traffic;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * The sections of INFO with counters. Counters of Redis that do not apply here are 0 if tools need
+ * them.
+ */
+final class StatisticsSections {
+  /**
+   * Memory fields that are always 0, because this server does not evict, defragment, fork or free
+   * memory later.
+   */
+  private static final List<String> NO_MEMORY =
+      List.of(
+          "mem_not_counted_for_evict",
+          "mem_clients_slaves",
+          "mem_overhead_db_hashtable_rehashing",
+          "active_defrag_running",
+          "lazyfree_pending_objects",
+          "lazyfreed_objects");
+
+  private static final List<String> NO_FORKS =
+      List.of(
+          "rdb_last_cow_size",
+          "aof_last_cow_size",
+          "aof_pending_rewrite",
+          "aof_pending_bio_fsync",
+          "aof_delayed_fsync",
+          "module_fork_in_progress",
+          "module_fork_last_cow_size");
+
+  private static final List<String> NO_STATS =
+      List.of(
+          "expired_time_cap_reached_count",
+          "total_eviction_exceeded_time",
+          "current_eviction_exceeded_time",
+          "active_defrag_hits",
+          "active_defrag_misses",
+          "active_defrag_key_hits",
+          "active_defrag_key_misses",
+          "migrate_cached_sockets",
+          "slave_expires_tracked_keys",
+          "dump_payload_sanitizations");
+
+  private final NodeStatistics statistics;
+  private final Exports exports;
+  private final Users users;
+  private final LongSupplier logBytes;
+
+  StatisticsSections(
+      NodeStatistics statistics, Exports exports, Users users, LongSupplier logBytes) {
+    this.users = users;
+    this.exports = exports;
+    this.statistics = statistics;
+    this.logBytes = logBytes;
+  }
+
+  void memory(Connection connection, InfoLines lines) {
+    Memory memory = statistics.memory();
+    lines.putBytes("used_memory", memory.used());
+    lines.putBytes("used_memory_rss", memory.resident());
+    lines.putBytes("used_memory_peak", memory.peak());
+    lines.put("used_memory_peak_perc", percent(memory.used(), memory.peak()));
+    lines.put("used_memory_overlay", memory.overlay());
+    lines.put("used_memory_heap_max", memory.heapMax());
+    lines.putBytes("total_system_memory", memory.systemTotal());
+    lines.putBytes("used_memory_lua", 0);
+    lines.putBytes("used_memory_scripts", 0);
+    lines.put("number_of_cached_scripts", statistics.cachedScripts());
+    lines.putBytes("maxmemory", 0);
+    lines.put("maxmemory_policy", "noeviction");
+    lines.put("mem_fragmentation_ratio", RedisText.fixed(ratio(memory.resident(), memory.used())));
+    lines.put("mem_allocator", "jvm");
+    lines.put("mem_fragmentation_bytes", Math.max(0, memory.resident() - memory.used()));
+    NO_MEMORY.forEach(name -> lines.put(name, 0));
+  }
+
+  private static String percent(long part, long whole) {
+    return RedisText.fixed(100 * ratio(part, whole)) + "%";
+  }
+
+  private static double ratio(long part, long whole) {
+    return whole == 0 ? 0 : (double) part / whole;
+  }
+
+  /**
+   * The persistence section. A checkpoint is shown as Redis' save, and the log as its append-only
+   * file.
+   */
+  void persistence(Connection connection, InfoLines lines) {
+    Storage storage = statistics.storage();
+    String status = storage.wasLastCheckpointGood() ? "ok" : "err";
+    lines.put("loading", storage.isLoading());
+    lines.put("async_loading", false);
+    lines.put("rdb_changes_since_last_save", storage.changesSinceCheckpoint());
+    lines.put("rdb_bgsave_in_progress", storage.isCheckpointing() || exports.isSaving());
+    lines.put("rdb_last_save_time", exports.lastSaveMillis(storage.lastCheckpointMillis()) / 1000);
+    lines.put("rdb_last_bgsave_status", exports.hasLastSaveFailed() ? "err" : status);
+    lines.put("rdb_last_bgsave_time_sec", -1);
+    lines.put("rdb_current_bgsave_time_sec", -1);
+    lines.put("rdb_saves", storage.checkpoints());
+    lines.put("aof_enabled", true);
+    lines.put("aof_rewrite_in_progress", false);
+    lines.put("aof_rewrite_scheduled", false);
+    lines.put("aof_last_rewrite_time_sec", -1);
+    lines.put("aof_current_rewrite_time_sec", -1);
+    lines.put("aof_last_bgrewrite_status", "ok");
+    lines.put("aof_last_write_status", "ok");
+    lines.put("aof_current_size", logBytes.getAsLong());
+    NO_FORKS.forEach(name -> lines.put(name, 0));
+    scrub(lines, storage.stateBytes());
+    defrag(lines);
+    BackupStatus backups = statistics.backups();
+    lines.put("backup_last_time", backups.backupMillis() / 1000);
+    lines.put("archive_last_time", backups.archiveMillis() / 1000);
+    lines.put("archive_last_index", backups.archivedIndex());
+  }
+
+  /**
+   * The progress of the check of all rows, and the result of the last check. Redis does not have
+   * these fields.
+   */
+  private void scrub(InfoLines lines, long stateBytes) {
+    Scrub scrub = statistics.scrub();
+    lines.put("scrub_in_progress", scrub.isRunning());
+    lines.put("scrub_current_rows", scrub.rows());
+    lines.put("scrub_current_perc", percent(Math.min(scrub.bytes(), stateBytes), stateBytes));
+    lines.put("scrub_passes", scrub.passes());
+    lines.put("scrub_last_rows", scrub.lastRows());
+    lines.put("scrub_last_end_time", scrub.lastEndMillis() / 1000);
+    lines.put("scrub_last_time_ms", scrub.lastMillis());
+    lines.put("scrub_damaged_rows", scrub.damagedRows());
+  }
+
+  private void defrag(InfoLines lines) {
+    Defrag defrag = statistics.defrag();
+    lines.put("defrag_in_progress", defrag.isRunning());
+    lines.put("defrag_current_perc", defrag.percent());
+    lines.put("defrag_last_status", defrag.lastError().isEmpty() ? "ok" : "err");
+    lines.put("defrag_last_error", defrag.lastError().replaceAll("\\s+", " "));
+    lines.put("defrag_last_freed_bytes", defrag.lastFreedBytes());
+  }
+
+  void stats(Connection connection, InfoLines lines) {
+    Traffic traffic = statistics.traffic();
+    Map<String, Long> errors = statistics.errors();
+    lines.put("total_connections_received", traffic.connectionsReceived());
+    lines.put("total_commands_processed", traffic.commandsProcessed());
+    lines.put("instantaneous_ops_per_sec", traffic.commandsPerSecond());
+    lines.put("total_net_input_bytes", traffic.netInputBytes());
+    lines.put("total_net_output_bytes", traffic.netOutputBytes());
+    lines.put("total_net_repl_output_bytes", statistics.replicationBytes().sent());
+    lines.put("total_net_repl_uncompressed_bytes", statistics.replicationBytes().plain());
+    lines.put("instantaneous_input_kbps", RedisText.fixed(traffic.netInputKilobytesPerSecond()));
+    lines.put("instantaneous_output_kbps", RedisText.fixed(traffic.netOutputKilobytesPerSecond()));
+    lines.put("rejected_connections", traffic.rejectedConnections());
+    lines.put("login_limit_disconnections", statistics.limitCounts().loginDisconnections());
+    lines.put("rate_limited_commands", statistics.limitCounts().delayedCommands());
+    lines.put("sync_full", 0);
+    lines.put("sync_partial_ok", 0);
+    lines.put("sync_partial_err", 0);
+    lines.put("expired_keys", traffic.expiredKeys());
+    lines.put("expired_subkeys", traffic.expiredFields());
+    lines.put("evicted_keys", 0);
+    lines.put("evicted_clients", 0);
+    lines.put("keyspace_hits", traffic.keyspaceHits());
+    lines.put("keyspace_misses", traffic.keyspaceMisses());
+    LongReadCounts longReads = statistics.longReads();
+    lines.put("long_reads_running", longReads.running());
+    lines.put("long_reads_waiting", longReads.waiting());
+    lines.put("total_long_reads", longReads.begun());
+    Listeners listeners = statistics.listeners();
+    lines.put("pubsub_channels", listeners.channels());
+    lines.put("pubsub_patterns", listeners.patterns());
+    lines.put("pubsubshard_channels", listeners.shardChannels());
+    lines.put("tracking_total_keys", listeners.trackedKeys());
+    lines.put("tracking_total_items", listeners.trackedReaders());
+    lines.put("tracking_total_prefixes", listeners.trackedPrefixes());
+    lines.put("latest_fork_usec", 0);
+    lines.put("total_forks", 0);
+    lines.put("total_error_replies", errors.values().stream().mapToLong(Long::longValue).sum());
+    lines.put("client_output_buffer_limit_disconnections", traffic.disconnectionsByOutputLimit());
+    lines.put("acl_access_denied_auth", users.denialCount(Reason.AUTH));
+    lines.put("acl_access_denied_cmd", users.denialCount(Reason.COMMAND));
+    lines.put("acl_access_denied_key", users.denialCount(Reason.KEY));
+    lines.put("acl_access_denied_channel", users.denialCount(Reason.CHANNEL));
+    NO_STATS.forEach(name -> lines.put(name, 0));
+  }
+
+  void cpu(Connection connection, InfoLines lines) {
+    Cpu cpu = statistics.cpu();
+    lines.put("used_cpu_sys", seconds(cpu.systemSeconds()));
+    lines.put("used_cpu_user", seconds(cpu.userSeconds()));
+    lines.put("used_cpu_sys_children", seconds(0));
+    lines.put("used_cpu_user_children", seconds(0));
+  }
+
+  private static String seconds(double value) {
+    return String.format(Locale.ROOT, "%.6f", value);
+  }
+
+  void commands(Connection connection, InfoLines lines) {
+    for (CommandStatistics command : statistics.commands()) {
+      lines.put(
+          "cmdstat_" + command.name(),
+          "calls="
+              + command.calls()
+              + ",usec="
+              + command.micros()
+              + ",usec_per_call="
+              + RedisText.fixed(ratio(command.micros(), command.calls()))
+              + ",rejected_calls="
+              + command.rejectedCalls()
+              + ",failed_calls="
+              + command.failedCalls());
+    }
+  }
+
+  /** Like Redis 8, shows a single line once there were too many different errors. */
+  void errors(Connection connection, InfoLines lines) {
+    Map<String, Long> errors = statistics.errors();
+    Map<String, Long> shown =
+        errors.containsKey(ErrorCounts.OVERFLOW) ? Map.of(ErrorCounts.OVERFLOW, 1L) : errors;
+    shown.forEach((word, count) -> lines.put("errorstat_" + word, "count=" + count));
+  }
+
+  void latencies(Connection connection, InfoLines lines) {
+    for (CommandStatistics command : statistics.commands()) {
+      if (command.calls() > 0) {
+        double[] micros = command.percentileMicros();
+        lines.put(
+            "latency_percentiles_usec_" + command.name(),
+            String.format(
+                Locale.ROOT, "p50=%.3f,p99=%.3f,p99.9=%.3f", micros[0], micros[1], micros[2]));
+      }
+    }
+  }
+
+  /**
+   * The history section, which Redis does not have: how far back the past can be read, and how much
+   * space it takes.
+   */
+  void history(Connection connection, InfoLines lines) {
+    Storage storage = statistics.storage();
+    History history = statistics.history();
+    for (SharedSetting each : SharedSetting.values()) {
+      if (each.isOfHistory()) {
+        String field = each.setting().replace('-', '_');
+        lines.put(field, each.text(history.settings(), statistics.sharedLimits()));
+      }
+    }
+    lines.put("history_revision", storage.revision());
+    lines.put("history_horizon_revision", history.horizonRevision());
+    lines.put("history_horizon_time_ms", history.horizonMillis());
+    lines.put("history_runs", history.runs());
+    lines.put("history_versions", history.versions());
+    lines.put("history_bytes", history.bytes());
+    lines.put("history_merged_bytes", history.mergedBytes());
+    lines.put("history_written_bytes", history.writtenBytes());
+    lines.put("state_bytes", storage.stateBytes());
+    lines.put("state_free_bytes", statistics.defrag().freeBytes());
+    lines.put("data_bytes", statistics.limitCounts().dataBytes());
+    lines.put("max_data_bytes", statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES));
+    lines.put("checkpoint_waits", history.checkpointWaits());
+    lines.put("checkpoint_wait_ms", history.checkpointWaitMillis());
+    lines.put("overlay_limit_bytes", storage.overlayLimitBytes());
+    lines.put("log_limit_bytes", storage.logLimitBytes());
+    lines.put("replay_estimate_ms", storage.replayMillis());
+    for (int i = 0; i < history.busiestKeys().size(); i++) {
+      BusiestKeys.Key key = history.busiestKeys().get(i);
+      lines.put(
+          "history_top_key" + i,
+          "db=" + key.database() + ",key=" + key.name() + ",written_bytes=" + key.writtenBytes());
+    }
+  }
+
+  void keyspace(Connection connection, InfoLines lines) {
+    for (DatabaseStatistics database : statistics.databases()) {
+      if (database.keys() > 0) {
+        lines.put(
+            "db" + database.database(),
+            "keys="
+                + database.keys()
+                + ",expires="
+                + database.expires()
+                + ",avg_ttl="
+                + database.averageTtlMillis());
+      }
+    }
+  }
+}

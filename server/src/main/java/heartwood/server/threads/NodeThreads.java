@@ -1,0 +1,144 @@
+package heartwood.server.threads;
+
+import heartwood.server.command.script.ScriptThread;
+import heartwood.server.net.socket.Sockets;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The threads of a node. Immutable. Must be closed once.
+ *
+ * @param raft a single event loop for Raft, the peer connections, and the commands that peers
+ *     forward
+ * @param clients event loops for clients. On a machine with few processors, this is the raft loop,
+ *     because handing work between threads would cost more there than it saves
+ * @param log writes the log and blocks on its disk
+ * @param apply runs commands, and stops after the first failure
+ * @param snapshot reads and writes snapshot files
+ * @param logReads reads old entries for followers that are behind
+ * @param readers run reads that would block the apply thread for too long
+ */
+public record NodeThreads(
+    EventLoopGroup raft,
+    EventLoopGroup clients,
+    ExecutorService log,
+    ExecutorService apply,
+    ExecutorService snapshot,
+    ExecutorService logReads,
+    ExecutorService readers)
+    implements AutoCloseable {
+  private static final int STOP_SECONDS = 10;
+
+  /** After a sync that takes longer than this, the next syncs are left to the log thread. */
+  private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  /** The number of readers. With two, a single long read does not block all others. */
+  private static final int READERS = 2;
+
+  /**
+   * @param clientLoops the number of event loops for clients; with 0, the raft loop serves them
+   * @param onApplyFailure called with a failure of the apply thread, which must stop the node
+   */
+  public static NodeThreads start(
+      String name, Sockets sockets, int clientLoops, Consumer<Throwable> onApplyFailure) {
+    EventLoopGroup raft = sockets.group(name + "-raft", 1);
+    return new NodeThreads(
+        raft,
+        clientLoops == 0 ? raft : sockets.group(name + "-clients", clientLoops),
+        new SerialThread(task -> daemon(task, name + "-log"), SLOW_SYNC_NANOS),
+        new FailStopThread(task -> forScripts(task, name + "-apply"), onApplyFailure),
+        single(name + "-snapshot"),
+        single(name + "-log-reads"),
+        Executors.newFixedThreadPool(READERS, task -> forScripts(task, name + "-reader")));
+  }
+
+  private static ExecutorService single(String name) {
+    return Executors.newSingleThreadExecutor(task -> daemon(task, name));
+  }
+
+  private static Thread daemon(Runnable task, String name) {
+    return daemon(new Thread(task, name));
+  }
+
+  /** The apply thread and the readers run scripts. */
+  private static Thread forScripts(Runnable task, String name) {
+    return daemon(new ScriptThread(task, name));
+  }
+
+  private static Thread daemon(Thread thread) {
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /**
+   * The apply thread. After it has stopped, it ignores new tasks, because a reader may finish
+   * later.
+   */
+  public Executor applying() {
+    return task -> {
+      try {
+        apply.execute(task);
+      } catch (RejectedExecutionException e) {
+        if (!apply.isShutdown()) {
+          throw e;
+        }
+      }
+    };
+  }
+
+  /**
+   * The raft loop. After it has stopped, it ignores new tasks, because the log may finish a write
+   * later.
+   */
+  public Executor raftLoop() {
+    EventLoop loop = raft.next();
+    return task -> {
+      try {
+        loop.execute(task);
+      } catch (RejectedExecutionException e) {
+        if (!loop.isShuttingDown()) {
+          throw e;
+        }
+      }
+    };
+  }
+
+  /**
+   * Stops all threads except the readers. Those must stop last, after all threads that give them
+   * work.
+   */
+  @Override
+  public void close() {
+    raft.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
+    clients.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
+    for (ExecutorService executor : new ExecutorService[] {log, apply, snapshot, logReads}) {
+      executor.shutdown();
+    }
+    for (ExecutorService executor : new ExecutorService[] {log, apply, snapshot, logReads}) {
+      awaitEnd(executor);
+    }
+  }
+
+  /** Stops the readers. */
+  public void closeReaders() {
+    readers.shutdown();
+    awaitEnd(readers);
+  }
+
+  private static void awaitEnd(ExecutorService executor) {
+    try {
+      if (!executor.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+        executor.shutdownNow();
+      }
+    } catch (InterruptedException e) {
+      executor.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
+  }
+}

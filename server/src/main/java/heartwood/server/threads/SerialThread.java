@@ -1,0 +1,105 @@
+package heartwood.server.threads;
+
+import heartwood.raft.node.StandInExecutor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * A thread that runs tasks one at a time. While it is idle, another thread may run a task in its
+ * place. If that task is slow, this thread runs the following tasks itself for a while.
+ *
+ * <p>Thread-safe.
+ */
+class SerialThread extends ThreadPoolExecutor implements StandInExecutor {
+  /**
+   * How many tasks this thread runs itself after a slow stand-in task. The number doubles if the
+   * next stand-in task is slow too.
+   */
+  private static final int MIN_TASKS_AFTER_SLOW = 16;
+
+  private static final int MAX_TASKS_AFTER_SLOW = 4096;
+
+  private final long slowNanos;
+
+  /** The number of running and queued tasks. */
+  private final AtomicInteger unfinished = new AtomicInteger();
+
+  /** Held while a task runs. */
+  private final ReentrantLock turn = new ReentrantLock();
+
+  // Confined to the thread that stands in.
+  private int tasksToLeave;
+  private int tasksAfterSlow = MIN_TASKS_AFTER_SLOW;
+
+  /**
+   * @param slowNanos a task that takes longer than this is slow: it keeps the stand-in thread from
+   *     its own work
+   */
+  SerialThread(ThreadFactory factory, long slowNanos) {
+    super(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
+    this.slowNanos = slowNanos;
+  }
+
+  @Override
+  public final void execute(Runnable task) {
+    unfinished.incrementAndGet();
+    try {
+      super.execute(() -> runInTurn(task));
+    } catch (RejectedExecutionException e) {
+      unfinished.decrementAndGet();
+      throw e;
+    }
+  }
+
+  private void runInTurn(Runnable task) {
+    turn.lock(); // Free, unless another thread is standing in.
+    try {
+      run(task);
+    } finally {
+      turn.unlock();
+      unfinished.decrementAndGet();
+    }
+  }
+
+  /** {@inheritDoc} Only one thread may call this. */
+  @Override
+  public final boolean tryStandIn(Runnable task) {
+    if (tasksToLeave > 0) {
+      tasksToLeave--;
+      return false;
+    }
+    if (!unfinished.compareAndSet(0, 1)) {
+      return false;
+    }
+    try {
+      if (!turn.tryLock()) { // A task that was just submitted got the lock first.
+        return false;
+      }
+      long begin = System.nanoTime();
+      try {
+        run(task);
+      } finally {
+        turn.unlock();
+      }
+      if (System.nanoTime() - begin > slowNanos) {
+        tasksToLeave = tasksAfterSlow;
+        tasksAfterSlow = Math.min(2 * tasksAfterSlow, MAX_TASKS_AFTER_SLOW);
+      } else {
+        tasksAfterSlow = MIN_TASKS_AFTER_SLOW;
+      }
+      return true;
+    } finally {
+      unfinished.decrementAndGet();
+    }
+  }
+
+  /** Runs a task. The caller holds the lock. */
+  void run(Runnable task) {
+    task.run();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The threads that run a node's commands and Raft: the event loops, and the log, apply, snapshot
+ * and reader threads. The package does not know what its tasks do. Begin with {@code NodeThreads}.
+ */
+@NullMarked
+package heartwood.server.threads;
+
+import org.jspecify.annotations.NullMarked;

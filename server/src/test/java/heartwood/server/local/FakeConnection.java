@@ -1,0 +1,115 @@
+package heartwood.server.local;
+
+import heartwood.server.command.ClientState;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.Connection;
+import heartwood.server.command.PortKind;
+import org.jspecify.annotations.Nullable;
+
+/** A connection without a socket. */
+public final class FakeConnection implements Connection {
+  private final long id;
+  private final PortKind portKind;
+  private final ClientState state;
+  @Nullable CommandSpec lastCommand;
+  boolean isSubscriber;
+  String localAddress = "127.0.0.1:7001";
+  long createdMillis;
+  boolean hasLeftModes;
+  boolean isBlocked;
+  boolean closesAfterReply;
+  boolean isClosed;
+
+  public FakeConnection(long id, PortKind portKind, boolean isAuthenticated) {
+    this.id = id;
+    this.portKind = portKind;
+    this.state = new ClientState(isAuthenticated);
+  }
+
+  @Override
+  public boolean isSubscriber() {
+    return isSubscriber;
+  }
+
+  @Override
+  public long id() {
+    return id;
+  }
+
+  @Override
+  public String address() {
+    return "127.0.0.1:" + (50_000 + id);
+  }
+
+  @Override
+  public String localAddress() {
+    return localAddress;
+  }
+
+  @Override
+  public PortKind portKind() {
+    return portKind;
+  }
+
+  @Override
+  public boolean isTls() {
+    return false;
+  }
+
+  @Override
+  public long createdMillis() {
+    return createdMillis;
+  }
+
+  @Override
+  public long lastRequestMillis() {
+    return createdMillis;
+  }
+
+  @Override
+  public @Nullable CommandSpec lastCommand() {
+    return lastCommand;
+  }
+
+  @Override
+  public long queryBytes() {
+    return 7;
+  }
+
+  @Override
+  public long replyBytes() {
+    return 0;
+  }
+
+  @Override
+  public ClientState state() {
+    return state;
+  }
+
+  @Override
+  public void leaveModes() {
+    hasLeftModes = true;
+  }
+
+  @Override
+  public boolean isBlocked() {
+    return false;
+  }
+
+  @Override
+  public boolean tryUnblock(boolean withError) {
+    boolean was = isBlocked;
+    isBlocked = false;
+    return was;
+  }
+
+  @Override
+  public void closeAfterReply() {
+    closesAfterReply = true;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+  }
+}

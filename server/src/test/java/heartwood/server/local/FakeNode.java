@@ -1,0 +1,413 @@
+package heartwood.server.local;
+
+import heartwood.server.backup.BackupCommands;
+import heartwood.server.command.Acknowledgements;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.ClientPause;
+import heartwood.server.command.CommandAction;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Connection;
+import heartwood.server.command.PortKind;
+import heartwood.server.command.RespText;
+import heartwood.server.command.WaitCommand;
+import heartwood.server.command.acl.Logins;
+import heartwood.server.command.acl.UserSpread;
+import heartwood.server.command.acl.Users;
+import heartwood.server.command.data.DataCommands;
+import heartwood.server.command.pubsub.PubSubCommands;
+import heartwood.server.config.AccessDirectives;
+import heartwood.server.config.ConfigException;
+import heartwood.server.config.ConfigReader;
+import heartwood.server.config.Directives;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.dispatch.Admission;
+import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.server.report.BackupStatus;
+import heartwood.server.report.ClusterMember;
+import heartwood.server.report.ClusterView;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.RaftStatus;
+import heartwood.server.report.SentinelView;
+import heartwood.server.report.SlowLog;
+import heartwood.server.report.TlsStatus;
+import heartwood.server.report.Topology;
+import heartwood.server.tracking.TrackingTable;
+import heartwood.server.users.PasswordChange;
+import heartwood.server.users.PasswordHash;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node with all its commands and no network: three members, the first of which leads and is this
+ * node. A test changes what it needs and sends lines, their words divided by blanks.
+ */
+public final class FakeNode
+    implements ClusterView, ClientRegistry, NodeStatistics, SharedPassword, SentinelView {
+  static final String FIRST = "1".repeat(40);
+  static final String SECOND = "2".repeat(40);
+  static final String THIRD = "3".repeat(40);
+  static final String SHARD = "a".repeat(40);
+  static final int MAX_LISTENER_BYTES = 100_000;
+  static final long NOW_MILLIS = 1_700_000_000_123L;
+
+  public final LiveConfig config;
+  final SlowLog slowLog;
+  public final CommandTable table = new CommandTable();
+  final NodeServices ports;
+  final NodeControls controls;
+  final List<String> shutdowns = new ArrayList<>();
+  private final CommandTable sentinelTable = CommandTable.ofSentinel();
+  final List<Connection> connections = new ArrayList<>();
+  final Map<String, Long> errors = new TreeMap<>(Map.of("ERR", 4L));
+  final List<CommandStatistics> commandStatistics = new ArrayList<>();
+  final List<DatabaseStatistics> databases = new ArrayList<>();
+  Topology topology = topology(FIRST, FIRST);
+  boolean isCutOff;
+  String raftRole = "leader";
+  int master = 1;
+  int resets;
+
+  public FakeNode(String... flags) throws ConfigException {
+    this(null, flags);
+  }
+
+  /**
+   * @param shared the logins of another rig; null for a node whose users never change
+   */
+  FakeNode(@Nullable Logins shared, String[] flags) throws ConfigException {
+    config = new LiveConfig(ConfigReader.read(List.of(flags)), null);
+    Logins logins = shared == null ? new Logins(new Users(table)) : shared;
+    logins.attachTo(
+        new Logins.Sources(
+            () ->
+                new PasswordChange(
+                    0, 0, 0, PasswordHash.hashed(config.get(Directives.REQUIREPASS))),
+            () -> config.get(AccessDirectives.RESCUE_PASSWORD),
+            UserSpread.ALONE));
+    Clock clock = Clock.fixed(Instant.ofEpochMilli(NOW_MILLIS), ZoneOffset.UTC);
+    slowLog = new SlowLog(config, clock);
+    NodeIdentity identity =
+        new NodeIdentity(FIRST, SHARD, "c".repeat(40), "0.1.0", NOW_MILLIS - 90_000_000);
+    DataCommands.register(table);
+    controls =
+        new NodeControls(new CommandObserver(slowLog), new ClientPause(() -> 0), shutdowns::add);
+    controls.observer().latency().follow(config);
+    ports =
+        new NodeServices(
+            identity,
+            this,
+            this,
+            this,
+            config,
+            slowLog,
+            controls,
+            new NoExports(),
+            this,
+            logins,
+            clock);
+    PubSubCommands.register(table, new SubscriberRegistry(MAX_LISTENER_BYTES));
+    TrackingCommands.register(table, new TrackingTable(() -> 0, MAX_LISTENER_BYTES), this);
+    BackupCommands.register(table, new FakeBackups());
+    DefragCommand.register(table, () -> true);
+    NodeCommands.register(table, ports);
+    PubSubCommands.registerSubscribing(sentinelTable, new SubscriberRegistry());
+    NodeCommands.registerAtSentinel(sentinelTable, ports, this);
+  }
+
+  static Topology topology(String self, String leader) {
+    return new Topology(
+        self,
+        leader,
+        true,
+        true,
+        7,
+        List.of(member(1, FIRST), member(2, SECOND), member(3, THIRD)));
+  }
+
+  static ClusterMember member(int number, String id) {
+    return new ClusterMember(
+        id,
+        number,
+        ClusterMember.Vote.VOTER,
+        "127.0.0." + number,
+        "",
+        7000 + number,
+        7100 + number,
+        7200 + number,
+        ClusterMember.Health.ONLINE,
+        true,
+        100 - number,
+        number - 1,
+        0,
+        NOW_MILLIS);
+  }
+
+  public FakeConnection connect(PortKind portKind) {
+    boolean isOpen = config.current().text(Directives.REQUIREPASS).isEmpty();
+    FakeConnection connection = new FakeConnection(connections.size() + 1, portKind, isOpen);
+    connection.createdMillis = NOW_MILLIS - 5000;
+    connections.add(connection);
+    return connection;
+  }
+
+  /** What the connection hears, as it goes over the wire. */
+  public String send(FakeConnection connection, String line) {
+    return send(connection, line.split(" ", -1));
+  }
+
+  public String send(FakeConnection connection, String... words) {
+    Arguments args = Arguments.of(words);
+    boolean isAtSentinel = connection.portKind() == PortKind.SENTINEL;
+    CommandTable commands = isAtSentinel ? sentinelTable : table;
+    CommandSpec command = commands.lookup(args);
+    RespText reply = new RespText(connection.state()::version);
+    if (command == null) {
+      reply.error(commands.unknown(args));
+      return reply.toString();
+    }
+    String refusal =
+        Admission.refusal(
+            command, args.count(), connection.state(), connection.portKind().isProxied());
+    if (refusal != null) {
+      reply.error(refusal);
+      return reply.toString();
+    }
+    connection.lastCommand = command;
+    connection.state().beginCommand();
+    if (command.action() instanceof CommandAction.AwaitNodes wait) {
+      endWait(wait.command(), args, reply);
+    } else {
+      command.run(args, connection, reply);
+    }
+    return connection.state().wantsReply() ? reply.toString() : "";
+  }
+
+  /** Both followers, and this node's disk, hold everything at once. */
+  private static void endWait(WaitCommand command, Arguments args, RespText reply) {
+    try {
+      command.wanted(args);
+      command.timeoutMillis(args);
+      command.reply(new Acknowledgements(1, 2), reply);
+    } catch (CommandException e) {
+      reply.error(e.reply());
+    }
+  }
+
+  @Override
+  public boolean isCutOff() {
+    return isCutOff;
+  }
+
+  @Override
+  public int master() {
+    return master;
+  }
+
+  @Override
+  public int port(int member) {
+    return member == 3 ? 0 : 26_378 + member;
+  }
+
+  @Override
+  public int replicaPort(int member) {
+    return member == 3 ? 7503 : 0;
+  }
+
+  @Override
+  public Topology topology() {
+    return topology;
+  }
+
+  @Override
+  public boolean isAwaited(Connection connection) {
+    return false;
+  }
+
+  @Override
+  public void requireEverywhere(Connection connection) {}
+
+  @Override
+  public String explain() {
+    return "n1 leads.";
+  }
+
+  @Override
+  public RaftStatus raft() {
+    return new RaftStatus(
+        raftRole,
+        7,
+        1,
+        120,
+        110,
+        109,
+        0xfeedL,
+        120,
+        0,
+        4096,
+        10,
+        2,
+        3,
+        0,
+        0,
+        false,
+        1,
+        256 << 20,
+        -3,
+        new RaftStatus.Reads("lease", 5, 90, 7, 1));
+  }
+
+  @Override
+  public int count() {
+    return connections.size();
+  }
+
+  @Override
+  public void forEach(Consumer<Connection> consumer) {
+    connections.forEach(consumer);
+  }
+
+  @Override
+  public Traffic traffic() {
+    return new Traffic(11, 1, 2, 1234, 56, 7000, 8000, 1.5, 2.25, 30, 4, 5, 6, 1);
+  }
+
+  @Override
+  public TlsStatus tls() {
+    return new TlsStatus(List.of(), 0, 0, null, "");
+  }
+
+  @Override
+  public Listeners listeners() {
+    return new Listeners(2, 3, 1, 4, 5, 6, 7, 8, 9);
+  }
+
+  @Override
+  public LongReadCounts longReads() {
+    return new LongReadCounts(2, 7, 45);
+  }
+
+  @Override
+  public Memory memory() {
+    return new Memory(3 << 20, 4 << 20, 6 << 20, 1L << 30, 1 << 20, 24L << 30);
+  }
+
+  @Override
+  public Storage storage() {
+    return new Storage(
+        false, false, NOW_MILLIS - 3000, 17, true, 9, 65_536, 321, 1 << 27, 1 << 28, 40);
+  }
+
+  @Override
+  public Defrag defrag() {
+    return new Defrag(4096, false, 0, 0, "");
+  }
+
+  @Override
+  public Disk disk() {
+    return new Disk(1 << 30, 1 << 29, false);
+  }
+
+  @Override
+  public boolean startedWithoutState() {
+    return false;
+  }
+
+  @Override
+  public SharedLimit.Values sharedLimits() {
+    return SharedLimit.Values.DEFAULT;
+  }
+
+  @Override
+  public ReplicationBytes replicationBytes() {
+    return new ReplicationBytes(900, 300);
+  }
+
+  @Override
+  public LimitCounts limitCounts() {
+    return new LimitCounts(1 << 19, 3, 4);
+  }
+
+  @Override
+  public History history() {
+    return new History(
+        12,
+        NOW_MILLIS - 60_000,
+        3,
+        40,
+        4096,
+        8192,
+        5000,
+        1,
+        7,
+        HistorySettings.DEFAULT,
+        List.of(new BusiestKeys.Key(2, "queue:mail", 65_536)));
+  }
+
+  @Override
+  public BackupStatus backups() {
+    return new BackupStatus(NOW_MILLIS - 3_600_000, NOW_MILLIS - 4000, 90);
+  }
+
+  @Override
+  public Scrub scrub() {
+    return new Scrub(true, 500, 25_000, 2, 12_345, NOW_MILLIS - 60_000, 1500, 0);
+  }
+
+  @Override
+  public Cpu cpu() {
+    return new Cpu(1.5, 0.25);
+  }
+
+  @Override
+  public List<DatabaseStatistics> databases() {
+    return databases;
+  }
+
+  @Override
+  public List<CommandStatistics> executedCommands() {
+    return commands();
+  }
+
+  @Override
+  public Map<String, Long> executedErrors() {
+    return errors();
+  }
+
+  @Override
+  public Blocking blocking() {
+    return new Blocking(1, 2);
+  }
+
+  @Override
+  public long cachedScripts() {
+    return 3;
+  }
+
+  @Override
+  public List<CommandStatistics> commands() {
+    return commandStatistics;
+  }
+
+  @Override
+  public Map<String, Long> errors() {
+    return errors;
+  }
+
+  @Override
+  public void reset() {
+    resets++;
+  }
+}

@@ -1,0 +1,71 @@
+package heartwood.tests.process.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.storage.Applied;
+import heartwood.storage.lmdb.LmdbOptions;
+import heartwood.storage.lmdb.LmdbTables;
+import heartwood.storage.snapshot.StateDirectory;
+import heartwood.storage.version.VersionedStore;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.ClusterRig;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.SteadyFlags;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node whose state is not what the log makes of it is found, and stays away (DESIGN §8). */
+@Tag("slow")
+class DivergenceTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+
+  @Test
+  void divergedNodeStopsAndDoesNotRestartWithThatState() throws IOException {
+    try (ClusterRig rig = ClusterRig.start(3, SteadyFlags.with())) {
+      set(rig, "before");
+      int victim = rig.follower();
+      rig.terminate(victim);
+      falsify(rig, victim);
+
+      rig.restart(victim);
+      Await.until(
+          () -> "n" + victim + " ends\n" + rig.describe(),
+          BOUND,
+          () -> rig.unexpectedExit(victim) != null);
+      assertThat(rig.log(victim))
+          .contains("the state of n" + victim + " differs from that of a majority");
+      set(rig, "after");
+
+      rig.restart(victim);
+      Await.until("n" + victim + " ends again", BOUND, () -> rig.unexpectedExit(victim) != null);
+      assertThat(rig.log(victim)).contains("the state cannot be used");
+    }
+  }
+
+  private static void set(ClusterRig rig, String key) throws IOException {
+    try (RawConnection client = rig.connectProxy(rig.awaitLeader())) {
+      assertThat(client.call("SET", key, "value")).isEqualTo(new Reply.SimpleString("OK"));
+    }
+  }
+
+  /** As if one row had become another when it was applied. */
+  private static void falsify(ClusterRig rig, int node) {
+    try (StateDirectory directory =
+            StateDirectory.open(rig.dataDirectory(node).resolve("state"), LmdbOptions.forState());
+        LmdbTables tables = directory.openTables()) {
+      Applied found = VersionedStore.appliedOf(tables);
+      VersionedStore.initialize(
+          tables,
+          new Applied(
+              found.index(),
+              found.term(),
+              found.revision(),
+              found.stamp(),
+              found.digest() ^ 1,
+              found.configuration()));
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package heartwood.tests.process.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.Replied;
+import heartwood.tests.rig.RunningCluster;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A node whose heap is smaller than the default of {@code overlay-max-bytes}. */
+@Tag("slow")
+class SmallHeapTest {
+
+  @RegisterExtension
+  final RunningCluster cluster = new RunningCluster(1, "-Xmx96m", "-XX:+ExitOnOutOfMemoryError");
+
+  @Test
+  void aNodeStoresMoreThanItsHeapHolds() throws IOException {
+    String value = "x".repeat(1 << 20);
+    int port = cluster.rig().address(cluster.rig().awaitLeader()).redirectPort();
+    try (RawConnection connection = RawConnection.open(port, Duration.ofMinutes(2))) {
+      for (int i = 0; i < 150; i++) {
+        assertThat(connection.call("SET", "key" + i, value))
+            .isEqualTo(new Reply.SimpleString("OK"));
+      }
+      assertThat(Replied.text(connection.call("GET", "key0")).equals(value)).isTrue();
+    }
+  }
+}

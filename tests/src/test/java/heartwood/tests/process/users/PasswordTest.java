@@ -1,0 +1,89 @@
+package heartwood.tests.process.users;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** One password of all nodes, wherever it was set. */
+@Tag("slow")
+class PasswordTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+  private static final Reply OK = new Reply.SimpleString("OK");
+  private static final int NODES = 3;
+
+  private final LocalCluster cluster = LocalCluster.of(NODES);
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void passwordAppliesOnAllNodesOnceItsChangeIsAcknowledged() throws IOException {
+    try (RawConnection operator = cluster.connect(1)) {
+      awaitConfirmation(operator);
+    }
+    for (int node = 1; node <= NODES; node++) {
+      requirePassword(node, "secret");
+    }
+
+    cluster.stop(2);
+    cluster.start(2);
+
+    requirePassword(2, "secret");
+  }
+
+  @Test
+  void offlineNodeIsReportedAndGetsThePasswordWhenItReturns() throws IOException {
+    cluster.stop(3);
+    try (RawConnection operator = cluster.connect(1)) {
+      String error = RawConnection.errorOf(operator.call("CONFIG", "SET", "requirepass", "secret"));
+
+      assertThat(error).contains("not confirmed by n3:");
+    }
+    requirePassword(2, "secret");
+
+    cluster.start(3);
+
+    Await.until("node 3 asks for the password", BOUND, () -> !isOpen(3));
+    requirePassword(3, "secret");
+  }
+
+  /** A busy machine may need a second attempt: nodes are given two seconds to confirm. */
+  private static void awaitConfirmation(RawConnection operator) {
+    Await.until(
+        "all nodes confirm the password",
+        BOUND,
+        () -> {
+          try {
+            return operator.call("CONFIG", "SET", "requirepass", "secret").equals(OK);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  private void requirePassword(int node, String password) throws IOException {
+    assertThat(isOpen(node)).as("node %s without a password", node).isFalse();
+    try (RawConnection connection = cluster.connect(node)) {
+      assertThat(connection.call("AUTH", password)).as("node %s", node).isEqualTo(OK);
+    }
+  }
+
+  private boolean isOpen(int node) {
+    try (RawConnection connection = cluster.connect(node)) {
+      return RawConnection.errorOf(connection.call("PING")) == null;
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
