@@ -17,7 +17,7 @@ CLIENTS = ["1", "50", "50x16"]
 
 # The pipelined rounds come first, and the first load runs twice: they warm up the JIT.
 BESIDE_REDIS = {"--against": "redis,replicas", "--loads": ",".join(["overwrite", *COMMANDS]),
-                "--clients": "50x16,50,1", "--keys": "100000", "--warm-up": "300ms", "--for": "1s"}
+                "--clients": "50x16,50,1", "--keys": "100000", "--warm-up": "300ms", "--for": "800ms"}
 BESIDE_ETCD = {"--against": "etcd", "--loads": "set,set,get",
                "--clients": "50,1", "--keys": "5000", "--warm-up": "1s", "--for": "1s"}
 
