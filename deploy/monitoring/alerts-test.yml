@@ -172,11 +172,13 @@ tests:
         exp_samples:
           - { labels: '{alertname="HeartwoodDiskFillingUp", severity="warning"}', value: 1 }
 
-  - name: a lagging follower, a long apply queue and a wrong clock
+  - name: a lagging follower and standby, a long apply queue and a wrong clock
     interval: 1m
     input_series:
       - { series: 'up{job="heartwood", instance="a1"}', values: 1x90 }
       - { series: 'heartwood_raft_peer_lag_entries{instance="a1", peer="n2"}', values: 20000x15 }
+      - { series: 'heartwood_raft_learner_lag_seconds{instance="a4"}', values: 45x15 }
+      - { series: 'heartwood_raft_learner_lag_seconds{instance="a5"}', values: 1x15 }
       - { series: 'heartwood_raft_apply_queue_entries{instance="a1"}', values: 2000x15 }
       - { series: 'heartwood_clock_offset_seconds{instance="a1"}', values: -1x15 }
     promql_expr_test:
@@ -184,6 +186,7 @@ tests:
         expr: count by (alertname, severity, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="HeartwoodFollowerBehind", severity="warning"}', value: 1 }
+          - { labels: '{alertname="HeartwoodStandbyBehind", severity="warning"}', value: 1 }
           - { labels: '{alertname="HeartwoodApplyQueue", severity="warning"}', value: 1 }
           - { labels: '{alertname="HeartwoodClockOff", severity="warning"}', value: 1 }
 

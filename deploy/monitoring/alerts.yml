@@ -85,6 +85,13 @@ groups:
         annotations:
           summary: "{{ $labels.peer }} lacks {{ $value }} entries."
           action: "Look at its disk and at the network to it."
+      - alert: HeartwoodStandbyBehind
+        expr: heartwood_raft_learner_lag_seconds > 30
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The learner {{ $labels.instance }} may lack the writes of the last {{ $value }} s."
+          action: "Check its disk and its link to the voters. If they are lost for good, run heartwood recover on it."
       - alert: HeartwoodApplyQueue
         expr: heartwood_raft_apply_queue_entries > 1000
         for: 5m

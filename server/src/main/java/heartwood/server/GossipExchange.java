@@ -30,7 +30,8 @@ record GossipExchange(
         NodeSettings.maxBudgetBytes(config),
         core.network.replicaPort(),
         users.progress(),
-        core.backups.status());
+        core.backups.status(),
+        clusterState.ownProgress());
   }
 
   void receive(NodeId from, PeerGossip gossip) {
@@ -40,6 +41,9 @@ record GossipExchange(
     core.backups.heard(gossip.backups());
     if (gossip.failed() != null) {
       clusterState.heard(gossip.failed());
+    }
+    if (gossip.progress() != null) {
+      clusterState.heard(gossip.progress());
     }
     password.heard(from, gossip.password());
   }

@@ -1,6 +1,7 @@
 package heartwood.server.admin;
 
 import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.report.ClusterMember.Vote;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.NodeReport;
@@ -90,6 +91,12 @@ final class Metrics {
         "raft_proposals_pending",
         "Entries that are proposed but not committed yet",
         raft.pendingProposals());
+    text.gauges(
+        "raft_learner_lag_seconds",
+        "The node has every write that is older than this; only on a learner");
+    if (view.topology().own().vote() == Vote.LEARNER) {
+      text.sample(raft.replicationLagMillis() / 1000.0);
+    }
     text.gauge("raft_log_bytes", "The size of the log", raft.logBytes());
     text.gauge(
         "raft_log_damaged_entries",
@@ -122,7 +129,7 @@ final class Metrics {
         .forEach(peer -> text.sample(peer.heardMillis() / 1000.0, "peer", peer.node()));
     text.gauges("raft_peer_lag_entries", "Entries that the member lacks; only on the leader");
     peers.stream()
-        .filter(peer -> peer.behind() >= 0)
+        .filter(peer -> peer.behind() >= 0 && report.raft().role().equals("leader"))
         .forEach(peer -> text.sample(peer.behind(), "peer", peer.node()));
     text.gauges(
         "raft_peer_round_trip_seconds",

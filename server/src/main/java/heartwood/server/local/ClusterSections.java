@@ -119,6 +119,8 @@ final class ClusterSections {
     lines.put("raft_follower_reads", raft.reads().atFollower());
     lines.put("raft_stale_reads_refused", raft.reads().refusedStale());
     lines.put("raft_clock_offset_ms", raft.clockOffsetMillis());
+    lines.put("raft_recovery_point_ms", raft.recoveryPointMillis());
+    lines.put("raft_replication_lag_ms", raft.replicationLagMillis());
     lines.put("raft_disk_stalled_ms", raft.diskStalledMillis());
     lines.put("raft_log_damaged_entries", raft.damagedEntries());
     List<ClusterMember> members = topology.members();
@@ -141,7 +143,7 @@ final class ClusterSections {
         + ",health="
         + member.health().name().toLowerCase(Locale.ROOT)
         + ",index="
-        + member.appliedIndex()
+        + member.matchIndex()
         + ",lag="
         + member.lagSeconds();
   }

@@ -9,6 +9,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.report.ClusterMember;
+import heartwood.server.report.ClusterMember.Health;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Topology;
@@ -107,12 +108,12 @@ final class RaftCommands {
       entry(reply, "node", "n" + each.number());
       entry(reply, "vote", each.vote().word());
       entry(reply, "leader", topology.isLeader(each) ? 1 : 0);
-      entry(reply, "health", each.health().word());
+      entry(reply, "health", each.health() == Health.SUSPECT ? "suspect" : each.health().word());
       entry(reply, "host", each.host());
       entry(reply, "redirect-port", each.redirectPort());
       entry(reply, "proxy-port", each.proxyPort());
       entry(reply, "peer-port", each.peerPort());
-      entry(reply, "match-index", each.appliedIndex());
+      entry(reply, "match-index", each.matchIndex());
     }
   }
 

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Small commands about the node: TIME, ROLE, LASTSAVE, MODULE LIST. */
+/** Small commands about the node: TIME, ROLE, REPLICAOF, LASTSAVE, MODULE LIST. */
 final class ServerCommands {
   private final NodeServices node;
 
@@ -24,6 +24,8 @@ final class ServerCommands {
   void register(CommandTable table) {
     table.connection("time", this::time);
     table.connection("role", this::role);
+    table.connection("replicaof", this::replicaOf);
+    table.connection("slaveof", this::replicaOf);
     table.connection("monitor", ServerCommands::monitor);
     table.connection("lastsave", this::lastSave);
     table.connection("module|list", (args, connection, reply) -> reply.array(0));
@@ -76,6 +78,30 @@ final class ServerCommands {
       reply.bulk(Integer.toString(follower.port(portKind)));
       reply.bulk(Long.toString(follower.appliedIndex()));
     }
+  }
+
+  /**
+   * REPLICAOF NO ONE: replies OK where ROLE says master, as Redis does, and changes nothing. A
+   * learner without a leader refuses, or a failover script would take it for promoted.
+   */
+  private void replicaOf(Arguments args, Connection connection, ReplySink reply) {
+    if (!args.is(1, "no") || !args.is(2, "one")) {
+      throw new CommandException(
+          "ERR only REPLICAOF NO ONE is supported. Add a member with RAFT ADD, or copy a Redis"
+              + " server with heartwood import");
+    }
+    Topology topology = node.cluster().topology(connection);
+    if (topology.own().vote() == ClusterMember.Vote.LEARNER && !topology.isLed()) {
+      throw new CommandException(
+          "ERR this learner has no leader, and REPLICAOF does not promote it. If the voters are lost"
+              + " for good, stop it and run heartwood recover");
+    }
+    if (!connection.portKind().isMaster(topology.leads())) {
+      throw new CommandException(
+          "ERR this port presents a replica, and REPLICAOF does not promote it. Use the proxy port,"
+              + " or choose the leader with RAFT TRANSFER");
+    }
+    reply.ok();
   }
 
   /** Redis' name for the state of a follower's link to its leader. */

@@ -15,7 +15,8 @@ import heartwood.server.command.PortKind;
  * @param proxyPort the port with the {@link PortKind#PROXY} personality; 0 if there is none
  * @param peerPort the port for connections between members
  * @param isConnected whether this node is connected to it; true for the node itself
- * @param appliedIndex the last log index that it is known to have, which is its replication offset
+ * @param appliedIndex the last log index that it is known to have, which is its replication offset;
+ *     0 if this node does not know
  * @param lagSeconds the seconds since its last message to this node; 0 for the node itself
  * @param lastPingMillis when this node last sent it a message, on this node's clock; 0 if never
  * @param lastPongMillis when its last message arrived, on this node's clock; 0 if never
@@ -89,6 +90,11 @@ public record ClusterMember(
     public String flag() {
       return flag;
     }
+  }
+
+  /** The index for operators, where 0 would look like an empty log: -1 if it is unknown. */
+  public long matchIndex() {
+    return appliedIndex == 0 ? -1 : appliedIndex;
   }
 
   public ClusterMember withHost(String otherHost) {

@@ -104,8 +104,9 @@ public record NodeReport(
    * @param health online, suspect or failed
    * @param heardMillis the time since its last message; 0 for the node itself; -1 if there was
    *     none, or if the two nodes exchange no regular messages
-   * @param stored the last entry that it is known to have; -1 if the reporting node does not lead
-   * @param behind the number of entries that it lacks; -1 if the reporting node does not lead
+   * @param stored the last entry that it is known to have; -1 if unknown. A follower has this from
+   *     its leader's last report
+   * @param behind the number of entries that it lacked at that time; -1 if unknown
    * @param roundTripMillis the time between the leader's last heartbeat and its reply; -1 if it was
    *     not measured
    */

@@ -18,6 +18,9 @@ package heartwood.server.report;
  * @param budgetBytes the memory that one command may hold, as the log has set it
  * @param clockOffsetMillis how far the node's wall clock is ahead of the log's time; negative if it
  *     is behind
+ * @param recoveryPointMillis the node has every write that was acknowledged before this time; 0 if
+ *     it has no data
+ * @param replicationLagMillis the age of that time
  */
 public record RaftStatus(
     String role,
@@ -39,6 +42,8 @@ public record RaftStatus(
     int clusterVersion,
     long budgetBytes,
     long clockOffsetMillis,
+    long recoveryPointMillis,
+    long replicationLagMillis,
     Reads reads) {
   /**
    * How this node has confirmed reads since the start.

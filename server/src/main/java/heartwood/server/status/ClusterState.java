@@ -1,5 +1,6 @@
 package heartwood.server.status;
 
+import heartwood.raft.core.Role;
 import heartwood.raft.log.LogStore;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
@@ -18,6 +19,8 @@ import heartwood.server.report.ClusterMember.Vote;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.RaftStatus;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.Topology;
 import heartwood.storage.Applied;
 import heartwood.storage.Store;
@@ -25,10 +28,13 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -65,6 +71,11 @@ public final class ClusterState implements ClusterView {
 
   /** The failed members that a leader last reported; null before the first report. */
   private volatile @Nullable FailedMembers told;
+
+  /** The progress that a leader last reported; null before the first report. */
+  private volatile @Nullable ReplicationProgress reported;
+
+  private final RecoveryPoint recoveryPoint = new RecoveryPoint();
 
   public ClusterState(NodeParts parts, long clusterId, OwnAddress ownAddress, int tickMillis) {
     this.parts = parts;
@@ -110,17 +121,59 @@ public final class ClusterState implements ClusterView {
     told = failed;
   }
 
+  /** Records how far the members are according to a leader. Called on the raft loop. */
+  public void heard(ReplicationProgress progress) {
+    if (progress.term() >= node.status().term()) {
+      reported = progress;
+      recoveryPoint.heard(progress, keyspace.store().applied());
+    }
+  }
+
+  /** How far the members are, for the followers; null if this node does not lead. */
+  public @Nullable ReplicationProgress ownProgress() {
+    long nowMillis = clock.millis(); // Before the indexes, which must cover all earlier writes.
+    NodeStatus status = node.status();
+    if (status.role() != Role.LEADER) {
+      return null;
+    }
+    Leadership present = leadership.present();
+    Map<NodeId, Position> positions = new HashMap<>();
+    for (Member member : status.configuration().members()) {
+      NodeId id = member.id();
+      // A new leader has not been waiting for the others, unless their connection is broken.
+      long silentNanos =
+          contacts.isConnected(id) ? silentNanos(member, present) : contacts.silentNanos(id);
+      long matchIndex = status.matchIndexes().getOrDefault(id, 0L);
+      positions.put(id, new Position(matchIndex, TimeUnit.NANOSECONDS.toMillis(silentNanos)));
+    }
+    // Raft publishes its indexes a moment after an entry was applied.
+    long lastIndex = Math.max(status.lastIndex(), keyspace.store().applied().index());
+    return new ReplicationProgress(status.term(), nowMillis, lastIndex, positions);
+  }
+
+  /**
+   * How far the members are according to the leader. A follower has that from the last second. Null
+   * if there is no leader, or it has not reported yet, or it runs release 0.2.0.
+   */
+  @Nullable ReplicationProgress progress() {
+    Leadership present = leadership.present();
+    ReplicationProgress last = reported;
+    return present.isKnown() && last != null && last.term() == present.term()
+        ? last
+        : ownProgress();
+  }
+
   /** The failed members, for the followers; null if this node does not lead. */
   public @Nullable FailedMembers failedMembers() {
     Leadership present = leadership.present();
-    return present.isSelf()
-        ? new FailedMembers(
-            present.term(),
-            topology().members().stream()
-                .filter(member -> member.health() == Health.FAILED)
-                .map(member -> new NodeId(member.number()))
-                .collect(Collectors.toSet()))
-        : null;
+    return present.isSelf() ? new FailedMembers(present.term(), failed()) : null;
+  }
+
+  private Set<NodeId> failed() {
+    return topology().members().stream()
+        .filter(member -> member.health() == Health.FAILED)
+        .map(member -> new NodeId(member.number()))
+        .collect(Collectors.toSet());
   }
 
   @Override
@@ -128,6 +181,7 @@ public final class ClusterState implements ClusterView {
     Leadership present = leadership.present();
     NodeStatus status = node.status();
     Configuration configuration = status.configuration();
+    ReplicationProgress progress = progress();
     List<ClusterMember> members = new ArrayList<>();
     List<Member> shown = new ArrayList<>(configuration.members());
     if (!configuration.isMember(self.id())) {
@@ -148,7 +202,7 @@ public final class ClusterState implements ClusterView {
               member.peerPort(),
               health(member.id(), silentNanos, present, configuration),
               contacts.isConnected(member.id()),
-              appliedIndex(member.id(), status),
+              appliedIndex(member.id(), progress),
               TimeUnit.NANOSECONDS.toSeconds(silentNanos),
               0,
               lastHeardMillis(member.id())));
@@ -245,10 +299,12 @@ public final class ClusterState implements ClusterView {
         : 0;
   }
 
-  private long appliedIndex(NodeId member, NodeStatus status) {
-    return member.equals(self.id())
-        ? Math.max(0, keyspace.store().applied().index())
-        : status.matchIndexes().getOrDefault(member, 0L);
+  private long appliedIndex(NodeId member, @Nullable ReplicationProgress progress) {
+    if (member.equals(self.id())) {
+      return Math.max(0, keyspace.store().applied().index());
+    }
+    Position position = progress == null ? null : progress.members().get(member);
+    return position == null ? 0 : position.matchIndex();
   }
 
   @Override
@@ -260,9 +316,27 @@ public final class ClusterState implements ClusterView {
                 contacts,
                 leadership.present(),
                 stalledMillis(status),
-                logClock.offsets())
+                logClock.offsets(),
+                progress(),
+                failed())
             .sentence(electionTimeoutNanos)
+        + (vote(self.id(), status.configuration()) == Vote.LEARNER ? standbyNote() : "")
         + (keyspace.statistics().isImporting() ? IMPORT_NOTE : "");
+  }
+
+  private String standbyNote() {
+    RaftStatus raft = raft();
+    if (raft.recoveryPointMillis() == 0) {
+      return " It is a learner, and has no data yet.";
+    }
+    return " It is a learner, and has every write that was acknowledged before "
+        + Instant.ofEpochMilli(raft.recoveryPointMillis())
+        + ", "
+        + TimeUnit.MILLISECONDS.toSeconds(raft.replicationLagMillis())
+        + " s ago."
+        + (leadership.present().isKnown()
+            ? ""
+            : " If the voters are lost for good, stop it and run heartwood recover.");
   }
 
   private long stalledMillis(NodeStatus status) {
@@ -274,6 +348,8 @@ public final class ClusterState implements ClusterView {
     NodeStatus status = node.status();
     Store state = keyspace.store();
     Applied applied = state.applied(); // Read once, so index and digest belong to the same moment.
+    long nowMillis = clock.millis();
+    long recoveryMillis = status.role() == Role.LEADER ? nowMillis : recoveryPoint.millis(applied);
     return new RaftStatus(
         status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         status.term(),
@@ -294,6 +370,8 @@ public final class ClusterState implements ClusterView {
         state.rules(),
         keyspace.applied().budgetBytes(),
         logClock.offsetMillis(),
+        recoveryMillis,
+        Math.max(0, nowMillis - recoveryMillis),
         reads());
   }
 }

@@ -2,17 +2,19 @@ package heartwood.server.status;
 
 import heartwood.raft.core.Role;
 import heartwood.raft.message.Configuration;
-import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.replication.LogClock;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the health of the cluster in a sentence or two, as one node sees it. */
 final class Explanation {
@@ -26,10 +28,14 @@ final class Explanation {
   private final Configuration configuration;
   private final long diskStalledMillis;
   private final Map<NodeId, Long> clockOffsets;
+  private final @Nullable ReplicationProgress progress;
+  private final Set<NodeId> failed;
 
   /**
    * @param diskStalledMillis how long the node's own disk has been stalled, or 0 if it works
    * @param clockOffsets how far each node's wall clock is ahead of the log's time, in milliseconds
+   * @param progress how far the members are according to the leader; null if that is unknown
+   * @param failed the members that count as failed
    */
   Explanation(
       NodeStatus status,
@@ -37,7 +43,11 @@ final class Explanation {
       PeerContacts contacts,
       Leadership leadership,
       long diskStalledMillis,
-      Map<NodeId, Long> clockOffsets) {
+      Map<NodeId, Long> clockOffsets,
+      @Nullable ReplicationProgress progress,
+      Set<NodeId> failed) {
+    this.progress = progress;
+    this.failed = failed;
     this.clockOffsets = clockOffsets;
     this.diskStalledMillis = diskStalledMillis;
     this.status = status;
@@ -63,12 +73,16 @@ final class Explanation {
     }
     StringBuilder text = new StringBuilder();
     NodeId leader = status.leader();
-    if (status.role() == Role.LEADER) {
-      text.append(self).append(" leads").append(leadersView(electionTimeoutNanos));
+    if (status.role() == Role.LEADER && progress != null) {
+      text.append(self).append(" leads in term ").append(status.term()).append(": ");
+      text.append(answeringVoters(progress, electionTimeoutNanos)).append("; ");
+      text.append(status.commitIndex()).append(" of ").append(status.lastIndex());
+      text.append(" entries are committed").append(stragglers(progress, electionTimeoutNanos));
     } else if (leader != null && leadership.isKnown()) {
       text.append(self).append(" follows ").append(leader).append(" in term ");
       text.append(status.term()).append(", with ").append(status.lastIndex());
       text.append(" entries, ").append(status.commitIndex()).append(" of them committed");
+      text.append(otherMembers(leader, electionTimeoutNanos));
     } else {
       text.append(leaderless(electionTimeoutNanos));
     }
@@ -101,35 +115,61 @@ final class Explanation {
         : "; clocks that differ from the log time: " + String.join(", ", wrong);
   }
 
-  private String leadersView(long electionTimeoutNanos) {
-    List<String> silent = new ArrayList<>();
-    List<String> behind = new ArrayList<>();
-    int answering = 0;
-    for (Member member : configuration.members()) {
-      NodeId node = member.id();
-      boolean isHeard = node.equals(self) || contacts.silentNanos(node) <= electionTimeoutNanos;
-      answering += isHeard && configuration.isVoter(node) ? 1 : 0;
-      long missing = status.lastIndex() - status.matchIndexes().getOrDefault(node, 0L);
-      if (!isHeard) {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(contacts.silentNanos(node));
-        silent.add(node + " for " + seconds + " s");
-      } else if (configuration.learners().contains(node)) {
-        boolean joins = configuration.joining().contains(node);
-        behind.add(node + (joins ? " is joining and" : " is a learner and") + " lacks " + missing);
-      }
+  /** What a follower knows about the others: from its leader, and from its own connections. */
+  private String otherMembers(NodeId leader, long electionTimeoutNanos) {
+    StringBuilder text = new StringBuilder("; ").append(leader);
+    Set<NodeId> unconnected = members();
+    unconnected.removeIf(contacts::isConnected);
+    if (progress != null) {
+      text.append(" reports that ").append(answeringVoters(progress, electionTimeoutNanos));
+      text.append(stragglers(progress, electionTimeoutNanos));
+    } else {
+      text.append(" has not reported how far the others are, so ask it");
+      text.append(failed.isEmpty() ? "" : "; failed: " + names(failed));
     }
-    StringBuilder text = new StringBuilder(" in term ").append(status.term());
-    text.append(": ").append(answering).append(" of ").append(voters().size());
-    text.append(" voters answer, ").append(needed()).append("; ");
-    text.append(status.commitIndex()).append(" of ").append(status.lastIndex());
-    text.append(" entries are committed");
-    if (!silent.isEmpty()) {
-      text.append("; silent: ").append(String.join(", ", silent));
-    }
-    if (!behind.isEmpty()) {
-      text.append("; ").append(String.join(" entries, ", behind)).append(" entries");
+    if (!unconnected.isEmpty()) {
+      text.append("; ").append(self).append(" has no connection to ").append(names(unconnected));
     }
     return text.toString();
+  }
+
+  private String answeringVoters(ReplicationProgress known, long electionTimeoutNanos) {
+    Set<NodeId> answering = voters();
+    answering.removeIf(voter -> !answers(known.members().get(voter), electionTimeoutNanos));
+    return answering.size() + " of " + voters().size() + " voters answer, " + needed();
+  }
+
+  /** Names the silent members, and says what the learners lack. */
+  private String stragglers(ReplicationProgress known, long electionTimeoutNanos) {
+    List<String> silent = new ArrayList<>();
+    List<String> behind = new ArrayList<>();
+    for (NodeId node : members()) {
+      Position position = known.members().get(node);
+      if (position == null) {
+        continue; // It was added after the report.
+      }
+      if (!answers(position, electionTimeoutNanos)) {
+        silent.add(
+            node + " for " + TimeUnit.MILLISECONDS.toSeconds(position.silentMillis()) + " s");
+      } else if (configuration.learners().contains(node)) {
+        String role = configuration.joining().contains(node) ? "joining" : "a learner";
+        long missing = known.lastIndex() - position.matchIndex();
+        behind.add(node + " is " + role + " and lacks " + missing + " entries");
+      }
+    }
+    return (silent.isEmpty() ? "" : "; silent: " + String.join(", ", silent))
+        + (behind.isEmpty() ? "" : "; " + String.join(", ", behind));
+  }
+
+  private static boolean answers(@Nullable Position position, long electionTimeoutNanos) {
+    return position != null
+        && TimeUnit.MILLISECONDS.toNanos(position.silentMillis()) <= electionTimeoutNanos;
+  }
+
+  private Set<NodeId> members() {
+    Set<NodeId> members = new TreeSet<>();
+    configuration.members().forEach(member -> members.add(member.id()));
+    return members;
   }
 
   private String leaderless(long electionTimeoutNanos) {

@@ -15,7 +15,6 @@ import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.KeyspaceStatistics;
 import heartwood.server.replication.LogClock;
 import heartwood.server.report.ClusterMember;
-import heartwood.server.report.ClusterView;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.HealthCheck;
 import heartwood.server.report.NodeReport;
@@ -24,6 +23,8 @@ import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReporter;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.SlowLog;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class StatusCollector implements NodeReporter {
   private final NodeId self;
   private final RaftNode node;
   private final LogStore log;
-  private final ClusterView view;
+  private final ClusterState view;
   private final NodeStatistics statistics;
   private final KeyspaceStatistics keyspace;
   private final LeadershipView leadership;
@@ -81,7 +82,7 @@ public final class StatusCollector implements NodeReporter {
   public StatusCollector(
       NodeParts parts,
       String version,
-      ClusterView view,
+      ClusterState view,
       NodeStatistics statistics,
       Faults faults,
       SlowLog slowLog,
@@ -247,10 +248,11 @@ public final class StatusCollector implements NodeReporter {
   public List<NodeReport.Member> members() {
     NodeStatus status = node.status();
     Leadership present = leadership.present();
+    ReplicationProgress progress = view.progress();
     List<NodeReport.Member> members = new ArrayList<>();
     for (ClusterMember member : view.topology().members()) {
       NodeId id = new NodeId(member.number());
-      Long matchIndex = status.matchIndexes().get(id);
+      Position position = progress == null ? null : progress.members().get(id);
       boolean owesSigns = present.isSelf() || isLeader(id, present);
       members.add(
           new NodeReport.Member(
@@ -264,8 +266,10 @@ public final class StatusCollector implements NodeReporter {
               member.isConnected(),
               member.health().name().toLowerCase(Locale.ROOT),
               id.equals(self) ? 0 : owesSigns && contacts.wasHeard(id) ? heardMillis(id) : -1,
-              matchIndex == null ? -1 : matchIndex,
-              matchIndex == null ? -1 : Math.max(0, status.lastIndex() - matchIndex),
+              position == null ? -1 : position.matchIndex(),
+              progress == null || position == null
+                  ? -1
+                  : progress.lastIndex() - position.matchIndex(),
               id.equals(self) ? 0 : present.isSelf() ? probe.roundTrips().lastMillis(id) : -1));
     }
     return members;

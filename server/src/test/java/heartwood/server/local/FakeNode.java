@@ -266,6 +266,8 @@ public final class FakeNode
         1,
         256 << 20,
         -3,
+        1_700_000_000_000L,
+        250,
         new RaftStatus.Reads("lease", 5, 90, 7, 1));
   }
 

@@ -53,6 +53,17 @@ class ServerCommandsTest {
   }
 
   @Test
+  void replicaOfNoOneIsOkWhereThePortPresentsAMaster() {
+    assertThat(node.send(client, "REPLICAOF NO ONE")).isEqualTo("+OK\r\n");
+    assertThat(node.send(client, "REPLICAOF 127.0.0.1 6379")).startsWith("-ERR only REPLICAOF NO");
+
+    node.topology = FakeNode.topology(FakeNode.FIRST, FakeNode.THIRD);
+
+    assertThat(node.send(proxy, "SLAVEOF no one")).isEqualTo("+OK\r\n");
+    assertThat(node.send(client, "SLAVEOF NO ONE")).startsWith("-ERR this port presents a replica");
+  }
+
+  @Test
   void roleWithoutALeaderIsNotConnected() {
     node.topology = withoutLeader();
 

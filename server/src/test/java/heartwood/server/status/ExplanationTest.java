@@ -8,14 +8,24 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.server.leadership.Leadership;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import java.time.Duration;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** What RAFT EXPLAIN says on n1, which has no leader and reaches n2 but not n3. */
 class ExplanationTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofHours(1);
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+  private static final NodeId N3 = new NodeId(3);
+  private static final Configuration THREE =
+      Configuration.of(
+          Stream.of(N1, N2, N3).map(id -> new Member(id, "127.0.0.1", 0, 0, 0, 0)).toList());
 
   @Test
   void anOrdinaryElectionNeedsNoAdvice() {
@@ -39,20 +49,45 @@ class ExplanationTest {
         .contains("start or reach n3", "heartwood recover");
   }
 
+  @Test
+  void followerNamesTheMemberThatItsLeaderDoesNotHear() {
+    Position current = new Position(9, 0);
+    Map<NodeId, Position> members =
+        Map.of(N1, current, N2, current, N3, new Position(5, 4_000_000));
+
+    assertThat(following(new ReplicationProgress(4, 1, 9, members), Set.of()))
+        .isEqualTo(
+            "n1 follows n2 in term 4, with 9 entries, 9 of them committed; n2 reports that 2 of 3"
+                + " voters answer, 2 must answer; silent: n3 for 4000 s; n1 has no connection to n3.");
+  }
+
+  /** A leader of release 0.2.0 reports only the failed members. */
+  @Test
+  void followerSaysWhatItsLeaderHasNotReported() {
+    assertThat(following(null, Set.of(N3)))
+        .contains("n2 has not reported how far the others are", "failed: n3")
+        .doesNotContain("voters answer");
+  }
+
+  private static String following(@Nullable ReplicationProgress progress, Set<NodeId> failed) {
+    NodeStatus status = new NodeStatus(Role.FOLLOWER, 4, N2, 0, 9, 9, THREE, Map.of(), 0, 0, false);
+    Leadership led = new Leadership(false, 4, THREE.member(N2), null, System.nanoTime());
+    return new Explanation(status, N1, connectedToN2(), led, 0, Map.of(), progress, failed)
+        .sentence(ELECTION_TIMEOUT.toNanos());
+  }
+
+  private static PeerContacts connectedToN2() {
+    PeerContacts contacts = new PeerContacts(N1, THREE);
+    contacts.look(N2::equals);
+    return contacts;
+  }
+
   private static String sentence(int leaderlessTimeouts, boolean isStateLost) {
-    NodeId self = new NodeId(1);
-    Configuration three =
-        Configuration.of(
-            IntStream.rangeClosed(1, 3)
-                .mapToObj(number -> new Member(new NodeId(number), "127.0.0.1", 0, 0, 0, 0))
-                .toList());
-    PeerContacts contacts = new PeerContacts(self, three);
-    contacts.look(peer -> peer.number() == 2);
     long sinceNanos = System.nanoTime() - leaderlessTimeouts * ELECTION_TIMEOUT.toNanos();
     NodeStatus status =
-        new NodeStatus(Role.FOLLOWER, 4, null, 0, 9, 9, three, Map.of(), 0, 0, isStateLost);
+        new NodeStatus(Role.FOLLOWER, 4, null, 0, 9, 9, THREE, Map.of(), 0, 0, isStateLost);
     Leadership none = new Leadership(false, 4, null, null, sinceNanos);
-    return new Explanation(status, self, contacts, none, 0, Map.of())
+    return new Explanation(status, N1, connectedToN2(), none, 0, Map.of(), null, Set.of())
         .sentence(ELECTION_TIMEOUT.toNanos());
   }
 }

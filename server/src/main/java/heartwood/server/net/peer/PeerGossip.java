@@ -5,12 +5,16 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
 import heartwood.server.version.ClusterVersion;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  *   type 12 BACKUP    backupMillis(8) reportMillis(8) index(8)  see {@link BackupStatus}; missing
  *                     if no backup tool has reported
  *   type 13 LINE      like PASSWORD, with number 0: the password comes from a configuration
+ *   type 20 PROGRESS  term(8) millis(8) lastIndex(8), and for each member node(4) matchIndex(8)
+ *                     silentMillis(8); missing if the sender does not lead, or runs release 0.2.0
  * </pre>
  *
  * @param clockMillis the sender's wall clock
@@ -55,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  * @param master null if the sender does not lead
  * @param budgetBytes 0 if the sender's release has no command budget
  * @param replicaPort 0 if there is none
+ * @param progress null if the sender does not lead, or does not report it
  */
 public record PeerGossip(
     long clockMillis,
@@ -66,7 +73,8 @@ public record PeerGossip(
     long budgetBytes,
     int replicaPort,
     UserProgress users,
-    BackupStatus backups) {
+    BackupStatus backups,
+    @Nullable ReplicationProgress progress) {
   private static final short CLOCK = 1;
   private static final short PASSWORD = 2;
   private static final short VERSION = 3;
@@ -78,15 +86,19 @@ public record PeerGossip(
   private static final short USERS = 9;
   private static final short BACKUP = 12;
   private static final short LINE = 13;
+  private static final short PROGRESS = 20;
 
   private static final int HEAD_BYTES = 4;
   private static final int CHANGE_BYTES = 20;
   private static final int HASH_BYTES = 32;
   private static final int MASTER_BYTES = Long.BYTES + Integer.BYTES;
   private static final int BACKUP_BYTES = 3 * Long.BYTES;
+  private static final int POSITION_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
   ByteBuffer encode() {
     int failedBytes = failed == null ? 0 : Long.BYTES + Integer.BYTES * failed.nodes().size();
+    int progressBytes =
+        progress == null ? 0 : 3 * Long.BYTES + POSITION_BYTES * progress.members().size();
     ByteBuffer body =
         ByteBuffer.allocate(
             4 * HEAD_BYTES
@@ -96,6 +108,7 @@ public record PeerGossip(
                 + HASH_BYTES
                 + (backups.equals(BackupStatus.NONE) ? 0 : HEAD_BYTES + BACKUP_BYTES)
                 + (failed == null ? 0 : HEAD_BYTES + failedBytes)
+                + (progress == null ? 0 : HEAD_BYTES + progressBytes)
                 + (sentinelPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (replicaPort == 0 ? 0 : HEAD_BYTES + Short.BYTES)
                 + (users.revision() == 0 ? 0 : HEAD_BYTES + 2 * Long.BYTES)
@@ -108,6 +121,15 @@ public record PeerGossip(
     if (failed != null) {
       body.putShort(FAILED).putShort((short) failedBytes).putLong(failed.term());
       failed.nodes().forEach(node -> body.putInt(node.number()));
+    }
+    if (progress != null) {
+      body.putShort(PROGRESS).putShort((short) progressBytes).putLong(progress.term());
+      body.putLong(progress.atMillis()).putLong(progress.lastIndex());
+      progress
+          .members()
+          .forEach(
+              (node, at) ->
+                  body.putInt(node.number()).putLong(at.matchIndex()).putLong(at.silentMillis()));
     }
     if (sentinelPort != 0) {
       body.putShort(SENTINEL).putShort((short) Short.BYTES).putShort((short) sentinelPort);
@@ -146,6 +168,7 @@ public record PeerGossip(
     PasswordChange password = null;
     int clusterVersion = 0;
     FailedMembers failed = null;
+    ReplicationProgress progress = null;
     int sentinelPort = 0;
     int replicaPort = 0;
     NamedMaster master = null;
@@ -166,6 +189,8 @@ public record PeerGossip(
           clusterVersion = Short.toUnsignedInt(value.getShort());
         } else if (type == FAILED) {
           failed = decodeFailed(value);
+        } else if (type == PROGRESS) {
+          progress = decodeProgress(value);
         } else if (type == SENTINEL) {
           sentinelPort = Short.toUnsignedInt(value.getShort());
         } else if (type == REPLICA) {
@@ -196,7 +221,8 @@ public record PeerGossip(
         budgetBytes,
         replicaPort,
         users,
-        backups);
+        backups,
+        progress);
   }
 
   private static FailedMembers decodeFailed(ByteBuffer value) {
@@ -206,6 +232,17 @@ public record PeerGossip(
       nodes.add(new NodeId(value.getInt()));
     }
     return new FailedMembers(term, nodes);
+  }
+
+  private static ReplicationProgress decodeProgress(ByteBuffer value) {
+    long term = value.getLong();
+    long atMillis = value.getLong();
+    long lastIndex = value.getLong();
+    Map<NodeId, Position> members = new HashMap<>();
+    while (value.hasRemaining()) {
+      members.put(new NodeId(value.getInt()), new Position(value.getLong(), value.getLong()));
+    }
+    return new ReplicationProgress(term, atMillis, lastIndex, members);
   }
 
   private static PasswordChange decodePassword(ByteBuffer value, boolean isOfLine) {

@@ -9,10 +9,13 @@ import heartwood.raft.message.NodeId;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.FailedMembers;
 import heartwood.server.report.NamedMaster;
+import heartwood.server.report.ReplicationProgress;
+import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.UserProgress;
 import heartwood.server.users.PasswordChange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +31,8 @@ class PeerGossipTest {
           64 << 20,
           0,
           new UserProgress(40, 38),
-          BackupStatus.NONE);
+          BackupStatus.NONE,
+          null);
 
   @Test
   void gossipIsDecodedAsItWasEncoded() {
@@ -43,9 +47,10 @@ class PeerGossipTest {
             0,
             0,
             UserProgress.NONE,
-            BackupStatus.NONE);
+            BackupStatus.NONE,
+            null);
     PeerGossip neverChanged =
-        new PeerGossip(8, null, 0, null, 0, null, 0, 0, UserProgress.NONE, BackupStatus.NONE);
+        new PeerGossip(8, null, 0, null, 0, null, 0, 0, UserProgress.NONE, BackupStatus.NONE, null);
 
     assertThat(PeerGossip.decode(NEWS.encode())).isEqualTo(NEWS);
     assertThat(PeerGossip.decode(withoutPassword.encode())).isEqualTo(withoutPassword);
@@ -65,7 +70,8 @@ class PeerGossipTest {
             0,
             0,
             UserProgress.NONE,
-            BackupStatus.NONE);
+            BackupStatus.NONE,
+            null);
     PeerGossip twoFailed =
         new PeerGossip(
             7,
@@ -77,7 +83,16 @@ class PeerGossipTest {
             1L << 33,
             65_534,
             UserProgress.NONE,
-            new BackupStatus(1L << 41, 1L << 42, 1L << 35));
+            new BackupStatus(1L << 41, 1L << 42, 1L << 35),
+            new ReplicationProgress(
+                1L << 40,
+                1L << 41,
+                1L << 36,
+                Map.of(
+                    new NodeId(1),
+                    new Position(1L << 36, 0),
+                    new NodeId(70_000),
+                    new Position(0, 1L << 33))));
 
     assertThat(PeerGossip.decode(allWell.encode())).isEqualTo(allWell);
     assertThat(PeerGossip.decode(twoFailed.encode())).isEqualTo(twoFailed);
@@ -98,7 +113,8 @@ class PeerGossipTest {
   void truncatedGossipIsRefused() {
     byte[] whole = NEWS.encode().array();
     int withoutPassword =
-        new PeerGossip(7, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE, BackupStatus.NONE)
+        new PeerGossip(
+                7, null, 0, null, 26_379, null, 1, 0, UserProgress.NONE, BackupStatus.NONE, null)
             .encode()
             .remaining();
     int withoutSentinel = withoutPassword - 6;

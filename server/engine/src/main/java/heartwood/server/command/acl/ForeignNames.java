@@ -21,7 +21,7 @@ final class ForeignNames {
           cluster|slot-stats cluster|syncslots
           commandlog commandlog|get commandlog|help commandlog|len commandlog|reset
           module|load module|loadex module|unload script|show
-          bgrewriteaof debug lolwut migrate pfdebug pfselftest psync replicaof sentinel slaveof
+          bgrewriteaof debug lolwut migrate pfdebug pfselftest psync sentinel
           trimslots xidmprecord"""
               .split("\\s+", -1));
 
