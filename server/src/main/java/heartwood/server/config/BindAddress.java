@@ -1,6 +1,8 @@
 package heartwood.server.config;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 
 /**
@@ -26,6 +28,26 @@ public record BindAddress(String host, boolean isOptional) {
           default -> host;
         },
         isOptional);
+  }
+
+  /**
+   * This address and, if it is a name with both IPv4 and IPv6, an optional one of the other family.
+   * That is for a node's own name, which others may know by either family. A name that leads to
+   * loopback first stays on loopback. Looks the host up, so it may block.
+   */
+  public List<BindAddress> inBothFamilies() {
+    try {
+      InetAddress[] all = InetAddress.getAllByName(host);
+      for (InetAddress other : all) {
+        if (other.getClass() != all[0].getClass()
+            && other.isLoopbackAddress() == all[0].isLoopbackAddress()) {
+          return List.of(this, new BindAddress(other.getHostAddress(), true));
+        }
+      }
+      return List.of(this);
+    } catch (UnknownHostException e) {
+      return List.of(this); // Binding it will report that.
+    }
   }
 
   /** Looks the host up, so it may block. The result is unresolved if the host is unknown. */

@@ -7,6 +7,7 @@ import heartwood.raft.message.Message;
 import heartwood.raft.message.MessageCodec;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandTable;
+import heartwood.server.config.BindAddress;
 import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeFormat;
 import heartwood.server.founding.ProbeResponder;
@@ -23,6 +24,7 @@ import heartwood.server.pubsub.SubscriberCounts;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -33,6 +35,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -110,8 +113,21 @@ final class PeerServer {
     this.responder = responder;
   }
 
-  /** Binds and returns the listening channel, or throws what the socket throws. */
+  /**
+   * Binds and returns the listening channel, or throws what the socket throws. Also listens on the
+   * name's address of the other family, if it can, until that channel is closed.
+   */
   Channel listen(String host, int port) throws InterruptedException {
+    List<BindAddress> addresses = new BindAddress(host, false).inBothFamilies();
+    Channel first = bind(addresses.get(0), port).sync().channel();
+    for (BindAddress optional : addresses.subList(1, addresses.size())) {
+      Channel other = bind(optional, port).await().channel();
+      first.closeFuture().addListener(closed -> other.close());
+    }
+    return first;
+  }
+
+  private ChannelFuture bind(BindAddress address, int port) {
     return new ServerBootstrap()
         .group(loop)
         .channelFactory(network.sockets().serverChannels())
@@ -128,9 +144,7 @@ final class PeerServer {
                 accepted.pipeline().addLast(new Handler());
               }
             })
-        .bind(host, port)
-        .sync()
-        .channel();
+        .bind(address.resolve(port));
   }
 
   /**

@@ -4,8 +4,11 @@ import heartwood.raft.log.LogException;
 import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
 import heartwood.server.directory.RecoveryMark;
+import heartwood.server.founding.ClusterIds;
 import heartwood.storage.StorageException;
+import heartwood.storage.lmdb.LmdbLogStore;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +50,30 @@ public sealed interface Recovery permits NewRecovery, InterruptedRecovery {
               + e.getMessage()
               + ". Recover from another node that survived, or restore a backup.",
           e);
+    } catch (LogException | StorageException | UncheckedIOException e) {
+      throw files.told(e);
+    }
+  }
+
+  /**
+   * Whether the directory has the data of a cluster with another name, or an unfinished recovery.
+   * Does not open the state, which a node that is not to be recovered may repair by itself.
+   *
+   * @throws StartException if the node is running, or its log cannot be read
+   */
+  static boolean isNeeded(ServerConfig config, String newClusterId) {
+    RecoveryFiles files = new RecoveryFiles(NodeData.directoryOf(config));
+    try {
+      if (files.cutShort("") != null) {
+        return true;
+      }
+      if (!NodeData.exists(config)) {
+        return false;
+      }
+      try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
+        long clusterId = log.identity().clusterId();
+        return !ClusterIds.haveSameName(clusterId, NodeData.clusterId(newClusterId));
+      }
     } catch (LogException | StorageException | UncheckedIOException e) {
       throw files.told(e);
     }

@@ -1,7 +1,9 @@
 package heartwood.tests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.server.ServerNode;
 import heartwood.server.StartException;
@@ -9,19 +11,27 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.recovery.OtherPeers;
 import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Directories;
+import heartwood.tools.Main;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +57,7 @@ class ClusterPeersTest {
   private final Map<Integer, ServerNode> nodes = new ConcurrentHashMap<>();
   private final List<Process> processes = new ArrayList<>();
   private final Path directory;
+  private String clusterId = "shop";
 
   ClusterPeersTest(@TempDir Path directory) {
     this.directory = directory;
@@ -101,6 +113,119 @@ class ClusterPeersTest {
     assertThat(get(0, "/livez")).isEqualTo("200 ok\n");
   }
 
+  /** As the containers of the Helm chart run them, before each start of a node. */
+  @Test
+  void recoverAndRestoreIfNeededFoundNoSecondCluster() throws Exception {
+    for (int peer = 0; peer < 3; peer++) {
+      startInBackground(peer);
+    }
+    for (int peer = 0; peer < 3; peer++) {
+      awaitReady(peer);
+    }
+    wipe(0);
+    awaitReply(2, "OK", "SET", "key", "kept"); // Both remaining nodes must have it.
+    assertThat(runIfNeeded(0, "restore", "no-such-backup", "--config"))
+        .contains("Nothing is restored");
+
+    crash(2);
+    clusterId = "second";
+    List<String> reasons = new ArrayList<>();
+    new OtherPeers(
+            configOf(2),
+            reason -> {
+              reasons.add(reason);
+              wipe(1);
+            })
+        .awaitStopped();
+    assertThat(reasons).singleElement().asString().contains(addresses.get(1).peer().toString());
+
+    Path recoveries = directoryOf(2).resolve("recoveries.txt");
+    for (int peer : List.of(0, 2, 2)) {
+      runIfNeeded(peer, "recover", "--yes", "--new-cluster-id", clusterId);
+    }
+    assertThat(directoryOf(0)).doesNotExist();
+    assertThat(recoveries).content().hasLineCount(1);
+
+    clusterId = "third";
+    runIfNeeded(2, "recover", "--yes", "--new-cluster-id", clusterId);
+    assertThat(recoveries).content().hasLineCount(2);
+    startInBackground(2);
+    awaitReady(2);
+    awaitReply(2, "kept", "GET", "key");
+  }
+
+  @Test
+  void aRestoreWaitsUntilEveryPeerSaysThatItIsEmpty() throws Exception {
+    startInBackground(1);
+    ServerConfig late = configOf(2);
+    String onlyMissing = "Missing: " + addresses.get(2).peer();
+    AtomicBoolean hasWaited = new AtomicBoolean();
+    OtherPeers others =
+        new OtherPeers(
+            configOf(0),
+            reason -> {
+              if (reason.contains(onlyMissing) && !hasWaited.getAndSet(true)) {
+                startInBackground(2, late);
+              }
+            });
+
+    assertThat(others.awaitThoseWithData()).isEmpty();
+    assertThat(hasWaited).isTrue();
+  }
+
+  /** Runs a tool, with a file of the peer's settings after these words, and returns its output. */
+  private String runIfNeeded(int peer, String... words) throws IOException {
+    List<String> lines = new ArrayList<>();
+    environment(peer)
+        .forEach(
+            (name, value) ->
+                lines.add(name.replace("HEARTWOOD_", "").replace('_', '-') + " " + value));
+    List<String> arguments = new ArrayList<>(List.of(words));
+    arguments.add(Files.write(directory.resolve("node.conf"), lines).toString());
+    arguments.add("--if-needed");
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output, true);
+    int exitCode =
+        Main.commandLine(List.of())
+            .setOut(out)
+            .setErr(out)
+            .execute(arguments.toArray(String[]::new));
+    assertThat(exitCode).as(output.toString()).isZero();
+    return output.toString();
+  }
+
+  /** Each peer may know the name by one family only, as with DNS in Kubernetes. */
+  @Test
+  void aNodeListensOnBothFamiliesOfItsName() throws Exception {
+    InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
+    assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null, "needs IPv6 on loopback");
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 a.test\n::1 a.test\n");
+    MemberAddress own = addresses.get(0);
+    String self = "a.test:" + own.peerPort();
+    Map<String, String> named = new HashMap<>(environment(0));
+    named.put("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
+    named.put("HEARTWOOD_PEER_INSECURE", "yes");
+    named.put("HEARTWOOD_CLUSTER_SELF", self);
+    named.put("HEARTWOOD_CLUSTER_PEERS", self + "," + addresses.get(1).peer());
+    startProcess(named);
+    Await.until(this::processLog, BOUND, () -> get(0, "/readyz").contains("missing"));
+
+    requireListener(own.peerPort(), "127.0.0.1", "::1");
+
+    processes.get(0).destroyForcibly().waitFor();
+    named.put("HEARTWOOD_CLUSTER_PEERS", self);
+    startProcess(named);
+    awaitReady(0);
+
+    requireListener(own.peerPort(), "127.0.0.1", "::1");
+  }
+
+  private static void requireListener(int port, String... hosts) {
+    for (String host : hosts) {
+      assertThatCode(() -> new Socket(host, port).close()).as(host).doesNotThrowAnyException();
+    }
+  }
+
   @Test
   void bootstrapIsRefusedForANumberThatAMemberHasMet() throws Exception {
     nodes.put(0, ServerNode.start(bootstrapping(0), null));
@@ -130,7 +255,7 @@ class ClusterPeersTest {
     String peers =
         addresses.stream().map(each -> each.peer().toString()).collect(Collectors.joining(","));
     return Map.of(
-        "HEARTWOOD_CLUSTER_ID", "shop",
+        "HEARTWOOD_CLUSTER_ID", clusterId,
         "HEARTWOOD_CLUSTER_PEERS", peers,
         "HEARTWOOD_CLUSTER_SELF", own.peer().toString(),
         "HEARTWOOD_NODE_ID", "auto",
@@ -140,8 +265,15 @@ class ClusterPeersTest {
         "HEARTWOOD_DIR", directoryOf(peer).toString());
   }
 
+  private ServerConfig configOf(int peer) throws ConfigException {
+    return ConfigReader.read(List.of(), environment(peer), remark -> {});
+  }
+
   private void startInBackground(int peer) throws ConfigException {
-    ServerConfig config = ConfigReader.read(List.of(), environment(peer), remark -> {});
+    startInBackground(peer, configOf(peer));
+  }
+
+  private void startInBackground(int peer, ServerConfig config) {
     starters.execute(
         () -> {
           try {
@@ -155,16 +287,24 @@ class ClusterPeersTest {
   }
 
   private void startProcess(int peer) throws IOException {
+    startProcess(environment(peer));
+  }
+
+  private void startProcess(Map<String, String> environment) throws IOException {
     List<String> command = new ArrayList<>(NodeProcess.java());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), NodeMain.class.getName()));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().putAll(environment(peer));
+    builder.environment().putAll(environment);
     processes.add(builder.redirectOutput(directory.resolve("process.log").toFile()).start());
   }
 
-  private void wipe(int peer) {
+  private void crash(int peer) {
     Await.until("the node has started", BOUND, () -> nodes.containsKey(peer));
     Objects.requireNonNull(nodes.remove(peer)).crash();
+  }
+
+  private void wipe(int peer) {
+    crash(peer);
     Directories.delete(directoryOf(peer));
   }
 

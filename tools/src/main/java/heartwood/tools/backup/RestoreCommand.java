@@ -7,6 +7,8 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Restore;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -71,13 +73,22 @@ public final class RestoreCommand implements Callable<Integer> {
           "Accept a moment before the first backup, even if its history lacks keys or functions. They are left out and named.")
   private boolean mayMissKeys;
 
+  @Option(
+      names = "--if-needed",
+      description =
+          "For every start of a container. Do nothing if this node, or another of the cluster-peers, has data. Waits for their answers.")
+  private boolean isConditional;
+
   @Mixin private S3Options s3 = new S3Options();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     Moment moment = moment();
     List<String> arguments = serverArguments();
     ServerConfig config = config(arguments);
+    if (isConditional && !isNeeded(config)) {
+      return ExitCode.OK;
+    }
     try (Storage storage = s3.storage(source)) {
       Restorer restorer =
           new Restorer(
@@ -89,6 +100,18 @@ public final class RestoreCommand implements Callable<Integer> {
       print(restore(restorer, storage), config, arguments);
     }
     return ExitCode.OK;
+  }
+
+  private boolean isNeeded(ServerConfig config) throws InterruptedException {
+    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    List<String> holders =
+        NodeData.exists(config)
+            ? List.of("this node")
+            : new OtherPeers(config, out::println).awaitThoseWithData();
+    if (!holders.isEmpty()) {
+      out.println("Nothing is restored, because there is data on " + String.join(", ", holders));
+    }
+    return holders.isEmpty();
   }
 
   private Restore.Result restore(Restorer restorer, Storage storage) throws IOException {

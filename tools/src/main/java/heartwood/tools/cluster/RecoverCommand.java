@@ -6,6 +6,8 @@ import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
+import heartwood.server.recovery.OtherPeers;
 import heartwood.server.recovery.Recovery;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
@@ -38,7 +40,8 @@ import picocli.CommandLine.Parameters;
       "If a run is interrupted, repeat it."
     })
 public final class RecoverCommand implements Callable<Integer> {
-  private static final String USAGE = "either --dir DIR --node N, or CONFIG --new-cluster-id NAME";
+  private static final String USAGE =
+      "either --dir DIR --node N, or CONFIG --new-cluster-id NAME [--if-needed]";
 
   @Option(names = "--dir", paramLabel = "DIR", description = "The directory of a local cluster.")
   private @Nullable Path directory;
@@ -54,6 +57,13 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean isSure;
+
+  @Option(
+      names = "--if-needed",
+      description =
+          "For every start of a container. Do nothing if the node has no data, or belongs to the"
+              + " new cluster. Otherwise wait until no other of the cluster-peers runs with data.")
+  private boolean isConditional;
 
   @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "Configuration file of a node.")
   private @Nullable Path configFile;
@@ -73,12 +83,12 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     Path local = directory;
     Path file = configFile;
     String name = newClusterId;
     try {
-      if (local != null && file == null && number > 0) {
+      if (local != null && file == null && number > 0 && !isConditional) {
         recoverLocal(ClusterFiles.open(local), name);
       } else if (local == null && name != null) {
         recoverConfigured(file, name);
@@ -93,11 +103,16 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private void recoverConfigured(@Nullable Path file, String name) throws ConfigException {
+  private void recoverConfigured(@Nullable Path file, String name)
+      throws ConfigException, InterruptedException {
     List<String> arguments = file == null ? List.of() : List.of(file.toString());
     ServerConfig config = ConfigReader.read(arguments, System.getenv(), remark -> {});
     if (file == null && !config.isGiven(Directives.DIR)) {
       throw Failure.usage(USAGE);
+    }
+    if (isConditional) {
+      maybeRecover(config, name);
+      return;
     }
     recover(config, name);
     if (ListenAddress.hasPeers(config)) {
@@ -109,6 +124,21 @@ public final class RecoverCommand implements Callable<Integer> {
           "Now change %s: set cluster-id to %s, and list only this node in cluster-members.%n",
           file == null ? "the environment" : file, name);
     }
+  }
+
+  /** The node starts next, with this configuration. So that has the new name already. */
+  private void maybeRecover(ServerConfig config, String name) throws InterruptedException {
+    if (!config.get(Directives.CLUSTER_ID).equals(name)) {
+      throw Failure.usage("--if-needed: set the node's cluster-id to the new name, " + name);
+    }
+    if (!Recovery.isNeeded(config, name)) {
+      String reason = NodeData.exists(config) ? "belongs to " + name : "has no data";
+      System.out.println("Nothing to recover: this node " + reason + ".");
+      return;
+    }
+    new OtherPeers(config, System.out::println).awaitStopped();
+    recover(config.with(Directives.CLUSTER_ID, ""), name);
+    System.out.println("Recovered. The other nodes join with empty directories.");
   }
 
   private static String generatedName() {

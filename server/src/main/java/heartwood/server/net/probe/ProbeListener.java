@@ -1,57 +1,69 @@
 package heartwood.server.net.probe;
 
 import heartwood.raft.message.MalformedException;
+import heartwood.server.config.BindAddress;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.ProbeFormat;
 import heartwood.server.net.tls.ProbeTls;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peer port of an empty node. Its thread answers one probe after another, and closes all other
- * connections, such as those of members that look for the node that was here before.
+ * The peer port of an empty node. A thread for each address answers one probe after another, and
+ * closes all other connections, such as those of members that look for the node that was here
+ * before.
  */
 public final class ProbeListener implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(ProbeListener.class);
 
   private static final int READ_TIMEOUT_MILLIS = 1000;
 
-  private final ServerSocket socket;
   private final ProbeTls tls;
   private final Supplier<Answer> answer;
-  private final Thread thread = new Thread(this::serve, "probe-listener");
+  private final Map<ServerSocket, Thread> threads = new HashMap<>();
 
-  private ProbeListener(ServerSocket socket, ProbeTls tls, Supplier<Answer> answer) {
-    this.socket = socket;
+  private ProbeListener(ProbeTls tls, Supplier<Answer> answer) {
     this.tls = tls;
     this.answer = answer;
   }
 
   /**
-   * @param answer called on the listener's thread
+   * @param answer called on the listener's threads
    */
   public static ProbeListener open(String host, int port, ProbeTls tls, Supplier<Answer> answer)
       throws IOException {
-    ServerSocket socket = new ServerSocket();
-    try {
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(host, port));
-    } catch (IOException e) {
-      socket.close();
-      throw e;
+    ProbeListener listener = new ProbeListener(tls, answer);
+    for (BindAddress address : new BindAddress(host, false).inBothFamilies()) {
+      listener.listen(address, port);
     }
-    ProbeListener listener = new ProbeListener(socket, tls, answer);
-    listener.thread.setDaemon(true);
-    listener.thread.start();
     return listener;
   }
 
-  private void serve() {
+  private void listen(BindAddress address, int port) throws IOException {
+    ServerSocket socket = new ServerSocket();
+    try {
+      socket.setReuseAddress(true);
+      socket.bind(address.resolve(port));
+    } catch (IOException e) {
+      socket.close();
+      if (address.isOptional()) {
+        return;
+      }
+      throw e;
+    }
+    Thread thread = new Thread(() -> serve(socket), "probe-listener");
+    thread.setDaemon(true);
+    thread.start();
+    threads.put(socket, thread);
+  }
+
+  private void serve(ServerSocket socket) {
     while (!socket.isClosed()) {
       try (Socket peer = socket.accept()) {
         peer.setSoTimeout(READ_TIMEOUT_MILLIS);
@@ -67,9 +79,13 @@ public final class ProbeListener implements AutoCloseable {
   /** The port is free on return, unless the calling thread is interrupted. */
   @Override
   public void close() throws IOException {
-    socket.close();
+    for (ServerSocket socket : threads.keySet()) {
+      socket.close();
+    }
     try {
-      thread.join();
+      for (Thread thread : threads.values()) {
+        thread.join();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
