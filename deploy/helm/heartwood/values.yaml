@@ -1,7 +1,18 @@
-# docs/kubernetes.md explains installation, scaling and upgrades.
+# docs/kubernetes.md explains installation, scaling, upgrades and recovery.
 
 # Number of nodes. Three survive the loss of one, five the loss of two.
 replicas: 3
+
+# Stops all nodes at once. Their volumes stay.
+stopped: false
+
+# The cluster's name. Empty: the StatefulSet's name and namespace. Only a recovery can change it.
+clusterId: ""
+
+rolloutPolicy:
+  # A ValidatingAdmissionPolicy that holds a rollout while another pod is not ready. Creating it needs cluster-wide
+  # rights. Without it, helm upgrade checks the pods only before it begins.
+  create: true
 
 image:
   # Build the image with `heartwood dist`, push it, and put its name here.
@@ -61,6 +72,8 @@ persistence:
 
 service:
   type: ClusterIP
+  # PreferDualStack gives clients an address of each family. Empty: only the cluster's first family.
+  ipFamilyPolicy: ""
   annotations: {}
 
 # required: no two nodes share a topology domain. preferred: they may, as in a test cluster of one machine.
@@ -93,10 +106,17 @@ archive:
       memory: 1Gi
 
 restore:
-  # An archive or a backup in S3. The first pod restores it if its volume is empty. Remove the value afterwards.
+  # An archive or a backup in S3. The first pod restores it if the volumes of all pods are empty.
   from: ""
   # A revision or a time. Empty: the end.
   at: ""
+  # A ServiceAccount whose role may read the bucket. The nodes have it while restore.from is set.
+  # Empty: archive.serviceAccountName.
+  serviceAccountName: ""
+
+recover:
+  # The pod whose volume has survived, such as db-heartwood-2. It founds the cluster that clusterId names, once.
+  from: ""
 
 # For archive and restore.
 s3:

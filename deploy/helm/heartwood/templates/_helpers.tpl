@@ -19,6 +19,49 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- required "auth.existingSecret is required: create a Secret with the keys password and admin-token, and set its name" .Values.auth.existingSecret | quote -}}
 {{- end -}}
 
+{{- define "heartwood.clusterId" -}}
+{{- .Values.clusterId | default (printf "%s.%s" (include "heartwood.name" .) .Release.Namespace) -}}
+{{- end -}}
+
+{{/* Not empty if the chart creates the rollout policy. After --reuse-values, an older release lacks the value. */}}
+{{- define "heartwood.hasPolicy" -}}
+{{- if and (ge (int .Values.replicas) 3) (ne (toString (.Values.rolloutPolicy).create) "false") }}yes{{ end -}}
+{{- end -}}
+
+{{/* A policy belongs to no namespace. */}}
+{{- define "heartwood.policyName" -}}
+{{- printf "%s.%s" (include "heartwood.name" .) .Release.Namespace -}}
+{{- end -}}
+
+{{/*
+The release as it runs now, as YAML. Empty if it has no StatefulSet.
+  clusterId   the name that its pods are given
+  ready       the ordinals of the ready pods
+  blockers    the names of the pods that are not ready, and that a rolling update would not replace first
+*/}}
+{{- define "heartwood.live" -}}
+{{- $name := include "heartwood.name" . -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $live := dict "ready" list "blockers" list -}}
+{{- range (first .spec.template.spec.containers).env -}}
+{{- if eq .name "HEARTWOOD_CLUSTER_ID" }}{{ $_ := set $live "clusterId" .value }}{{ end -}}
+{{- end -}}
+{{- $kept := min .spec.replicas $.Values.replicas -}}
+{{- range $ordinal := until (int .spec.replicas) -}}
+{{- $podName := printf "%s-%d" $name $ordinal -}}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace $podName -}}
+{{- $isReady := false -}}
+{{- range ($pod.status).conditions -}}
+{{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) }}{{ $isReady = true }}{{ end -}}
+{{- end -}}
+{{- if $isReady }}{{ $_ := set $live "ready" (append $live.ready $ordinal) -}}
+{{- else if lt (add1 $ordinal) $kept }}{{ $_ := set $live "blockers" (append $live.blockers $podName) -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $live -}}
+{{- end -}}
+{{- end -}}
+
 {{/* How to reach the admin port: http or https. */}}
 {{- define "heartwood.adminScheme" -}}
 {{- and (not (empty .Values.tls.existingSecret)) (eq .Values.tls.admin "require") | ternary "https" "http" -}}
@@ -48,7 +91,7 @@ sentinel: 26379
 {{- end -}}
 {{- $admin := printf "%s-admin" $name -}}
 {{- $hosts := list $admin (printf "%s.%s" $admin $namespace) (printf "%s.%s.svc" $admin $namespace) (printf "%s.%s" $admin $domain) -}}
-cluster-id: {{ printf "%s.%s" $name $namespace | quote }}
+cluster-id: {{ include "heartwood.clusterId" . | quote }}
 cluster-peers: {{ join " " $peers | quote }}
 node-id: auto
 peer-insecure: {{ and (not (empty .Values.tls.existingSecret)) (eq .Values.tls.peers "require") | ternary "no" "yes" | quote }}
@@ -111,13 +154,18 @@ sentinel-replica-port: {{ $ports.replica }}
 
 {{/* What the containers of archive and restore have in common, as YAML. */}}
 {{- define "heartwood.s3Container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{ include "heartwood.container" . }}
 {{- with .Values.s3.existingSecret }}
 envFrom:
   - secretRef:
       name: {{ . | quote }}
 {{- end }}
+{{- end -}}
+
+{{/* What all containers have in common, as YAML. */}}
+{{- define "heartwood.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true

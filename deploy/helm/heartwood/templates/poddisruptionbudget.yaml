@@ -1,5 +1,5 @@
 {{- /* With fewer than three nodes none can be spared, and a budget would block every drain. */}}
-{{- if ge (int .Values.replicas) 3 }}
+{{- if and (ge (int .Values.replicas) 3) (not .Values.stopped) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

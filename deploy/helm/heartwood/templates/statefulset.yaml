@@ -1,6 +1,10 @@
 {{- $name := include "heartwood.name" . }}
 {{- $scheme := include "heartwood.adminScheme" . | upper }}
 {{- $directives := include "heartwood.directives" . | fromYaml }}
+{{- $survivor := (.Values.recover).from }}
+{{- if hasKey .Values.config "cluster-id" }}
+{{- fail "config.cluster-id: use the value clusterId" }}
+{{- end }}
 {{- range $directive, $value := .Values.config }}
 {{- if or (hasKey $directives $directive) (has $directive (list "cluster-self" "requirepass" "admin-token")) }}
 {{- fail (printf "config.%s: the chart sets this directive itself; remove it" $directive) }}
@@ -9,6 +13,19 @@
 {{- end }}
 {{- if not (dig "limits" "memory" "" .Values.resources) }}
 {{- fail "resources.limits.memory is required: without it, a node sizes itself for the whole machine" }}
+{{- end }}
+{{- if $survivor }}
+{{- $pods := list }}
+{{- range until (int .Values.replicas) }}
+{{- $pods = append $pods (printf "%s-%d" $name .) }}
+{{- end }}
+{{- if not (has $survivor $pods) }}
+{{- fail (printf "recover.from: %s (expected: one of %s)" $survivor (join ", " $pods)) }}
+{{- else if not .Values.clusterId }}
+{{- fail "recover.from needs clusterId: a new name, which the cluster keeps from then on" }}
+{{- else if .Values.restore.from }}
+{{- fail "recover.from and restore.from exclude each other: set one of them to an empty string" }}
+{{- end }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -19,7 +36,7 @@ metadata:
     {{- include "heartwood.labels" . | nindent 4 }}
 spec:
   serviceName: {{ $name }}-peers
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if .Values.stopped }}0{{ else }}{{ .Values.replicas }}{{ end }}
   # No node is ready without the others, so all start together. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 5
@@ -38,6 +55,11 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
+      {{- if .Values.restore.from }}
+      {{- with .Values.restore.serviceAccountName | default .Values.archive.serviceAccountName }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
+      {{- end }}
       automountServiceAccountToken: false
       # The variables for a Service named heartwood would look like directives.
       enableServiceLinks: false
@@ -65,8 +87,7 @@ spec:
       {{- end }}
       containers:
         - name: heartwood
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "heartwood.container" . | nindent 10 }}
           command: [/opt/heartwood/bin/heartwood]
           args: [server]
           env: &env
@@ -120,12 +141,6 @@ spec:
                 seconds: {{ .Values.termination.drainSeconds }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts: &mounts
             - name: data
               mountPath: /data
@@ -147,9 +162,19 @@ spec:
               mountPath: /etc/heartwood/users
               readOnly: true
             {{- end }}
-      {{- if .Values.restore.from }}
-      # The other nodes wait for the first, because founding needs an answer from every peer.
+      {{- if or .Values.restore.from $survivor }}
+      # It runs at each start, and acts on one pod, once. The other nodes wait for that pod, and then join it.
       initContainers:
+        {{- if $survivor }}
+        - name: recover
+          {{- include "heartwood.container" . | nindent 10 }}
+          command:
+            - /bin/sh
+            - -c
+            - '[ "$HEARTWOOD_CLUSTER_SELF" != {{ $survivor }} ] || exec /opt/heartwood/bin/heartwood "$@"'
+            - sh
+          args: [recover, --if-needed, --yes, {{ printf "--new-cluster-id=%s" .Values.clusterId | quote }}]
+        {{- else }}
         - name: restore
           {{- include "heartwood.s3Container" . | nindent 10 }}
           command:
@@ -160,8 +185,10 @@ spec:
           args:
             - restore
             - {{ .Values.restore.from | quote }}
+            - --if-needed
             - {{ printf "--at=%s" (.Values.restore.at | default "now") | quote }}
             {{- include "heartwood.s3Options" . | nindent 12 }}
+        {{- end }}
           env: *env
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
