@@ -9,7 +9,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.dispatch.DispatchSettings;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;

@@ -4,6 +4,7 @@ import heartwood.rdb.RdbException.Kind;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Function;
 
 /**
  * A payload of DUMP whose version and checksum are right. It is a view of the caller's array.
@@ -58,10 +59,17 @@ public final class DumpPayload {
 
   /** Reads the value. May be called again, for example to check it first and store it then. */
   public void read(MemoryLimit memory, ValueVisitor visitor) throws RdbException {
+    readByType(memory, type -> visitor);
+  }
+
+  /** Like {@link #read}, with a visitor that depends on the value's type. */
+  public void readByType(MemoryLimit memory, Function<ValueType, ValueVisitor> visitors)
+      throws RdbException {
     RdbInput input = body(memory);
     int code = input.unsignedByte();
-    new ValueReader(input, dialect, new HashTemplates(input), visitor)
-        .read(typeOf(code, input), code);
+    ValueType type = typeOf(code, input);
+    new ValueReader(input, dialect, new HashTemplates(input), visitors.apply(type))
+        .read(type, code);
     if (!input.isAtEnd()) {
       throw input.damaged("bytes after the end of the value");
     }

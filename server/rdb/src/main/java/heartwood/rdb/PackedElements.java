@@ -3,7 +3,7 @@ package heartwood.rdb;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /** The elements of a {@link Block}, in one of Redis' compact encodings. Confined to one thread. */
-abstract class PackedElements {
+public abstract class PackedElements {
   /** The count of a block that does not state how many elements it has. */
   static final long NOT_STATED = -1;
 
@@ -33,7 +33,7 @@ abstract class PackedElements {
     return false;
   }
 
-  final byte[] next() throws RdbException {
+  public final byte[] next() throws RdbException {
     if (!hasNext()) {
       throw block.damaged("has too few elements");
     }

@@ -1,6 +1,6 @@
 package heartwood.server.directory;
 
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;

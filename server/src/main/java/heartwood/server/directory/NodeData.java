@@ -14,7 +14,7 @@ import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.founding.ClusterIds;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.storage.Applied;
 import heartwood.storage.DirectoryLock;

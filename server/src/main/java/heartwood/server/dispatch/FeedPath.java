@@ -9,7 +9,7 @@ import heartwood.server.command.feed.FeedName;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
-import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.FeedReader;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.Slots;
 import java.util.function.BooleanSupplier;
 
 /** Finds the slot of a command's keys. Confined to an event loop, because it reuses its buffers. */

@@ -8,11 +8,11 @@ import heartwood.rdb.RdbWriter;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
-import heartwood.server.command.data.dump.ValueDump;
+import heartwood.server.command.data.DataType;
 import heartwood.server.command.script.LibraryPortability;
-import heartwood.server.keyspace.FunctionLibraries;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import heartwood.server.local.Exports;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ final class RdbExport {
 
   private void write(int database, byte[] key, RdbWriter writer, RdbFormat format) {
     KeyEntry entry = keyspace.find(key);
-    boolean hasFieldExpiries = ValueDump.hasFieldExpiries(keyspace, entry);
+    boolean hasFieldExpiries = DataType.of(entry).hasFieldExpiries(keyspace, entry);
     if (hasFieldExpiries && format == RdbFormat.PORTABLE) {
       throw new NeedsNewerFormat(
           key,
@@ -148,7 +148,8 @@ final class RdbExport {
     }
     writer.key(database, key, entry.expiry());
     try {
-      ValueDump.write(keyspace, entry, hasFieldExpiries, writer, bytes -> {});
+      DataType.of(entry)
+          .dump(keyspace, entry, new DataType.Dump(writer, hasFieldExpiries, bytes -> {}));
     } catch (RdbWriter.UnportableStream e) {
       throw new NeedsNewerFormat(
           key,

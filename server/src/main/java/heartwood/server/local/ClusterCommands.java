@@ -4,7 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterMember.Health;
 import heartwood.server.report.Topology;

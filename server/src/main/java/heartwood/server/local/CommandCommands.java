@@ -12,7 +12,7 @@ import heartwood.server.command.spec.AclCategory;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.KeyFlags;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

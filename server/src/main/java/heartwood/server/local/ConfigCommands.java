@@ -18,7 +18,7 @@ import heartwood.server.config.InertSettings;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
-import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.users.PasswordHash;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.HeavyKeys;
 import heartwood.server.report.HotKeys;

@@ -1,7 +1,7 @@
 package heartwood.server.local;
 
 import heartwood.server.command.PortKind;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterMember.Health;
 import heartwood.server.report.ClusterMember.Vote;

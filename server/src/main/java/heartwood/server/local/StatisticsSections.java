@@ -5,7 +5,7 @@ import heartwood.server.command.RedisText;
 import heartwood.server.command.acl.Denial.Reason;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.settings.SharedSetting;
-import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ErrorCounts;

@@ -12,7 +12,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.config.TlsDirectives;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.local.ClientRegistry;
 import heartwood.server.net.socket.OpenFiles;
 import heartwood.server.net.socket.Sockets;

@@ -2,7 +2,7 @@ package heartwood.server.net;
 
 import heartwood.resp.EncodedReply;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.replication.NoResult;
 import heartwood.server.report.CommandMeter;

@@ -21,7 +21,7 @@ import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.LoopDispatcher;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.founding.ProbeResponder;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.local.ClientRegistry;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.net.peer.FrameCompressor;

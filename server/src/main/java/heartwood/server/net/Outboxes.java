@@ -2,7 +2,7 @@ package heartwood.server.net;
 
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.NoResult;

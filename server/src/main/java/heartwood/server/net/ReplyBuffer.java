@@ -4,7 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.dispatch.ReplyScratch;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;

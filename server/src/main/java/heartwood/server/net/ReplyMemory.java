@@ -1,6 +1,6 @@
 package heartwood.server.net;
 
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -12,7 +12,7 @@ import heartwood.server.command.PortKind;
 import heartwood.server.command.RawOutput;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.client.HeldPushes;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.SubscriberRegistry;

@@ -1,9 +1,9 @@
 package heartwood.server.recovery;
 
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.pubsub.PubSubCommands;
 import heartwood.server.pubsub.SubscriberRegistry;
+import heartwood.server.types.DataCommands;
 import java.util.Comparator;
 
 /** The command table for a replay outside a node. Stateless. */

@@ -15,9 +15,10 @@ import heartwood.server.directory.NodeData;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.replication.EntryFormat;
+import heartwood.server.types.DataTypes;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.Applied;
 import heartwood.storage.Directories;
@@ -190,7 +191,7 @@ public final class Restore implements AutoCloseable {
   }
 
   private static long keyCount(VersionedStore store, long millis) {
-    Keyspace keyspace = new Keyspace();
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
     keyspace.load(store);
     keyspace.begin(store.read(), new CommandContext(millis, 0, store.applied().revision()));
     long keys = 0;
@@ -207,7 +208,7 @@ public final class Restore implements AutoCloseable {
    */
   private static boolean tryPin(VersionedStore store, Timeline.Point moment, long nowMillis) {
     Applied at = store.applied();
-    Keyspace keyspace = new Keyspace();
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
     keyspace.load(store);
     long revision = at.revision() + 1;
     long expiry = Math.max(nowMillis, at.stamp()) + TimeUnit.DAYS.toMillis(PIN_DAYS);

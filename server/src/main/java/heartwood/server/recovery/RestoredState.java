@@ -8,12 +8,13 @@ import heartwood.server.command.Timeline;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.EntryFormat;
 import heartwood.server.replication.Replay;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.version.VersionedStore;
@@ -146,7 +147,7 @@ public final class RestoredState {
 
   /** Refuses a revision that a recovery has skipped. The replay would stop at a later one. */
   private void requireOutsideGaps() {
-    Keyspace keyspace = new Keyspace();
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
     keyspace.load(store);
     RevisionGaps.Gap gap = keyspace.gaps().around(lastRevision);
     if (gap != null) {

@@ -6,10 +6,11 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.CommandContext;
-import heartwood.server.keyspace.ExactRewind;
-import heartwood.server.keyspace.FunctionLibraries;
 import heartwood.server.keyspace.ImportRunningException;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.ExactRewind;
+import heartwood.server.keyspace.script.FunctionLibraries;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
@@ -20,7 +21,7 @@ import heartwood.storage.version.VersionedStore;
  */
 final class StateRewind {
   private final VersionedStore store;
-  private final Keyspace keyspace = new Keyspace();
+  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
   private final Timeline.Point point;
   private final Omissions omissions = new Omissions();
 

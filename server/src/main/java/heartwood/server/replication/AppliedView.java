@@ -1,9 +1,9 @@
 package heartwood.server.replication;
 
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.version.ClusterVersion;
 import heartwood.server.version.Feature;

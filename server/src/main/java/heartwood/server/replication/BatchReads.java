@@ -10,9 +10,10 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceCounters;
-import heartwood.server.keyspace.LongReadException;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -237,7 +238,7 @@ final class BatchReads {
     Moment.Resolved at = batch.isPastRead(operation) ? resolve(batch, operation) : null;
     ReadLimit limit = longReads.limit(batch.client(operation));
     StoreSnapshot snapshot = state.store().snapshot(limit);
-    Keyspace present = new Keyspace();
+    Keyspace present = new Keyspace(DataTypes.ALL);
     present.loadSnapshot(state.keyspace(), snapshot, snapshot.past());
     longReads.add(
         new LongRead(

@@ -1,11 +1,11 @@
 package heartwood.server.replication;
 
-import heartwood.server.keyspace.DestructiveWrites;
 import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.KeyspaceChanges;
-import heartwood.server.keyspace.KeyspaceEvent;
 import heartwood.server.keyspace.KeyspaceEvents;
-import heartwood.server.keyspace.WrittenKeys;
+import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceEvent;
+import heartwood.server.keyspace.event.WrittenKeys;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,10 @@ import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.acl.Users;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MemoryBounds;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.version.VersionedStore;
 
@@ -16,7 +17,7 @@ import heartwood.storage.version.VersionedStore;
 final class CurrentState {
   private volatile VersionedStore store;
   private final Users users;
-  private Keyspace keyspace = new Keyspace();
+  private Keyspace keyspace = new Keyspace(DataTypes.ALL);
   private CommandExecutor executor = new CommandExecutor(keyspace);
   private boolean isInitialized;
   private long revision;
@@ -30,7 +31,7 @@ final class CurrentState {
   /** Loads another store, and returns its applied index and stamp. */
   Applied load(VersionedStore newStore) {
     store = newStore;
-    keyspace = new Keyspace();
+    keyspace = new Keyspace(DataTypes.ALL);
     keyspace.budget().limitRows(LongReads.MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(keyspace);

@@ -10,8 +10,9 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.LongReadException;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * later than the last write before it.
  */
 final class HistoryReader {
-  private final Keyspace keyspace = new Keyspace();
+  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
   private final CommandExecutor executor = new CommandExecutor(keyspace);
 
   HistoryReader() {

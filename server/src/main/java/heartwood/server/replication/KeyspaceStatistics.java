@@ -1,9 +1,9 @@
 package heartwood.server.replication;
 
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceSizes;
-import heartwood.server.keyspace.ScriptBodies;
-import heartwood.server.keyspace.TtlSampler;
+import heartwood.server.keyspace.script.ScriptBodies;
+import heartwood.server.keyspace.statistics.KeyspaceSizes;
+import heartwood.server.keyspace.statistics.TtlSampler;
 import heartwood.storage.Past;
 import heartwood.storage.version.VersionedStore;
 import java.util.HashMap;

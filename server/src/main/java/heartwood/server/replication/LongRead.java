@@ -6,8 +6,9 @@ import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.Moment;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.report.CallRecorder;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.concurrent.CountDownLatch;
@@ -117,7 +118,7 @@ final class LongRead {
     ReadTxn view = snapshot;
     CommandContext then = context;
     if (moment != null && !(batch.moment(operation) instanceof Moment.Now)) {
-      read = new Keyspace();
+      read = new Keyspace(DataTypes.ALL);
       view = snapshot.past().at(moment.revision());
       read.loadPast(present, view, moment.revision());
       then =

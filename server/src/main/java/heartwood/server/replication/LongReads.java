@@ -1,6 +1,6 @@
 package heartwood.server.replication;
 
-import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -4,7 +4,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.CommandTable;
-import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.report.CommandObserver;
 import heartwood.storage.version.VersionedStore;
 import org.jspecify.annotations.Nullable;

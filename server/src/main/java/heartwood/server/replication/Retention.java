@@ -1,7 +1,7 @@
 package heartwood.server.replication;
 
-import heartwood.server.keyspace.Jobs;
-import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.history.Pins;
+import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.storage.Past;
 import heartwood.storage.Store;

@@ -2,7 +2,7 @@ package heartwood.server.replication;
 
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.keyspace.Jobs;
+import heartwood.server.keyspace.job.Jobs;
 
 /**
  * A client's write that may take many entries, on the leader that took it. Each step is a batch of

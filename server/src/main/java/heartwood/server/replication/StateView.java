@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.version.StoreSnapshot;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -18,7 +19,7 @@ public final class StateView implements AutoCloseable {
   private final Consumer<StateView> onClosed;
   private final StoreSnapshot snapshot;
   private final CommandContext context;
-  private final Keyspace keyspace = new Keyspace();
+  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean isEnded;
   private int rows;

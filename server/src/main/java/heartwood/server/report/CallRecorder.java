@@ -7,7 +7,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.spec.CommandTrait;
-import heartwood.server.keyspace.CallListener;
+import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.report.CommandObserver.Origin;
 import java.util.ArrayList;
 import java.util.List;

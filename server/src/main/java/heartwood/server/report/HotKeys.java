@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.server.report.NodeStatistics.Cpu;
 import java.nio.ByteBuffer;
 import java.time.Clock;

@@ -1,6 +1,6 @@
 package heartwood.server.report;
 
-import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.keyspace.settings.SharedLimit;
 import java.util.List;

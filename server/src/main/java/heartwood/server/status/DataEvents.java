@@ -1,7 +1,7 @@
 package heartwood.server.status;
 
-import heartwood.server.keyspace.DestructiveWrites.Kind;
-import heartwood.server.keyspace.DestructiveWrites.Total;
+import heartwood.server.keyspace.event.DestructiveWrites.Kind;
+import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import java.util.ArrayDeque;

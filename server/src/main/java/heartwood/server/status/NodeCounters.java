@@ -2,8 +2,8 @@ package heartwood.server.status;
 
 import heartwood.raft.node.RaftNode;
 import heartwood.server.dispatch.CommandEngine;
-import heartwood.server.keyspace.KeyspaceCounters;
 import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.TrafficCounters;
 import heartwood.server.replication.HorizonPoint;

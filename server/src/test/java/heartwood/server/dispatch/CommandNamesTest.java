@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.CommandAction.OnKeyspace;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.data.DataCommands;
+import heartwood.server.types.DataCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

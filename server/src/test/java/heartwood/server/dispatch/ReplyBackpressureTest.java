@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.data.DataCommands;
+import heartwood.server.types.DataCommands;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

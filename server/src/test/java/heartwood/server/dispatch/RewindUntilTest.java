@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.JobLimits;
+import heartwood.server.keyspace.job.JobLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,7 +3,7 @@ package heartwood.server.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.keyspace.JobLimits;
+import heartwood.server.keyspace.job.JobLimits;
 import heartwood.storage.Cursor;
 import java.util.ArrayList;
 import java.util.List;

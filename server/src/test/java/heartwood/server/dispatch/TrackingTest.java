@@ -2,7 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.tracking.TrackingOptions;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.nio.ByteBuffer;

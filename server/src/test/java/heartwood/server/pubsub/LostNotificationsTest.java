@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.DataServer;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.keyspace.event.NotificationClass;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.data.DataCommands;
 import heartwood.server.replication.EntryProposal.Outcome;
+import heartwood.server.types.DataCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -14,7 +14,7 @@ import heartwood.server.command.SilentSink;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceCounters;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.storage.memory.MemoryTables;

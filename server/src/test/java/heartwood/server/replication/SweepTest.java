@@ -4,7 +4,7 @@ import static heartwood.server.replication.Replica.entry;
 import static heartwood.server.replication.Replica.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.KeyspaceSizes;
+import heartwood.server.keyspace.statistics.KeyspaceSizes;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import java.util.Arrays;

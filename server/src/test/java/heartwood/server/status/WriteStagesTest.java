@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
-import heartwood.server.command.data.DataCommands;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.TestClient;
 import heartwood.server.report.DurationMeter.Totals;
+import heartwood.server.types.DataCommands;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

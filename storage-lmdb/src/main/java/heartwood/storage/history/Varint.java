@@ -4,13 +4,13 @@ package heartwood.storage.history;
  * Encodes numbers in as few bytes as they need: seven bits in a byte, the low ones first. The top
  * bit says that another byte follows. Stateless.
  */
-final class Varint {
-  static final int MAX_BYTES = 10;
+public final class Varint {
+  public static final int MAX_BYTES = 10;
 
   private Varint() {}
 
   /** Writes a number as unsigned. Returns the position after it. */
-  static int put(byte[] target, int offset, long value) {
+  public static int put(byte[] target, int offset, long value) {
     int position = offset;
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
@@ -35,7 +35,7 @@ final class Varint {
   }
 
   /** The number at an offset. {@link #end} must have found it complete. */
-  static long get(byte[] source, int offset) {
+  public static long get(byte[] source, int offset) {
     long value = 0;
     int shift = 0;
     for (int i = offset; ; i++) {

@@ -4,7 +4,7 @@ import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.feed.FeedName;
-import heartwood.server.keyspace.ChangeId;
+import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;

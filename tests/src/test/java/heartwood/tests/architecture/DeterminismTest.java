@@ -40,6 +40,7 @@ class DeterminismTest {
           "heartwood.server.command..",
           "heartwood.server.keyspace..",
           "heartwood.server.replication..",
+          "heartwood.server.types..",
           "heartwood.storage",
           "heartwood.storage.history..",
           "heartwood.storage.version..");

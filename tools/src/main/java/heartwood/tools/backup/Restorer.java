@@ -11,7 +11,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.keyspace.HeapTooSmallException;
+import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.server.recovery.Restore;
 import heartwood.server.recovery.RestoredState;
 import heartwood.server.users.PasswordChange;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import heartwood.rdb.KeyText;
 import heartwood.resp.Reply;
-import heartwood.server.keyspace.KeyRewinder.Outcome;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.KeyRewinder.Outcome;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.MomentOption;

@@ -7,10 +7,11 @@ import heartwood.server.command.CommandExecutor;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SilentSink;
-import heartwood.server.command.data.DataCommands;
 import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.DataCommands;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
@@ -57,7 +58,7 @@ final class DryRun {
       Keyspace.initialize(txn, new byte[16], Keyspace.DEFAULT_DATABASES);
       txn.commit();
     }
-    Keyspace keyspace = new Keyspace();
+    Keyspace keyspace = new Keyspace(DataTypes.ALL);
     keyspace.load(store);
     executor = new CommandExecutor(keyspace);
     run(Words.of("IMPORT", "BEGIN", ""), true);

@@ -8,7 +8,7 @@ import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;

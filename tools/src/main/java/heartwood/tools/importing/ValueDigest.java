@@ -5,7 +5,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
-import heartwood.server.command.data.hyperloglog.HyperLogLogCommands;
+import heartwood.server.types.string.hyperloglog.HyperLogLogCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -75,4 +75,13 @@ public final class Numbers {
     }
     return sum;
   }
+
+  /** A count of members to pop, which may be 0. */
+  public static long requirePopCount(Arguments args, int argument) {
+    long count = requireLong(args, argument, Errors.NOT_POSITIVE);
+    if (count < 0) {
+      throw new CommandException(Errors.NOT_POSITIVE);
+    }
+    return count;
+  }
 }

@@ -1,7 +1,7 @@
 package heartwood.server.command;
 
 import heartwood.resp.Request;
-import heartwood.server.keyspace.JobLimits;
+import heartwood.server.keyspace.job.JobLimits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -2,8 +2,8 @@ package heartwood.server.command;
 
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.Pins;
 import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.history.Pins;
 import heartwood.storage.Past;
 import java.time.Instant;
 import java.time.ZoneOffset;

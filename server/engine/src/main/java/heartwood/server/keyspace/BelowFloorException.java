@@ -9,7 +9,7 @@ public final class BelowFloorException extends RuntimeException {
 
   private final transient Floor floor;
 
-  BelowFloorException(Floor floor) {
+  public BelowFloorException(Floor floor) {
     super(floor.reason() + " before revision " + floor.revision(), null, false, false);
     this.floor = floor;
   }

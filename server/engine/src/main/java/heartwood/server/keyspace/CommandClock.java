@@ -29,7 +29,7 @@ public final class CommandClock {
   }
 
   /** Whether an expiry has passed. {@link KeyEntry#NO_EXPIRY} never has. */
-  boolean isDue(long expiry) {
+  public boolean isDue(long expiry) {
     return expiry != KeyEntry.NO_EXPIRY && expiry <= expiredUntilMillis;
   }
 

@@ -4,7 +4,7 @@ package heartwood.server.keyspace;
  * The random numbers of a command (SplitMix64). Every node gets the same ones, because the entry
  * contains the seed. Confined to the thread of its keyspace.
  */
-final class CommandRandom {
+public final class CommandRandom {
   private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
   private long state;
@@ -13,7 +13,7 @@ final class CommandRandom {
     state = context.seed() + context.revision() * GOLDEN_GAMMA;
   }
 
-  long next() {
+  public long next() {
     state += GOLDEN_GAMMA;
     long z = state;
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
@@ -22,7 +22,7 @@ final class CommandRandom {
   }
 
   /** A number from 0 to {@code bound - 1}. */
-  long next(long bound) {
+  public long next(long bound) {
     return Math.floorMod(next() >>> 1, bound);
   }
 }

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.event.DestructiveWrites;
+
 /**
  * The numbered databases of a keyspace: selects, swaps and empties them, and counts their keys.
  * Confined to the thread of its keyspace.
@@ -121,7 +123,7 @@ public final class Databases {
   }
 
   /** The namespace of the selected database, with its counts. */
-  NamespaceCounts counts() {
+  public NamespaceCounts counts() {
     return selectedCounts;
   }
 
@@ -129,7 +131,7 @@ public final class Databases {
    * The namespace of any database. Its counts are loaded in the present, but not in a view of the
    * past.
    */
-  NamespaceCounts counts(int database) {
+  public NamespaceCounts counts(int database) {
     return namespaces().of(database, keyspace.reads());
   }
 

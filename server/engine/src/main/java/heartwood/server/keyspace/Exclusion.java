@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.name.GlobPattern;
 import java.util.Arrays;
 
 /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *                 from 8 │ until 8 │ first object id 8 │ length 2 │ pattern
  * </pre>
  */
-final class Exclusions {
+public final class Exclusions {
   static final Exclusions NONE = new Exclusions(List.of());
 
   /** The limit also covers ended exclusions that the horizon has not passed. */
@@ -122,12 +122,12 @@ final class Exclusions {
   }
 
   /** Whether any exclusion hides keys at the given revision. */
-  boolean hideSome(long revision, long lastRevision) {
+  public boolean hideSome(long revision, long lastRevision) {
     return all.stream().anyMatch(each -> each.hides(revision, lastRevision));
   }
 
   /** The patterns of the exclusions that hide keys at the given revision. */
-  List<byte[]> patternsHiding(long revision, long lastRevision) {
+  public List<byte[]> patternsHiding(long revision, long lastRevision) {
     return all.stream()
         .filter(each -> each.hides(revision, lastRevision))
         .map(Exclusion::pattern)
@@ -138,7 +138,7 @@ final class Exclusions {
    * The last revision at which an exclusion of a key ends, or the last revision of all if one is
    * active; 0 if there is none.
    */
-  long untilOf(byte[] key, long lastRevision) {
+  public long untilOf(byte[] key, long lastRevision) {
     long until = 0;
     for (Exclusion each : all) {
       if (each.glob().matches(key)) {

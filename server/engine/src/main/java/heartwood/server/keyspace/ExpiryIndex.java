@@ -10,9 +10,9 @@ import java.util.List;
  * Keys of a namespace in the order of a time: one row per key. A key whose time is at or before the
  * stamp is due. Commands do not see due keys, even before they are swept. Stateless.
  */
-final class ExpiryIndex {
+public final class ExpiryIndex {
   /** Keys by the time when they expire, which is {@link KeyEntry#goneAt}. */
-  static final ExpiryIndex KEYS = new ExpiryIndex(KeyLayout.EXPIRY);
+  public static final ExpiryIndex KEYS = new ExpiryIndex(KeyLayout.EXPIRY);
 
   /** Hashes by the time when their first field expires. */
   static final ExpiryIndex FIELDS = new ExpiryIndex(KeyLayout.FIELDS);
@@ -74,7 +74,7 @@ final class ExpiryIndex {
   }
 
   /** The mean expiry of the keys of a namespace that have an expiry of their own. */
-  double meanExpiry(Keyspace keyspace, NamespaceCounts counts) {
+  public double meanExpiry(Keyspace keyspace, NamespaceCounts counts) {
     double mean = 0;
     long count = 0;
     byte[] from = KeyLayout.namespacePosition(table, counts.namespace);
@@ -97,7 +97,7 @@ final class ExpiryIndex {
   }
 
   /** The time in an index's row. */
-  static long expiryOf(Cursor cursor) {
+  public static long expiryOf(Cursor cursor) {
     return cursor.key().getLong(cursor.key().position() + 5);
   }
 }

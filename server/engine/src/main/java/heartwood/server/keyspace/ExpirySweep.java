@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -78,8 +79,6 @@ public final class ExpirySweep {
       throw new IllegalStateException("the expiry index lists a key that does not exist");
     }
     byte[] key = MetadataRow.keyOf(ByteBuffer.wrap(rawKey), row.value());
-    KeyEntry entry = new KeyEntry(key, rawKey, namespaceCounts);
-    entry.load(row, stampMillis);
-    return entry;
+    return keyspace.decode(key, rawKey, namespaceCounts, row, stampMillis);
   }
 }

@@ -20,18 +20,21 @@ import java.util.List;
  * <p>The directory row stores the first and the last expiry. So these rows need not be read to
  * count the fields of a hash if none or all of them have expired.
  */
-final class FieldExpiries {
+public final class FieldExpiries {
+  /** A flag in the first byte of a field's row: the next 8 bytes are its expiry. */
+  public static final int HAS_EXPIRY = 1;
+
   private static final byte[] FORMAT = {1};
 
   private final Keyspace keyspace;
   private final KeyEntry entry;
 
-  FieldExpiries(Keyspace keyspace, KeyEntry entry) {
+  public FieldExpiries(Keyspace keyspace, KeyEntry entry) {
     this.keyspace = keyspace;
     this.entry = entry;
   }
 
-  void add(byte[] fieldKey, long expiry) {
+  public void add(byte[] fieldKey, long expiry) {
     keyspace.writer().putElement(entry, KeyLayout.fieldExpiryKey(fieldKey, expiry), FORMAT);
     long count = entry.expiringElements();
     entry.setElementExpiries(
@@ -40,7 +43,7 @@ final class FieldExpiries {
         Math.max(expiry, entry.lastElementExpiry()));
   }
 
-  void remove(byte[] fieldKey, long expiry) {
+  public void remove(byte[] fieldKey, long expiry) {
     keyspace.writer().deleteElement(entry, KeyLayout.fieldExpiryKey(fieldKey, expiry));
     long first = entry.firstElementExpiry();
     long last = entry.lastElementExpiry();
@@ -57,15 +60,22 @@ final class FieldExpiries {
   static boolean isDue(ByteBuffer rawKey, ByteBuffer row, long stampMillis) {
     int position = rawKey.position() + KeyLayout.ELEMENT_HEAD;
     byte kind = rawKey.get(position - 1);
-    if (kind == KeyLayout.HASH_FIELD) {
-      long expiry = HashValue.expiryOf(row);
+    if (kind == KeyLayout.FIELD) {
+      long expiry = expiryOf(row);
       return expiry != KeyEntry.NO_EXPIRY && expiry <= stampMillis;
     }
-    return kind == KeyLayout.HASH_FIELD_EXPIRY && rawKey.getLong(position) <= stampMillis;
+    return kind == KeyLayout.FIELD_EXPIRY && rawKey.getLong(position) <= stampMillis;
+  }
+
+  /** The expiry in a field's row. */
+  public static long expiryOf(ByteBuffer row) {
+    int position = row.position();
+    boolean hasExpiry = (row.get(position) & HAS_EXPIRY) != 0;
+    return hasExpiry ? row.getLong(position + 1) : KeyEntry.NO_EXPIRY;
   }
 
   /** Counts the fields that have expired at the stamp. Reads rows only if there are some. */
-  long countDue() {
+  public long countDue() {
     long first = entry.firstElementExpiry();
     if (first == KeyEntry.NO_EXPIRY) {
       return 0;
@@ -114,7 +124,7 @@ final class FieldExpiries {
   }
 
   /** Whether a field expires after the first stamp and not after the second. */
-  boolean hasExpiring(long afterMillis, long stampMillis) {
+  public boolean hasExpiring(long afterMillis, long stampMillis) {
     byte[] from = KeyLayout.fieldExpiryPosition(entry.objectId(), afterMillis + 1);
     try (Cursor cursor = keyspace.reads().scan(from, end())) {
       if (!cursor.next()) {
@@ -161,8 +171,7 @@ final class FieldExpiries {
   }
 
   private byte[] end() {
-    return KeyLayout.after(
-        KeyLayout.elementPosition(entry.objectId(), KeyLayout.HASH_FIELD_EXPIRY));
+    return KeyLayout.after(KeyLayout.elementPosition(entry.objectId(), KeyLayout.FIELD_EXPIRY));
   }
 
   private static long expiryOf(Cursor cursor) {

@@ -16,15 +16,15 @@ import java.nio.ByteBuffer;
  * @param purgedRevision how far a purge has raised the floor, or 0. The history below it must leave
  *     the disk soon
  */
-record Floor(FloorReason reason, long revision, long stampMillis, long purgedRevision) {
+public record Floor(FloorReason reason, long revision, long stampMillis, long purgedRevision) {
   private static final byte FORMAT = 1;
 
   /** A floor that is not stored. */
-  Floor(FloorReason reason, long revision, long stampMillis) {
+  public Floor(FloorReason reason, long revision, long stampMillis) {
     this(reason, revision, stampMillis, 0);
   }
 
-  static Floor of(ByteBuffer row) {
+  public static Floor of(ByteBuffer row) {
     int position = row.position();
     if (row.get(position) != FORMAT) {
       throw new IllegalStateException("format of a floor's row: " + row.get(position));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * record of its progress, because deleted rows are not found again. It depends only on the state,
  * so every node deletes the same rows after the same entry.
  */
-final class GarbageQueue {
+public final class GarbageQueue {
   static final byte[] FORMAT = {1};
 
   /**
@@ -55,6 +55,11 @@ final class GarbageQueue {
     row[0] = FORMAT[0];
     System.arraycopy(beginning, 0, row, 1, beginning.length);
     return row;
+  }
+
+  /** Queues an object that no moment refers to, so the next sweep deletes it. */
+  public static void addPurged(WriteTxn txn, long objectId) {
+    txn.put(purgedKey(objectId), FORMAT);
   }
 
   static void add(WriteTxn txn, byte kind, long id) {

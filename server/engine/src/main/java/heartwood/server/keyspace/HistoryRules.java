@@ -41,11 +41,11 @@ public final class HistoryRules {
     return copy;
   }
 
-  HistorySettings settings() {
+  public HistorySettings settings() {
     return settings;
   }
 
-  Exclusions exclusions() {
+  public Exclusions exclusions() {
     return exclusions;
   }
 
@@ -72,7 +72,7 @@ public final class HistoryRules {
   }
 
   /** Sets the rules that hold from this revision on, without storing them. */
-  void set(HistorySettings newSettings, Exclusions newExclusions) {
+  public void set(HistorySettings newSettings, Exclusions newExclusions) {
     settings = newSettings;
     exclusions = newExclusions;
   }
@@ -100,7 +100,7 @@ public final class HistoryRules {
     return VersionTrimmer.isDue(settings, context, entry.rawKey);
   }
 
-  boolean hasFloors() {
+  public boolean hasFloors() {
     return floorCount.now() > 0;
   }
 

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Copies a value with its expiries, but leaves out expired elements. Reads the elements in pages,
  * because a write may invalidate an open cursor. Confined to the keyspace's thread.
  */
-final class KeyCopy {
+public final class KeyCopy {
   private static final int PAGE_BYTES = 128 << 10;
 
   private final Keyspace keyspace;
@@ -22,7 +23,7 @@ final class KeyCopy {
   /**
    * @param elements where to read the elements of the copied key
    */
-  KeyCopy(Keyspace keyspace, ReadTxn elements) {
+  public KeyCopy(Keyspace keyspace, ReadTxn elements) {
     this(keyspace, elements, keyspace.clock().expiredUntilMillis());
   }
 
@@ -30,7 +31,7 @@ final class KeyCopy {
    * @param stampMillis fields that have expired by this time are left out. All slices of a copy
    *     must use the same time, because a field has two rows
    */
-  KeyCopy(Keyspace keyspace, ReadTxn elements, long stampMillis) {
+  public KeyCopy(Keyspace keyspace, ReadTxn elements, long stampMillis) {
     this.keyspace = keyspace;
     this.elements = elements;
     this.stampMillis = stampMillis;
@@ -57,7 +58,7 @@ final class KeyCopy {
   }
 
   /** Copies the elements of an object, starting at the given raw key. */
-  void copyElements(long fromObject, byte[] fromRawKey, KeyEntry to) {
+  public void copyElements(long fromObject, byte[] fromRawKey, KeyEntry to) {
     copySlice(fromObject, fromRawKey, to, to.objectId(), Slice.unlimited());
   }
 
@@ -67,7 +68,7 @@ final class KeyCopy {
    *
    * @param key the key that has the new object, or will get it
    */
-  byte @Nullable [] copySlice(
+  public byte @Nullable [] copySlice(
       long fromObject, byte[] fromRawKey, KeyEntry key, long toObject, Slice slice) {
     byte[] end = KeyLayout.objectPosition(fromObject + 1);
     byte[] position = fromRawKey;
@@ -97,8 +98,7 @@ final class KeyCopy {
         if (!FieldExpiries.isDue(rawKey, cursor.value(), stampMillis)) {
           page.add(KeyLayout.bytes(rawKey));
           page.add(KeyLayout.bytes(cursor.value()));
-        } else if (rawKey.get(rawKey.position() + KeyLayout.ELEMENT_HEAD - 1)
-            == KeyLayout.HASH_FIELD) {
+        } else if (rawKey.get(rawKey.position() + KeyLayout.ELEMENT_HEAD - 1) == KeyLayout.FIELD) {
           leftOutFields++;
         }
       }
@@ -107,7 +107,7 @@ final class KeyCopy {
   }
 
   /** How many expired fields this copy has left out so far. */
-  long leftOutFields() {
+  public long leftOutFields() {
     return leftOutFields;
   }
 }

@@ -18,11 +18,11 @@ public final class KeyEntry {
   /** The expiry of a key that never expires. */
   public static final long NO_EXPIRY = 0;
 
-  static final long NO_OBJECT = 0;
+  public static final long NO_OBJECT = 0;
 
   private static final byte[] EMPTY = {};
 
-  final byte[] key;
+  public final byte[] key;
   final byte[] rawKey;
   final NamespaceCounts counts;
 
@@ -86,7 +86,7 @@ public final class KeyEntry {
    * Loads the stored row. If it has expired by the stamp, the key does not exist for commands, but
    * the entry remembers that it has a row.
    */
-  void load(Row stored, long stampMillis) {
+  void load(Row stored, long stampMillis, KeyTypes types) {
     ByteBuffer value = stored.value();
     MetadataRow.requireFormat(value);
     if (!MetadataRow.isOf(key, value)) {
@@ -116,7 +116,7 @@ public final class KeyEntry {
       return;
     }
     version = stored.born();
-    type = MetadataRow.typeOf(value);
+    type = types.ofRow(value);
     expiry = storedExpiry;
     objectId = storedObjectId;
     isLarge = MetadataRow.isLarge(value);
@@ -154,12 +154,24 @@ public final class KeyEntry {
     return type;
   }
 
-  KeyType requireType() {
+  public KeyType requireType() {
     KeyType presentType = type;
     if (presentType == null) {
       throw new IllegalStateException("the key does not exist");
     }
     return presentType;
+  }
+
+  /** Throws WRONGTYPE if the key exists with another type. */
+  public void requireTypeOrAbsent(KeyType wanted) {
+    if (type != null && type != wanted) {
+      throw new WrongTypeException();
+    }
+  }
+
+  /** Whether the store has a row, even if the key has expired. */
+  public boolean isStored() {
+    return isStored;
   }
 
   /** Bytes of a string, elements of any other type. */
@@ -184,7 +196,7 @@ public final class KeyEntry {
    * The time when the key disappears if it is not written again: its own expiry, or that of its
    * last element if all elements expire. {@link #NO_EXPIRY} if it stays.
    */
-  long goneAt() {
+  public long goneAt() {
     return goneAt(expiry, size, expiringElements, lastElementExpiry);
   }
 
@@ -216,7 +228,7 @@ public final class KeyEntry {
   }
 
   /** The number of elements with an expiry, including elements that have already expired. */
-  long expiringElements() {
+  public long expiringElements() {
     return expiringElements;
   }
 
@@ -247,54 +259,54 @@ public final class KeyEntry {
     return isLarge;
   }
 
-  void setLarge(boolean large) {
+  public void setLarge(boolean large) {
     isLarge = large;
   }
 
-  boolean hasObject() {
+  public boolean hasObject() {
     return objectId != NO_OBJECT;
   }
 
   /** Whether the elements are rows under the object id. */
-  boolean hasElementRows() {
+  public boolean hasElementRows() {
     return hasObject() && !isPacked;
   }
 
-  /** Whether the elements are in the payload: see {@link PackedLayout}. */
+  /** Whether the elements are in the payload: see {@link PackedElements}. */
   public boolean isPacked() {
     return isPacked;
   }
 
   /** The elements of a packed value. They stay valid after writes. */
-  PackedElements packed() {
+  public PackedElements packed() {
     detach();
     return new PackedElements(requireNonNull(payload), payloadOffset, payloadLength);
   }
 
   /** Makes a new value a packed one. */
-  void setPacked(PackedElements elements) {
+  public void setPacked(PackedElements elements) {
     isPacked = true;
     elements.storeIn(this);
   }
 
   /** Makes a packed value one without elements, whose object will get rows. */
-  void setUnpacked() {
+  public void setUnpacked() {
     isPacked = false;
     storedIsPacked &= storedObjectId != objectId;
     size = 0;
     setPayload(EMPTY, 0, 0);
   }
 
-  long objectId() {
+  public long objectId() {
     return objectId;
   }
 
-  void setSize(long newSize) {
+  public void setSize(long newSize) {
     size = newSize;
   }
 
   /** Makes this a new value whose elements are stored under an object id. */
-  void setObject(KeyType newType, long newObjectId) {
+  public void setObject(KeyType newType, long newObjectId) {
     type = newType;
     setObjectId(newObjectId);
     isPacked = false;
@@ -305,7 +317,7 @@ public final class KeyEntry {
   }
 
   /** Makes this a value that is stored in the directory row. */
-  void setInline(KeyType newType, byte[] bytes, int offset, int length) {
+  public void setInline(KeyType newType, byte[] bytes, int offset, int length) {
     type = newType;
     setObjectId(NO_OBJECT);
     isPacked = false;
@@ -316,7 +328,7 @@ public final class KeyEntry {
   }
 
   /** Sets the type-specific payload. The array is read when the entry is saved. */
-  void setPayload(byte[] bytes, int offset, int length) {
+  public void setPayload(byte[] bytes, int offset, int length) {
     payload = bytes;
     payloadOffset = offset;
     payloadLength = length;
@@ -324,7 +336,7 @@ public final class KeyEntry {
   }
 
   /** Copies the payload out of the store's buffer, which the next write makes invalid. */
-  void detach() {
+  public void detach() {
     if (row != null) {
       byte[] copy = new byte[payloadLength];
       row.get(payloadOffset, copy);
@@ -338,7 +350,7 @@ public final class KeyEntry {
   }
 
   /** Makes the value refer to the elements under another object id. */
-  void setObjectId(long newObjectId) {
+  public void setObjectId(long newObjectId) {
     objectId = newObjectId;
     isMoved = false;
   }
@@ -365,24 +377,24 @@ public final class KeyEntry {
     return exclusion;
   }
 
-  int payloadLength() {
+  public int payloadLength() {
     return payloadLength;
   }
 
-  byte payloadByte(int position) {
+  public byte payloadByte(int position) {
     return payload != null
         ? payload[payloadOffset + position]
         : requireRow().get(payloadOffset + position);
   }
 
   /** A view of the payload, valid until the next write. */
-  ByteBuffer payload() {
+  public ByteBuffer payload() {
     return payload != null
         ? ByteBuffer.wrap(payload, payloadOffset, payloadLength)
         : requireRow().slice(payloadOffset, payloadLength);
   }
 
-  void copyPayload(int from, byte[] target, int offset, int length) {
+  public void copyPayload(int from, byte[] target, int offset, int length) {
     if (length == 0) {
       return; // A key that does not exist has no payload.
     }
@@ -422,7 +434,7 @@ public final class KeyEntry {
   }
 
   /** Makes the next save delete the key. */
-  void setAbsent() {
+  public void setAbsent() {
     type = null;
     expiry = NO_EXPIRY;
     setObjectId(NO_OBJECT);

@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.settings.SettingRow;
 import heartwood.storage.ReadTxn;
 import java.nio.ByteBuffer;

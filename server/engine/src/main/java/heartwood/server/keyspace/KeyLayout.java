@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.name.SipHash;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.storage.RowKinds;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -33,21 +35,9 @@ import org.jspecify.annotations.Nullable;
  *              01 │ 40…                                        not used by the keyspace
  *   DIRECTORY  02 │ namespace 4 │ slot 2 │ hash 8 │ key …      → see MetadataRow
  *   ELEMENT    03 │ object id 8 │ kind 1 │ …                   → a part of a value
- *              … │ 01 │ chunk 4                                string: a chunk
- *              … │ 02 │ hash 8 │ field …                       hash: a field
- *              … │ 03 │ expiry 8 │ hash 8 │ field …            hash: a field's expiry → format 1
- *              … │ 04 │ row number 8                           list: a chunk or branch, see ListTree
- *              … │ 05 │ hash 8 │ member …                      set: a member
- *              … │ 06 │ hash 8 │ member …                      sorted set: a score
- *              … │ 07 │ node 8                                 sorted set: the order
- *              … │ 08 │ ms 8 │ sequence 8                      stream: an entry
- *              … │ 09 │ name …                                 stream: a consumer group
- *              … │ 0A │ node 8                                 sorted set: counts
- *              … │ 0B │ group 8 │ name …                       stream: a consumer
- *              … │ 0C │ number 8 │ ms 8 │ sequence 8           stream: a pending entry
- *              … │ 0D │ group 8 │ consumer 8 │ id 16           stream: see PendingIndex
- *              … │ 10 │ group 8 │ time 8 │ order 8             stream: see DeliveryIndex
- *              … │ 11 │ …                                      stream: see IdempotentIds
+ *              … │ 02 │ hash 8 │ field …                       a field, which may expire
+ *              … │ 03 │ expiry 8 │ hash 8 │ field …            a field's expiry → format 1
+ *              … │ any other kind │ …                          see the value's type
  *   EXPIRY     04 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1, or 1 │ 1
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
@@ -85,16 +75,16 @@ import org.jspecify.annotations.Nullable;
  * 511.
  */
 public final class KeyLayout {
-  static final byte META = 1;
-  static final byte DIRECTORY = 2;
+  public static final byte META = 1;
+  public static final byte DIRECTORY = 2;
   static final byte ELEMENT = 3;
-  static final byte EXPIRY = 4;
-  static final byte FIELDS = 6;
+  public static final byte EXPIRY = 4;
+  public static final byte FIELDS = 6;
   static final byte DEAD = 0x41;
   static final byte COUNTER = 0x42;
   static final byte FLOOR = 0x43;
-  static final byte SCRIPT = 0x44;
-  static final byte JOB = 0x45;
+  public static final byte SCRIPT = 0x44;
+  public static final byte JOB = 0x45;
   public static final byte USER = 0x46;
   static final byte ONCE_TOKEN = 0x47;
   static final byte ONCE_REPLY = 0x48;
@@ -103,10 +93,11 @@ public final class KeyLayout {
 
   // The kinds 07, 09, 10 and 19 are in SettingRow.
   static final byte META_CLUSTER = 1;
-  static final byte META_DATABASE = 2;
+  public static final byte META_DATABASE = 2;
   static final byte META_COUNTS = 3;
   static final byte META_NEXT_NAMESPACE = 5;
-  static final byte META_PIN = 6;
+  public static final byte META_PIN = 6;
+
   static final byte META_EXCLUSIONS = 8;
   static final byte META_IMPORT = 0x1B;
 
@@ -114,43 +105,32 @@ public final class KeyLayout {
   static final byte COUNTER_FLOORS = 2;
   static final byte COUNTER_BUDGET = 3;
 
-  static final byte STRING_CHUNK = 1;
-  static final byte HASH_FIELD = 2;
-  static final byte HASH_FIELD_EXPIRY = 3;
-  static final byte LIST_ROW = 4;
-  static final byte SET_MEMBER = 5;
-  static final byte SORTED_SET_MEMBER = 6;
-  static final byte SORTED_SET_NODE = 7;
-  static final byte STREAM_ENTRY = 8;
-  static final byte STREAM_GROUP = 9;
-  static final byte SORTED_SET_COUNTS = 10;
-  static final byte STREAM_CONSUMER = 11;
-  static final byte STREAM_PENDING = 12;
-  static final byte STREAM_PENDING_INDEX = 13;
-  static final byte STREAM_DELIVERY_INDEX = 16;
-  static final byte STREAM_IDEMPOTENT_ID = 17;
+  /** The kinds of the rows of {@link FieldExpiries}. No type may use them for anything else. */
+  public static final byte FIELD = 2;
+
+  static final byte FIELD_EXPIRY = 3;
 
   static final byte SCRIPT_BODY = 1;
   static final byte SCRIPT_PLACE = 2;
-  static final byte SCRIPT_NEXT_PLACE = 3;
-  static final byte FUNCTION_LIBRARY = 4;
-  static final byte FUNCTION_NAME = 5;
+  public static final byte SCRIPT_NEXT_PLACE = 3;
+  public static final byte FUNCTION_LIBRARY = 4;
+  public static final byte FUNCTION_NAME = 5;
 
-  static final byte JOB_HEAD = 1;
+  public static final byte JOB_HEAD = 1;
   static final byte JOB_PART = 2;
 
   static final byte DEAD_OBJECT = 1;
-  static final byte DEAD_NAMESPACE = 2;
+  public static final byte DEAD_NAMESPACE = 2;
   static final byte DEAD_FLOOR = 3;
 
   /** Bytes before the key in a directory row, and before the member in a hashed element. */
-  static final int DIRECTORY_HEAD = 15;
+  public static final int DIRECTORY_HEAD = 15;
 
-  static final int ELEMENT_HEAD = 10;
-  static final int MEMBER_HEAD = 18;
+  public static final int ELEMENT_HEAD = 10;
+  public static final int MEMBER_HEAD = 18;
 
   /** The most escaped bytes that a raw key holds whole. */
-  static final int MAX_WHOLE_BYTES = 400;
+  public static final int MAX_WHOLE_BYTES = 400;
 
   private static final byte WHOLE = 0;
   private static final byte HASHED = 1;
@@ -205,7 +185,7 @@ public final class KeyLayout {
     this.sipHash = new SipHash(secret);
   }
 
-  byte[] directoryKey(int namespace, byte[] key) {
+  public byte[] directoryKey(int namespace, byte[] key) {
     byte[] raw = new byte[DIRECTORY_HEAD + tailLength(key)];
     putDirectoryHead(raw, namespace, Slots.slotOf(key), sipHash.hash(key));
     putTail(raw, DIRECTORY_HEAD, key);
@@ -213,7 +193,7 @@ public final class KeyLayout {
   }
 
   /** The position of a hash within a slot, where a scan can start or end. */
-  static byte[] directoryPosition(int namespace, int slot, long hash) {
+  public static byte[] directoryPosition(int namespace, int slot, long hash) {
     byte[] raw = new byte[DIRECTORY_HEAD];
     putDirectoryHead(raw, namespace, slot, hash);
     return raw;
@@ -238,7 +218,7 @@ public final class KeyLayout {
   }
 
   /** The key of the directory row that a row of EXPIRY or FIELDS refers to. */
-  static byte[] directoryKeyOf(ByteBuffer expiryKey) {
+  public static byte[] directoryKeyOf(ByteBuffer expiryKey) {
     byte[] raw = new byte[expiryKey.remaining() - 8];
     int start = expiryKey.position();
     raw[0] = DIRECTORY;
@@ -248,7 +228,7 @@ public final class KeyLayout {
   }
 
   /** The position of a time within a namespace, in EXPIRY or FIELDS. */
-  static byte[] expiryPosition(byte table, int namespace, long expiry) {
+  public static byte[] expiryPosition(byte table, int namespace, long expiry) {
     byte[] raw = new byte[13];
     raw[0] = table;
     putInt(raw, 1, namespace);
@@ -256,39 +236,24 @@ public final class KeyLayout {
     return raw;
   }
 
-  static byte[] namespacePosition(byte table, int namespace) {
+  public static byte[] namespacePosition(byte table, int namespace) {
     byte[] raw = new byte[5];
     raw[0] = table;
     putInt(raw, 1, namespace);
     return raw;
   }
 
-  static byte[] objectPosition(long objectId) {
+  public static byte[] objectPosition(long objectId) {
     byte[] raw = new byte[9];
     raw[0] = ELEMENT;
     putLong(raw, 1, objectId);
     return raw;
   }
 
-  static byte[] chunkKey(long objectId, int chunk) {
-    byte[] raw = new byte[ELEMENT_HEAD + 4];
-    putElementHead(raw, objectId, STRING_CHUNK);
-    putInt(raw, ELEMENT_HEAD, chunk);
-    return raw;
-  }
-
-  /** A row of a list, by its number. */
-  static byte[] listKey(long objectId, long row) {
-    byte[] raw = new byte[ELEMENT_HEAD + 8];
-    putElementHead(raw, objectId, LIST_ROW);
-    putLong(raw, ELEMENT_HEAD, row);
-    return raw;
-  }
-
   /**
    * The raw key of an element that is looked up by its bytes, such as a hash field or a set member.
    */
-  byte[] memberKey(long objectId, byte kind, byte[] member) {
+  public byte[] memberKey(long objectId, byte kind, byte[] member) {
     byte[] raw = new byte[MEMBER_HEAD + tailLength(member)];
     putElementHead(raw, objectId, kind);
     putLong(raw, ELEMENT_HEAD, sipHash.hash(member));
@@ -296,26 +261,40 @@ public final class KeyLayout {
     return raw;
   }
 
-  /** The position of a hash among the members. */
-  static byte[] memberPosition(long objectId, byte kind, long hash) {
-    byte[] raw = new byte[MEMBER_HEAD];
+  /**
+   * The raw key of an element with a number. If the number is a hash, this is its position among
+   * the members.
+   */
+  public static byte[] numberedKey(long objectId, byte kind, long number) {
+    byte[] raw = elementKey(objectId, kind, Long.BYTES);
+    putLong(raw, ELEMENT_HEAD, number);
+    return raw;
+  }
+
+  /** The raw key of an element, with room for the caller's bytes after {@link #ELEMENT_HEAD}. */
+  public static byte[] elementKey(long objectId, byte kind, int ownBytes) {
+    byte[] raw = new byte[ELEMENT_HEAD + ownBytes];
     putElementHead(raw, objectId, kind);
-    putLong(raw, ELEMENT_HEAD, hash);
+    return raw;
+  }
+
+  /** A raw key that ends with a client's bytes. */
+  public static byte[] namedKey(byte[] head, byte[] name) {
+    byte[] raw = Arrays.copyOf(head, head.length + tailLength(name));
+    putTail(raw, head.length, name);
     return raw;
   }
 
   /** The position where the elements of a kind begin. They end at {@link #after} it. */
-  static byte[] elementPosition(long objectId, byte kind) {
-    byte[] raw = new byte[ELEMENT_HEAD];
-    putElementHead(raw, objectId, kind);
-    return raw;
+  public static byte[] elementPosition(long objectId, byte kind) {
+    return elementKey(objectId, kind, 0);
   }
 
   /** The raw key of the row that indexes a field by its expiry. */
   static byte[] fieldExpiryKey(byte[] fieldKey, long expiry) {
     byte[] raw = new byte[fieldKey.length + 8];
     System.arraycopy(fieldKey, 0, raw, 0, ELEMENT_HEAD - 1);
-    raw[ELEMENT_HEAD - 1] = HASH_FIELD_EXPIRY;
+    raw[ELEMENT_HEAD - 1] = FIELD_EXPIRY;
     putLong(raw, ELEMENT_HEAD, expiry);
     System.arraycopy(fieldKey, ELEMENT_HEAD, raw, ELEMENT_HEAD + 8, fieldKey.length - ELEMENT_HEAD);
     return raw;
@@ -325,7 +304,7 @@ public final class KeyLayout {
   static byte[] fieldKeyOf(byte[] fieldExpiryKey) {
     byte[] raw = new byte[fieldExpiryKey.length - 8];
     System.arraycopy(fieldExpiryKey, 0, raw, 0, ELEMENT_HEAD - 1);
-    raw[ELEMENT_HEAD - 1] = HASH_FIELD;
+    raw[ELEMENT_HEAD - 1] = FIELD;
     System.arraycopy(
         fieldExpiryKey, ELEMENT_HEAD + 8, raw, ELEMENT_HEAD, raw.length - ELEMENT_HEAD);
     return raw;
@@ -333,83 +312,7 @@ public final class KeyLayout {
 
   /** The position of a time among an object's field expiries. */
   static byte[] fieldExpiryPosition(long objectId, long expiry) {
-    byte[] raw = new byte[ELEMENT_HEAD + 8];
-    putElementHead(raw, objectId, HASH_FIELD_EXPIRY);
-    putLong(raw, ELEMENT_HEAD, expiry);
-    return raw;
-  }
-
-  /** A row of the tree that keeps a sorted set in order. */
-  static byte[] nodeKey(long objectId, byte kind, long node) {
-    byte[] raw = new byte[ELEMENT_HEAD + 8];
-    putElementHead(raw, objectId, kind);
-    putLong(raw, ELEMENT_HEAD, node);
-    return raw;
-  }
-
-  /** An entry of a stream. */
-  static byte[] streamKey(long objectId, StreamId id) {
-    byte[] raw = new byte[ELEMENT_HEAD + 16];
-    putElementHead(raw, objectId, STREAM_ENTRY);
-    putLong(raw, ELEMENT_HEAD, id.millis());
-    putLong(raw, ELEMENT_HEAD + 8, id.sequence());
-    return raw;
-  }
-
-  static byte[] streamGroupKey(long objectId, byte[] name) {
-    byte[] raw = new byte[ELEMENT_HEAD + tailLength(name)];
-    putElementHead(raw, objectId, STREAM_GROUP);
-    putTail(raw, ELEMENT_HEAD, name);
-    return raw;
-  }
-
-  static byte[] streamConsumerKey(long objectId, long group, byte[] name) {
-    byte[] raw = new byte[MEMBER_HEAD + tailLength(name)];
-    putElementHead(raw, objectId, STREAM_CONSUMER);
-    putLong(raw, ELEMENT_HEAD, group);
-    putTail(raw, MEMBER_HEAD, name);
-    return raw;
-  }
-
-  /** The position where the consumers or the pending entries of a stream's group begin. */
-  static byte[] streamGroupPosition(long objectId, byte kind, long group) {
-    byte[] raw = new byte[ELEMENT_HEAD + 8];
-    putElementHead(raw, objectId, kind);
-    putLong(raw, ELEMENT_HEAD, group);
-    return raw;
-  }
-
-  static byte[] streamPendingKey(long objectId, long group, StreamId id) {
-    byte[] raw = new byte[ELEMENT_HEAD + 24];
-    putElementHead(raw, objectId, STREAM_PENDING);
-    putLong(raw, ELEMENT_HEAD, group);
-    putLong(raw, ELEMENT_HEAD + 8, id.millis());
-    putLong(raw, ELEMENT_HEAD + 16, id.sequence());
-    return raw;
-  }
-
-  static byte[] streamPendingIndexKey(long objectId, long group, long consumer, StreamId id) {
-    byte[] raw = new byte[ELEMENT_HEAD + 32];
-    putElementHead(raw, objectId, STREAM_PENDING_INDEX);
-    putLong(raw, ELEMENT_HEAD, group);
-    putLong(raw, ELEMENT_HEAD + 8, consumer);
-    putLong(raw, ELEMENT_HEAD + 16, id.millis());
-    putLong(raw, ELEMENT_HEAD + 24, id.sequence());
-    return raw;
-  }
-
-  static byte[] streamDeliveryKey(long objectId, long group, long millis, long order) {
-    byte[] raw = new byte[ELEMENT_HEAD + 24];
-    putElementHead(raw, objectId, STREAM_DELIVERY_INDEX);
-    putLong(raw, ELEMENT_HEAD, group);
-    putLong(raw, ELEMENT_HEAD + 8, millis);
-    putLong(raw, ELEMENT_HEAD + 16, order);
-    return raw;
-  }
-
-  /** The id at the end of the key of an entry or a pending entry. */
-  static StreamId streamIdOf(ByteBuffer raw) {
-    return new StreamId(raw.getLong(raw.limit() - 16), raw.getLong(raw.limit() - 8));
+    return numberedKey(objectId, FIELD_EXPIRY, expiry);
   }
 
   private static void putElementHead(byte[] raw, long objectId, byte kind) {
@@ -418,7 +321,7 @@ public final class KeyLayout {
     raw[9] = kind;
   }
 
-  static byte[] deadKey(long revision, byte kind, long id) {
+  public static byte[] deadKey(long revision, byte kind, long id) {
     byte[] raw = new byte[18];
     raw[0] = DEAD;
     putLong(raw, 1, revision);
@@ -431,7 +334,7 @@ public final class KeyLayout {
    * The key of the floor of all rows with a prefix, which is a directory key or an object's
    * position.
    */
-  static byte[] floorKey(byte[] beginning) {
+  public static byte[] floorKey(byte[] beginning) {
     byte[] raw = new byte[1 + beginning.length];
     raw[0] = FLOOR;
     System.arraycopy(beginning, 0, raw, 1, beginning.length);
@@ -439,13 +342,13 @@ public final class KeyLayout {
   }
 
   /** The directory key that a key has in another namespace. */
-  static byte[] directoryKeyIn(int namespace, byte[] directoryKey) {
+  public static byte[] directoryKeyIn(int namespace, byte[] directoryKey) {
     byte[] raw = directoryKey.clone();
     putInt(raw, 1, namespace);
     return raw;
   }
 
-  static byte[] metaKey(byte kind) {
+  public static byte[] metaKey(byte kind) {
     return new byte[] {META, kind};
   }
 
@@ -453,7 +356,7 @@ public final class KeyLayout {
     return new byte[] {COUNTER, counter};
   }
 
-  static byte[] scriptKey(byte[] sha1) {
+  public static byte[] scriptKey(byte[] sha1) {
     byte[] raw = new byte[2 + sha1.length];
     raw[0] = SCRIPT;
     raw[1] = SCRIPT_BODY;
@@ -461,7 +364,7 @@ public final class KeyLayout {
     return raw;
   }
 
-  static byte[] scriptPlaceKey(int place) {
+  public static byte[] scriptPlaceKey(int place) {
     byte[] raw = new byte[6];
     raw[0] = SCRIPT;
     raw[1] = SCRIPT_PLACE;
@@ -469,15 +372,15 @@ public final class KeyLayout {
     return raw;
   }
 
-  static byte[] jobKey(long id) {
+  public static byte[] jobKey(long id) {
     return ByteBuffer.allocate(10).put(JOB).put(JOB_HEAD).putLong(id).array();
   }
 
-  static byte[] jobKey(long id, int part) {
+  public static byte[] jobKey(long id, int part) {
     return ByteBuffer.allocate(14).put(JOB).put(JOB_PART).putLong(id).putInt(part).array();
   }
 
-  static byte[] metaKey(byte kind, int number) {
+  public static byte[] metaKey(byte kind, int number) {
     byte[] raw = new byte[6];
     raw[0] = META;
     raw[1] = kind;
@@ -486,7 +389,7 @@ public final class KeyLayout {
   }
 
   /** The first raw key after all raw keys that begin with {@code prefix}. */
-  static byte[] after(byte[] prefix) {
+  public static byte[] after(byte[] prefix) {
     int last = prefix.length - 1;
     while (prefix[last] == (byte) 0xff) {
       last--;
@@ -504,18 +407,18 @@ public final class KeyLayout {
   }
 
   /** Whether a raw key holds the client's bytes only as a prefix and a hash. */
-  static boolean isHashed(int rawLength, int head) {
+  public static boolean isHashed(int rawLength, int head) {
     return rawLength - head > MAX_WHOLE_BYTES + END_BYTES;
   }
 
   /** The beginning of a name that a directory key holds only as a prefix and a hash. */
-  static byte[] keyPrefix(byte[] directoryKey) {
+  public static byte[] keyPrefix(byte[] directoryKey) {
     return tail(
         ByteBuffer.wrap(directoryKey, 0, directoryKey.length - DIGEST_BYTES), DIRECTORY_HEAD);
   }
 
   /** The client's bytes at the end of a raw key that holds them whole. */
-  static byte[] tail(ByteBuffer raw, int head) {
+  public static byte[] tail(ByteBuffer raw, int head) {
     int from = raw.position() + head;
     int to = raw.limit() - END_BYTES;
     int escapes = 0;
@@ -540,7 +443,7 @@ public final class KeyLayout {
   }
 
   /** The first bytes from the client, which is all that a hashed raw key holds. */
-  static byte[] hashedTailStart(ByteBuffer raw, int head) {
+  public static byte[] hashedTailStart(ByteBuffer raw, int head) {
     return tail(raw.slice(raw.position(), raw.remaining() - DIGEST_BYTES), head);
   }
 
@@ -602,7 +505,7 @@ public final class KeyLayout {
     return ByteBuffer.wrap(sha256(secret)).getInt(0) & 0xffffffffL;
   }
 
-  static byte[] sha256(byte[] bytes) {
+  public static byte[] sha256(byte[] bytes) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
     } catch (NoSuchAlgorithmException e) {
@@ -610,11 +513,11 @@ public final class KeyLayout {
     }
   }
 
-  static void putLong(byte[] target, int offset, long value) {
+  public static void putLong(byte[] target, int offset, long value) {
     LONG.set(target, offset, value);
   }
 
-  static void putInt(byte[] target, int offset, int value) {
+  public static void putInt(byte[] target, int offset, int value) {
     INT.set(target, offset, value);
   }
 }

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.name.Slots;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -67,12 +68,12 @@ public final class KeyScan {
   }
 
   /** The directory rows of the selected database starting at a cursor, expired ones included. */
-  static Cursor rows(Keyspace keyspace, long cursorValue) {
+  public static Cursor rows(Keyspace keyspace, long cursorValue) {
     return rows(keyspace, keyspace.databases().counts().namespace, cursorValue);
   }
 
   /** Like {@link #rows(Keyspace, long)}, but for the given namespace. */
-  static Cursor rows(Keyspace keyspace, int namespace, long cursorValue) {
+  public static Cursor rows(Keyspace keyspace, int namespace, long cursorValue) {
     return keyspace
         .reads()
         .scan(
@@ -81,14 +82,14 @@ public final class KeyScan {
   }
 
   /** The raw key at which a cursor begins. */
-  static byte[] rawPosition(int namespace, long cursorValue) {
+  public static byte[] rawPosition(int namespace, long cursorValue) {
     int slot = (int) Math.min(cursorValue >>> HASH_BITS, Slots.COUNT);
     long hash = slot == Slots.COUNT ? 0 : (cursorValue & HASH_MASK) << UNUSED_BITS;
     return KeyLayout.directoryPosition(namespace, slot, hash);
   }
 
   /** The position of a directory row, as a cursor. */
-  static long cursorValue(ByteBuffer rawKey) {
+  public static long cursorValue(ByteBuffer rawKey) {
     int position = rawKey.position();
     long slot = rawKey.getShort(position + 5) & 0xffffL;
     return slot << HASH_BITS | rawKey.getLong(position + 7) >>> UNUSED_BITS;
@@ -143,7 +144,7 @@ public final class KeyScan {
       return false;
     }
     ByteBuffer value = cursor.value();
-    visitor.key(MetadataRow.keyOf(cursor.key(), value), MetadataRow.typeOf(value));
+    visitor.key(MetadataRow.keyOf(cursor.key(), value), keyspace.typeOf(value));
     return true;
   }
 

@@ -1,44 +1,26 @@
 package heartwood.server.keyspace;
 
-/** The types of values. Directory rows contain the code, so it never changes. */
-public enum KeyType {
-  STRING(1, "string"),
-  HASH(2, "hash"),
-  LIST(3, "list"),
-  SET(4, "set"),
-  SORTED_SET(5, "zset"),
-  STREAM(6, "stream");
-
-  private static final KeyType[] BY_CODE = new KeyType[16];
-
-  static {
-    for (KeyType type : values()) {
-      BY_CODE[type.code] = type;
-    }
-  }
-
-  private final int code;
-  private final String redisName;
-
-  KeyType(int code, String redisName) {
-    this.code = code;
-    this.redisName = redisName;
-  }
+/**
+ * A type of values, as the keyspace and its history see it. Each type is one constant, so {@code
+ * ==} compares types. The subinterface {@code DataType} adds commands and payloads. Stateless.
+ */
+public interface KeyType {
+  /** From 1 to 15. Metadata rows contain it, so it never changes. */
+  int code();
 
   /** The name that TYPE replies and SCAN's TYPE option takes. */
-  public String redisName() {
-    return redisName;
+  String redisName();
+
+  /** Opens the value of a key that has this type. */
+  Value open(Keyspace keyspace, KeyEntry entry);
+
+  /** Compares two values of this type that have objects, for a rewind. */
+  default ValueComparison.Result compare(ValueComparison values) {
+    return values.compareRows();
   }
 
-  int code() {
-    return code;
-  }
-
-  static KeyType of(int code) {
-    KeyType type = BY_CODE[code];
-    if (type == null) {
-      throw new IllegalStateException("type of a directory row: " + code + " (expected: 1..6)");
-    }
-    return type;
+  /** About how many element rows a value of this size has. It limits the pages of a rewind. */
+  default long rowsOf(long size) {
+    return size;
   }
 }

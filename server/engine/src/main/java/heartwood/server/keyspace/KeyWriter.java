@@ -1,5 +1,8 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.event.BusiestKeys;
+import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
@@ -135,7 +138,7 @@ public final class KeyWriter {
   }
 
   /** Counts a write that was made without this writer. */
-  void onWrite() {
+  public void onWrite() {
     writeCount++;
   }
 
@@ -153,7 +156,7 @@ public final class KeyWriter {
   }
 
   /** Counts expired fields that were deleted or overwritten. */
-  void countExpiredFields(long more) {
+  public void countExpiredFields(long more) {
     expiredFields.add(more);
   }
 
@@ -166,7 +169,7 @@ public final class KeyWriter {
   }
 
   /** Deletes a key whose last element was deleted, so no rows are left to sweep. */
-  void removeEmptied(KeyEntry entry) {
+  public void removeEmptied(KeyEntry entry) {
     entry.storedObjectId = KeyEntry.NO_OBJECT;
     remove(entry);
   }
@@ -190,13 +193,13 @@ public final class KeyWriter {
   }
 
   /** Copies a key whose elements are read elsewhere, such as in the past. */
-  void copy(KeyEntry from, ReadTxn elements, KeyEntry to) {
+  public void copy(KeyEntry from, ReadTxn elements, KeyEntry to) {
     announce(to, true, true);
     new KeyCopy(keyspace, elements).copy(from, to);
   }
 
   /** Like {@link #copy}, for a key whose elements a job has already copied to a new object. */
-  void adopt(KeyEntry from, long objectId, long leftOutFields, KeyEntry to) {
+  public void adopt(KeyEntry from, long objectId, long leftOutFields, KeyEntry to) {
     announce(to, true, true);
     to.takeValueOf(from);
     to.setObjectId(objectId);
@@ -303,7 +306,7 @@ public final class KeyWriter {
             && !entry.storedIsMoved
             && entry.storedObjectId >= exclusion.firstObjectId();
     if (isForgotten) {
-      txn.put(GarbageQueue.purgedKey(entry.storedObjectId), GarbageQueue.FORMAT);
+      GarbageQueue.addPurged(txn, entry.storedObjectId);
     } else {
       GarbageQueue.add(txn, KeyLayout.DEAD_OBJECT, entry.storedObjectId);
     }
@@ -362,7 +365,7 @@ public final class KeyWriter {
   // Elements, and rows that belong to no key.
 
   /** Announces writes to the elements of a key. Its directory row is saved with them. */
-  void touch(KeyEntry entry) {
+  public void touch(KeyEntry entry) {
     if (pending != entry) {
       flush();
       announce(entry, true, false);
@@ -372,12 +375,12 @@ public final class KeyWriter {
   }
 
   /** Allocates an object id that was never used before. */
-  long newObjectId() {
+  public long newObjectId() {
     return keyspace.state().nextObjectId().next();
   }
 
   /** Writes an element row of a key's object. */
-  void putElement(KeyEntry entry, byte[] rawKey, byte[] value) {
+  public void putElement(KeyEntry entry, byte[] rawKey, byte[] value) {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
@@ -389,7 +392,7 @@ public final class KeyWriter {
    * Throws if a revision of cluster version 1 or 2 has changed too much. Deleted elements count
    * too.
    */
-  void requireRoom() {
+  public void requireRoom() {
     if (keyspace.writes().bytes() > MAX_REVISION_BYTES
         && keyspace.has(Feature.REVISION_LIMIT)
         && !keyspace.has(Feature.COMMAND_BUDGET)) {
@@ -397,7 +400,7 @@ public final class KeyWriter {
     }
   }
 
-  void deleteElement(KeyEntry entry, byte[] rawKey) {
+  public void deleteElement(KeyEntry entry, byte[] rawKey) {
     writeCount++;
     keyspace.writes().delete(rawKey, isElementKept(entry, rawKey));
     count(entry, rawKey.length);
@@ -412,6 +415,11 @@ public final class KeyWriter {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value);
+  }
+
+  /** Queues an object that no moment refers to, so the next sweep deletes it. */
+  public void dropObject(long objectId) {
+    putRow(GarbageQueue.purgedKey(objectId), GarbageQueue.FORMAT);
   }
 
   public void deleteRow(byte[] rawKey) {

@@ -1,7 +1,10 @@
 package heartwood.server.keyspace;
 
-import static java.util.Objects.requireNonNull;
-
+import heartwood.server.keyspace.event.CallListener;
+import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.keyspace.job.Job;
+import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
@@ -9,6 +12,8 @@ import heartwood.storage.Row;
 import heartwood.storage.RowKinds;
 import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class Keyspace {
   public static final int DEFAULT_DATABASES = 16;
 
+  private final KeyTypes types;
   private final Databases databases = new Databases(this);
   private final KeyWriter writer = new KeyWriter(this);
   private final ReadBudget budget = new ReadBudget();
@@ -54,7 +60,7 @@ public final class Keyspace {
   private final KeyspaceChanges changes = new KeyspaceChanges();
   private final DestructiveWrites destructiveWrites = new DestructiveWrites();
   private final ImportMode importMode = new ImportMode(this);
-  final ScriptCount scripts = new ScriptCount();
+  private final ScriptCount scripts = new ScriptCount();
 
   /** Null until an initialized store is loaded. */
   private @Nullable KeyspaceState state;
@@ -81,6 +87,17 @@ public final class Keyspace {
   private CommandContext context = new CommandContext(0, 0, 0);
   private int foundCount;
   private int missedCount;
+
+  /**
+   * @param types all types that the store may hold
+   */
+  public Keyspace(List<? extends KeyType> types) {
+    this(new KeyTypes(types));
+  }
+
+  private Keyspace(KeyTypes types) {
+    this.types = types;
+  }
 
   /** What the store must know about the rows of a keyspace. */
   public static RowKinds rowKinds() {
@@ -295,7 +312,7 @@ public final class Keyspace {
     return clock;
   }
 
-  CommandRandom random() {
+  public CommandRandom random() {
     return random;
   }
 
@@ -336,6 +353,10 @@ public final class Keyspace {
     return destructiveWrites;
   }
 
+  public ScriptCount scripts() {
+    return scripts;
+  }
+
   public ImportMode importMode() {
     return importMode;
   }
@@ -366,20 +387,20 @@ public final class Keyspace {
 
   /** The key of the row that {@link #find(int, byte[])} would read first. */
   public byte[] rowKey(int database, byte[] key) {
-    return state().layout().directoryKey(databases.counts(database).namespace, key);
+    return layout().directoryKey(databases.counts(database).namespace, key);
   }
 
   private KeyEntry find(NamespaceCounts counts, byte[] key) {
     rights().requireAccess(key);
     writer.flush();
-    byte[] rawKey = state().layout().directoryKey(counts.namespace, key);
+    byte[] rawKey = layout().directoryKey(counts.namespace, key);
     KeyEntry entry = new KeyEntry(key, rawKey, counts);
     Row row = reads().get(rawKey);
     if (guard != null) {
       guard.requireAskable(rawKey, key, row);
     }
     if (row != null) {
-      entry.load(row, clock.expiredUntilMillis());
+      entry.load(row, clock.expiredUntilMillis(), types);
       if (entry.goneAt() != KeyEntry.NO_EXPIRY) {
         clock.dependOn(entry.goneAt());
       }
@@ -408,109 +429,14 @@ public final class Keyspace {
     return new KeyScan(this, databases.counts().namespace);
   }
 
-  // Values, a pair of methods for each type.
-
-  /** The string under a key, or an empty handle; throws WRONGTYPE. */
-  public StringValue string(byte[] key) {
-    return string(find(key));
-  }
-
   /** Opens the value of a key that exists. */
   public Value value(KeyEntry entry) {
-    return switch (requireNonNull(entry.type())) {
-      case STRING -> string(entry);
-      case HASH -> hash(entry);
-      case LIST -> list(entry);
-      case SET -> set(entry);
-      case SORTED_SET -> sortedSet(entry);
-      case STREAM -> stream(entry);
-    };
+    return entry.requireType().open(this, entry);
   }
 
-  public StringValue string(KeyEntry entry) {
-    requireTypeOrAbsent(entry, KeyType.STRING);
-    return new StringValue(this, entry);
-  }
-
-  /** A handle to write a string over a value of any type. */
-  public StringValue stringOver(KeyEntry entry) {
-    return new StringValue(this, entry);
-  }
-
-  /** The hash under a key, or an empty handle; throws WRONGTYPE. */
-  public HashValue hash(byte[] key) {
-    return hash(find(key));
-  }
-
-  public HashValue hash(KeyEntry entry) {
-    requireTypeOrAbsent(entry, KeyType.HASH);
-    return new HashValue(this, entry);
-  }
-
-  /** The list under a key, or an empty handle; throws WRONGTYPE. */
-  public ListValue list(byte[] key) {
-    return list(find(key));
-  }
-
-  public ListValue list(KeyEntry entry) {
-    requireTypeOrAbsent(entry, KeyType.LIST);
-    return new ListValue(this, entry);
-  }
-
-  /** An empty list. Adding its first element replaces the key's old value, whatever its type. */
-  public ListValue listOver(KeyEntry entry) {
-    entry.setAbsent();
-    return new ListValue(this, entry);
-  }
-
-  /** The set under a key, or an empty handle; throws WRONGTYPE. */
-  public SetValue set(byte[] key) {
-    return set(find(key));
-  }
-
-  public SetValue set(KeyEntry entry) {
-    requireTypeOrAbsent(entry, KeyType.SET);
-    return new SetValue(this, entry);
-  }
-
-  /** An empty set. Adding its first member replaces the key's old value, whatever its type. */
-  public SetValue setOver(KeyEntry entry) {
-    entry.setAbsent();
-    return new SetValue(this, entry);
-  }
-
-  /** The sorted set under a key, or an empty handle; throws WRONGTYPE. */
-  public SortedSetValue sortedSet(byte[] key) {
-    return sortedSet(find(key));
-  }
-
-  public SortedSetValue sortedSet(KeyEntry entry) {
-    requireTypeOrAbsent(entry, KeyType.SORTED_SET);
-    return new SortedSetValue(this, entry);
-  }
-
-  /**
-   * An empty sorted set. Adding its first member replaces the key's old value, whatever its type.
-   */
-  public SortedSetValue sortedSetOver(KeyEntry entry) {
-    entry.setAbsent();
-    return new SortedSetValue(this, entry);
-  }
-
-  /** The stream under a key, or an empty handle; throws WRONGTYPE. */
-  public StreamValue stream(byte[] key) {
-    return stream(find(key));
-  }
-
-  public StreamValue stream(KeyEntry entry) {
-    requireTypeOrAbsent(entry, KeyType.STREAM);
-    return new StreamValue(this, entry);
-  }
-
-  private static void requireTypeOrAbsent(KeyEntry entry, KeyType type) {
-    if (entry.exists() && entry.type() != type) {
-      throw new WrongTypeException();
-    }
+  /** The types that keys may have. */
+  public List<KeyType> types() {
+    return types.all();
   }
 
   // The past.
@@ -548,7 +474,7 @@ public final class Keyspace {
    */
   public Keyspace at(long revision, long stampMillis) {
     ReadTxn view = past().at(revision);
-    Keyspace then = new Keyspace();
+    Keyspace then = new Keyspace(types);
     then.budget.limitRows(budget.maxRowsOfViews());
     then.loadPast(this, view, revision);
     then.begin(view, new CommandContext(stampMillis, 0, revision).as(rights()));
@@ -557,16 +483,21 @@ public final class Keyspace {
     return then;
   }
 
-  Keyspace present() {
+  /** The namespaces of the databases at a revision. */
+  public Namespaces namespacesAt(long revision) {
+    return state().namespaces().asOf(past().at(revision), revision);
+  }
+
+  public Keyspace present() {
     return present;
   }
 
-  @Nullable MomentGuard guard() {
+  public @Nullable MomentGuard guard() {
     return guard;
   }
 
   /** The floor of the rows with this prefix, or null. Only the present has floors. */
-  @Nullable Floor floor(byte[] beginning) {
+  public @Nullable Floor floor(byte[] beginning) {
     if (!history().hasFloors()) {
       return null;
     }
@@ -575,7 +506,7 @@ public final class Keyspace {
   }
 
   /** The latest rows of the store, even while no command is running. */
-  ReadTxn latest() {
+  public ReadTxn latest() {
     ReadTxn latest = writes != null ? writes : loaded;
     if (latest == null) {
       throw new IllegalStateException("the state was never initialized");
@@ -585,6 +516,27 @@ public final class Keyspace {
 
   // Rows.
 
+  /** Builds the raw keys that need the cluster's secret. */
+  public KeyLayout layout() {
+    return state().layout();
+  }
+
+  /** The type in a metadata row. */
+  public KeyType typeOf(ByteBuffer row) {
+    return types.ofRow(row);
+  }
+
+  /** The key in a metadata row that a walk has found, at a stamp. It must not be saved. */
+  public KeyEntry decode(byte[] key, byte[] rawKey, Row row, long stampMillis) {
+    return decode(key, rawKey, new NamespaceCounts(0), row, stampMillis);
+  }
+
+  KeyEntry decode(byte[] key, byte[] rawKey, NamespaceCounts counts, Row row, long stampMillis) {
+    KeyEntry entry = new KeyEntry(key, rawKey, counts);
+    entry.load(row, stampMillis, types);
+    return entry;
+  }
+
   KeyspaceState state() {
     KeyspaceState loadedState = state;
     if (loadedState == null) {
@@ -593,6 +545,7 @@ public final class Keyspace {
     return loadedState;
   }
 
+  /** The rows as the present command sees them. */
   public ReadTxn reads() {
     ReadTxn begun = reads;
     if (begun == null) {
@@ -606,7 +559,7 @@ public final class Keyspace {
     return writes != null;
   }
 
-  WriteTxn writes() {
+  public WriteTxn writes() {
     WriteTxn begun = writes;
     if (begun == null) {
       throw new IllegalStateException("a read-only command tried to write");

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.event.KeyspaceEvent;
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.storage.ReadTxn;
 import java.util.ArrayList;
 import java.util.EnumSet;

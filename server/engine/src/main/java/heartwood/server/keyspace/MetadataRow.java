@@ -34,9 +34,9 @@ import java.util.Arrays;
  * <p>"Moved": RENAME brought the object from a name that has a history to one that is excluded from
  * it.
  *
- * <p>"Packed", from cluster version 3 on: the object has no rows, see {@link PackedLayout}.
+ * <p>"Packed", from cluster version 3 on: the object has no rows, see {@link PackedElements}.
  */
-final class MetadataRow {
+public final class MetadataRow {
   private static final int FORMAT = 1 << 4;
   private static final int HAS_EXPIRY = 0x01;
   private static final int HAS_OBJECT = 0x02;
@@ -113,12 +113,12 @@ final class MetadataRow {
     }
   }
 
-  static KeyType typeOf(ByteBuffer row) {
-    return KeyType.of(row.get(row.position()) & 0xf);
+  static int typeCodeOf(ByteBuffer row) {
+    return row.get(row.position()) & 0xf;
   }
 
   /** The client's key of a row: from the raw key, or from the row if the raw key is hashed. */
-  static byte[] keyOf(ByteBuffer rawKey, ByteBuffer row) {
+  public static byte[] keyOf(ByteBuffer rawKey, ByteBuffer row) {
     if (!KeyLayout.isHashed(rawKey.remaining(), KeyLayout.DIRECTORY_HEAD)) {
       return KeyLayout.tail(rawKey, KeyLayout.DIRECTORY_HEAD);
     }
@@ -141,7 +141,7 @@ final class MetadataRow {
   }
 
   /** The key's own expiry, or {@link KeyEntry#NO_EXPIRY}. */
-  static long expiryOf(ByteBuffer row) {
+  public static long expiryOf(ByteBuffer row) {
     boolean hasExpiry = (flags(row) & HAS_EXPIRY) != 0;
     return hasExpiry ? row.getLong(row.position() + HEAD_BYTES) : KeyEntry.NO_EXPIRY;
   }
@@ -155,7 +155,7 @@ final class MetadataRow {
     return KeyEntry.goneAt(expiry, sizeOf(row), expiringElementsOf(row), lastElementExpiryOf(row));
   }
 
-  static long objectIdOf(ByteBuffer row) {
+  public static long objectIdOf(ByteBuffer row) {
     int flags = flags(row);
     boolean hasObject = (flags & HAS_OBJECT) != 0;
     return hasObject ? row.getLong(row.position() + objectOffset(flags)) : KeyEntry.NO_OBJECT;
@@ -174,12 +174,12 @@ final class MetadataRow {
     return (flags(row) & IS_MOVED) != 0;
   }
 
-  static boolean isPacked(ByteBuffer row) {
+  public static boolean isPacked(ByteBuffer row) {
     return (flags(row) & IS_PACKED) != 0;
   }
 
   /** A copy of the elements of a packed value. */
-  static PackedElements packedOf(ByteBuffer row) {
+  public static PackedElements packedOf(ByteBuffer row) {
     int position = payloadPosition(row);
     byte[] payload = KeyLayout.bytes(row.slice(position, row.limit() - position));
     return new PackedElements(payload, 0, payload.length);

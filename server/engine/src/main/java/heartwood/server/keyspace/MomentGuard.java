@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
  * past must check this guard first. Confined to the thread of its keyspaces, valid until the next
  * write.
  */
-final class MomentGuard {
+public final class MomentGuard {
   private final Keyspace present;
   private final long revision;
 
   /** The last revision whose history may have been removed. */
   private final long lastRevision;
 
-  MomentGuard(Keyspace present, long revision) {
+  public MomentGuard(Keyspace present, long revision) {
     this.present = present;
     this.revision = revision;
     this.lastRevision = Math.max(present.lastRevision(), present.past().revisionAt(Long.MAX_VALUE));
   }
 
   /** Whether the moment may show every key. */
-  boolean isOpen() {
+  public boolean isOpen() {
     return !present.history().hasFloors() && present.history().exclusions().isEmpty();
   }
 
   /** Whether the moment must not show a key that a scan has found. */
-  boolean hides(ByteBuffer rawKey, ByteBuffer row) {
+  public boolean hides(ByteBuffer rawKey, ByteBuffer row) {
     return floorAbove(KeyLayout.bytes(rawKey), MetadataRow.keyOf(rawKey, row), row) != null;
   }
 
@@ -42,7 +42,7 @@ final class MomentGuard {
    *
    * @param key null if it is not known
    */
-  boolean hides(ReadTxn view, byte[] rawKey, byte @Nullable [] key) {
+  public boolean hides(ReadTxn view, byte[] rawKey, byte @Nullable [] key) {
     Row row = view.get(rawKey);
     return floorAbove(rawKey, key, row == null ? null : row.value()) != null;
   }
@@ -53,7 +53,7 @@ final class MomentGuard {
    *
    * @param key null if it is not known. Then any exclusion counts
    */
-  @Nullable FloorReason reasonToHide(ReadTxn view, byte[] rawKey, byte @Nullable [] key) {
+  public @Nullable FloorReason reasonToHide(ReadTxn view, byte[] rawKey, byte @Nullable [] key) {
     Floor floor = floorAbove(rawKey, key, null);
     if (floor == null
         && key == null

@@ -9,12 +9,12 @@ import java.nio.ByteBuffer;
  * <p>The row: format 1 (1 byte) │ keys 8 │ keys with an expiry 8 │ keys with elements that expire
  * 8. The last is left out if there are none.
  */
-final class NamespaceCounts {
+public final class NamespaceCounts {
   private static final byte FORMAT = 1;
   private static final int BYTES = 17;
   private static final int LONG_BYTES = 25;
 
-  final int namespace;
+  public final int namespace;
   private long keys;
   private long expiring;
   private long elementsExpiring;
@@ -88,17 +88,17 @@ final class NamespaceCounts {
         || elementsExpiring != storedElementsExpiring;
   }
 
-  long keys() {
+  public long keys() {
     return keys;
   }
 
   /** Keys that have an expiry of their own. */
-  long expiring() {
+  public long expiring() {
     return expiring;
   }
 
   /** Keys with elements that expire, which are hashes with expiring fields. */
-  long elementsExpiring() {
+  public long elementsExpiring() {
     return elementsExpiring;
   }
 }

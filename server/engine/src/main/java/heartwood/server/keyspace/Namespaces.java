@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.history.ChangeScan;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * → format 1 (1 byte) │ namespace 4}, and those of {@link NamespaceCounts}. A database without a
  * row has its own number as its namespace.
  */
-final class Namespaces {
+public final class Namespaces {
   private static final byte FORMAT = 1;
 
   /** Lower numbers are reserved: each database begins with its own number as its namespace. */
@@ -109,12 +110,12 @@ final class Namespaces {
   }
 
   /** A namespace that a database had from revision {@code first} to {@code last}. */
-  record Span(int namespace, long first, long last) {}
+  public record Span(int namespace, long first, long last) {}
 
   /**
    * The namespaces that a database had in the revisions {@code from} to {@code to}, newest first.
    */
-  static List<Span> spans(Past past, int database, long from, long to) {
+  public static List<Span> spans(Past past, int database, long from, long to) {
     List<Span> spans = new ArrayList<>();
     byte[] rawKey = KeyLayout.metaKey(KeyLayout.META_DATABASE, database);
     long last = to;
@@ -132,7 +133,7 @@ final class Namespaces {
   }
 
   /** The database that has a namespace, or {@link ChangeScan#NO_DATABASE}. */
-  int databaseOf(int namespace) {
+  public int databaseOf(int namespace) {
     for (int database = 0; database < ofDatabases.length; database++) {
       if (ofDatabases[database] == namespace) {
         return database;

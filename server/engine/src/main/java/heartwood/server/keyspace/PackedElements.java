@@ -13,24 +13,24 @@ import java.util.Arrays;
  *
  * <p>The details belong to the type. The value of a set's member is empty, and that of a sorted
  * set's member is its score. "Written" is the revision that wrote the element, less the first
- * revision. So {@link FieldHistory} also sees a write that left the same value.
+ * revision. So history also sees a write that left the same value.
  *
  * <p>An element is addressed by its position: the offset of its first byte.
  *
  * <p>The limits decide which rows a write leaves. They are rules of cluster version 3, and only a
  * new version may change them.
  */
-final class PackedElements {
+public final class PackedElements {
   /** What {@link #find} returns for a name that no element has. */
-  static final int NONE = -1;
+  public static final int NONE = -1;
 
   /** As in Redis' listpacks. */
-  static final int MAX_ELEMENTS = 128;
+  public static final int MAX_ELEMENTS = 128;
 
   private static final int MAX_ELEMENT_BYTES = 64;
 
   /** Of all names and values. Each write keeps the whole old row as history. */
-  static final int MAX_CONTENT_BYTES = 1024;
+  public static final int MAX_CONTENT_BYTES = 1024;
 
   private static final int HEAD_BYTES = 2;
 
@@ -45,39 +45,39 @@ final class PackedElements {
   }
 
   /** No elements, for a value that begins in a revision. */
-  static PackedElements empty(long revision) {
+  public static PackedElements empty(long revision) {
     ByteBuffer payload = ByteBuffer.allocate(1 + Varint.length(revision));
     Varint.put(payload.put((byte) 0), revision);
     return new PackedElements(payload.array(), 0, payload.capacity());
   }
 
   /** Makes these the elements of a key. */
-  void storeIn(KeyEntry entry) {
+  public void storeIn(KeyEntry entry) {
     entry.setPayload(bytes, offset, end - offset);
   }
 
   /** The revision that created the value, or the value that it is a copy of. */
-  long firstRevision() {
+  public long firstRevision() {
     return varint(offset + 1);
   }
 
   // Positions.
 
-  int first() {
+  public int first() {
     return afterVarint(offset + 1);
   }
 
-  int next(int position) {
+  public int next(int position) {
     return afterVarint(valueEnd(position));
   }
 
   /** The position after the last element. */
-  int end() {
+  public int end() {
     return end;
   }
 
   /** The position of the element with a name, or {@link #NONE}. */
-  int find(byte[] name) {
+  public int find(byte[] name) {
     for (int at = first(); at < end; at = next(at)) {
       if (bytes[at] == name.length
           && Arrays.equals(bytes, at + HEAD_BYTES, nameEnd(at), name, 0, name.length)) {
@@ -88,7 +88,7 @@ final class PackedElements {
   }
 
   /** The positions of all {@code count} elements. */
-  int[] positions(long count) {
+  public int[] positions(long count) {
     int[] positions = new int[(int) count];
     for (int i = 0, at = first(); at < end; at = next(at)) {
       positions[i++] = at;
@@ -98,32 +98,32 @@ final class PackedElements {
 
   // One element.
 
-  byte[] name(int position) {
+  public byte[] name(int position) {
     return Arrays.copyOfRange(bytes, position + HEAD_BYTES, nameEnd(position));
   }
 
   /** A view of the value. */
-  ByteBuffer value(int position) {
+  public ByteBuffer value(int position) {
     return ByteBuffer.wrap(bytes).slice(nameEnd(position), bytes[position + 1]);
   }
 
-  /** The value as a score. */
-  double score(int position) {
+  /** The value as a double. */
+  public double doubleValue(int position) {
     return ByteBuffer.wrap(bytes).getDouble(nameEnd(position));
   }
 
-  /** Whether a member of a sorted set is before a point. */
-  boolean isBefore(int position, ScorePoint point) {
-    return point.isAfter(
-        score(position), ByteBuffer.wrap(bytes), position + HEAD_BYTES, bytes[position]);
+  /** Compares an element's name with another, as unsigned bytes. */
+  public int compareName(int position, byte[] name) {
+    return Arrays.compareUnsigned(
+        bytes, position + HEAD_BYTES, nameEnd(position), name, 0, name.length);
   }
 
-  byte[] copyOfValue(int position) {
+  public byte[] copyOfValue(int position) {
     return Arrays.copyOfRange(bytes, nameEnd(position), valueEnd(position));
   }
 
   /** The revision that wrote the element. */
-  long revision(int position) {
+  public long revision(int position) {
     return firstRevision() + varint(valueEnd(position));
   }
 
@@ -155,7 +155,7 @@ final class PackedElements {
    * @param count the number of elements before the change
    * @param replaced the position of the other element, or {@link #NONE}
    */
-  boolean fits(long count, int replaced, int nameBytes, int valueBytes) {
+  public boolean fits(long count, int replaced, int nameBytes, int valueBytes) {
     if (nameBytes > MAX_ELEMENT_BYTES
         || valueBytes > MAX_ELEMENT_BYTES
         || (replaced == NONE && count == MAX_ELEMENTS)) {
@@ -172,7 +172,7 @@ final class PackedElements {
   }
 
   /** A copy with one element in the place of those between two positions, which may be equal. */
-  PackedElements with(int from, int to, byte[] name, byte[] value, long revision) {
+  public PackedElements with(int from, int to, byte[] name, byte[] value, long revision) {
     long written = revision - firstRevision();
     int length = HEAD_BYTES + name.length + value.length + Varint.length(written);
     byte[] copy = copyWithGap(from, to, length);
@@ -183,12 +183,12 @@ final class PackedElements {
   }
 
   /** A copy without the elements between two positions. */
-  PackedElements without(int from, int to) {
+  public PackedElements without(int from, int to) {
     byte[] copy = copyWithGap(from, to, 0);
     return new PackedElements(copy, 0, copy.length);
   }
 
-  PackedElements withDetails(byte details) {
+  public PackedElements withDetails(byte details) {
     byte[] copy = Arrays.copyOfRange(bytes, offset, end);
     copy[0] = details;
     return new PackedElements(copy, 0, copy.length);
@@ -202,7 +202,7 @@ final class PackedElements {
   }
 
   /** Whether both have the same details, names and values, in the same order. */
-  boolean hasSameContent(PackedElements other) {
+  public boolean hasSameContent(PackedElements other) {
     int at = first();
     int otherAt = other.first();
     while (at < end && otherAt < other.end) {

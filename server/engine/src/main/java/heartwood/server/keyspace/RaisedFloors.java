@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * <p>Objects that were deleted before their floor need not wait for the horizon: they move to the
  * head of the dead queue, under revision 0. A floor is deleted when the horizon has reached it.
  */
-final class RaisedFloors {
+public final class RaisedFloors {
   private final Keyspace keyspace;
   private final Past past;
   private final FloorReason reason;
@@ -33,18 +33,18 @@ final class RaisedFloors {
 
   private int versionCount;
 
-  RaisedFloors(Keyspace keyspace, FloorReason reason) {
+  public RaisedFloors(Keyspace keyspace, FloorReason reason) {
     this.keyspace = keyspace;
     this.past = keyspace.past();
     this.reason = reason;
   }
 
   /** The number of versions that were read to find their objects. */
-  int versionCount() {
+  public int versionCount() {
     return versionCount;
   }
 
-  int objectCount() {
+  public int objectCount() {
     return objects.size();
   }
 
@@ -55,7 +55,7 @@ final class RaisedFloors {
    * @param maxVersions the most versions to read; objects of other versions keep their history
    *     until the horizon
    */
-  void add(byte[] rawKey, long from, long floor, int maxVersions) {
+  public void add(byte[] rawKey, long from, long floor, int maxVersions) {
     floors.put(rawKey, floor);
     int most = versionCount + maxVersions;
     try (Past.Versions versions = past.versions(rawKey, from, floor - 1)) {
@@ -74,7 +74,7 @@ final class RaisedFloors {
   }
 
   /** The highest floor of rows with a prefix, or 0. */
-  long floorOf(byte[] beginning) {
+  public long floorOf(byte[] beginning) {
     Long raised = floors.get(beginning);
     if (raised != null) {
       return raised;
@@ -83,7 +83,7 @@ final class RaisedFloors {
     return floor == null ? 0 : floor.revision();
   }
 
-  void write() {
+  public void write() {
     floors.forEach(this::raise);
     objects.forEach(this::hasten);
   }
@@ -121,7 +121,7 @@ final class RaisedFloors {
     boolean isOver = death <= floorOf(KeyLayout.objectPosition(objectId));
     if (isOver && keyspace.reads().get(queued) != null) {
       keyspace.writer().deleteRow(queued);
-      keyspace.writer().putRow(GarbageQueue.purgedKey(objectId), GarbageQueue.FORMAT);
+      keyspace.writer().dropObject(objectId);
     }
   }
 }

@@ -92,7 +92,7 @@ public final class RevisionGaps {
   }
 
   /** The revision at a {@link #distance} from another. */
-  long advance(long from, long distance) {
+  public long advance(long from, long distance) {
     long to = from + distance;
     for (Gap gap : gaps) {
       if (from <= gap.before() && gap.before() < to) {

@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.limit.HeapTooSmallException;
+import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.WriteTxn;
 import org.jspecify.annotations.Nullable;

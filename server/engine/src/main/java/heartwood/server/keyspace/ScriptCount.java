@@ -7,7 +7,7 @@ import heartwood.storage.ReadTxn;
  * The number of scripts in the state, for INFO. It is counted at the start and not stored. Confined
  * to the thread of its keyspace.
  */
-final class ScriptCount {
+public final class ScriptCount {
   private long kept;
 
   /** The count including the open revision. */
@@ -24,11 +24,11 @@ final class ScriptCount {
     keep();
   }
 
-  long get() {
+  public long get() {
     return current;
   }
 
-  void add(long scripts) {
+  public void add(long scripts) {
     current += scripts;
   }
 

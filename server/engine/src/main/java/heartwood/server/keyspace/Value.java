@@ -1,8 +1,7 @@
 package heartwood.server.keyspace;
 
-/** The value of a key, of any type. {@link Keyspace#value} opens it. Valid within one command. */
-public sealed interface Value
-    permits StringValue, HashValue, ListValue, SetValue, SortedSetValue, StreamValue {
+/** The value of a key, of any type. {@link KeyType#open} opens it. Valid within one command. */
+public interface Value {
   /** The encoding that Redis would use for this value. */
   String encoding();
 

@@ -1,29 +1,33 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.BiPredicate;
+import java.util.function.LongFunction;
 
 /**
  * Compares the current value of a key with an old one, in slices if the values are large. Fields
  * that have expired by now are ignored in both. Confined to the thread of its keyspace, valid until
  * the next write.
  */
-final class ValueComparison {
+public final class ValueComparison {
   /** The position at which a comparison begins. */
-  static final byte[] BEGINNING = {};
+  public static final byte[] BEGINNING = {};
 
   /** The length of a raw key up to the end of its object id. */
   private static final int OBJECT_BYTES = KeyLayout.ELEMENT_HEAD - 1;
 
-  /** What an element of a list costs in addition to its bytes. One row holds many of them. */
-  private static final int LIST_ELEMENT_BYTES = 8;
-
-  enum Result {
+  public enum Result {
     SAME,
     DIFFERENT,
     /** The slice is used up. The next one begins at {@link #position}. */
-    UNFINISHED
+    UNFINISHED;
+
+    public static Result of(boolean isSame) {
+      return isSame ? SAME : DIFFERENT;
+    }
   }
 
   private final Keyspace keyspace;
@@ -31,103 +35,105 @@ final class ValueComparison {
   private final Keyspace then;
   private final KeyEntry was;
 
-  /** The index of a list's element, or the part of a raw key after the object id. */
-  private byte[] position = BEGINNING;
+  private final Slice slice;
 
-  ValueComparison(Keyspace keyspace, KeyEntry is, Keyspace then, KeyEntry was) {
-    this.keyspace = keyspace;
-    this.is = is;
-    this.then = then;
-    this.was = was;
-  }
-
-  /** Compares the whole values. */
-  boolean isSame() {
-    return compare(BEGINNING, Slice.unlimited()) == Result.SAME;
-  }
+  /** Where the comparison goes on. Among rows, it is the part of a raw key after the object id. */
+  private byte[] position;
 
   /**
    * @param from the values must be the same before this position
    */
-  Result compare(byte[] from, Slice slice) {
+  public ValueComparison(
+      Keyspace keyspace, KeyEntry is, Keyspace then, KeyEntry was, byte[] from, Slice slice) {
+    this.keyspace = keyspace;
+    this.is = is;
+    this.then = then;
+    this.was = was;
+    this.position = from;
+    this.slice = slice;
+  }
+
+  /** Compares the whole values. */
+  public static boolean isSame(Keyspace keyspace, KeyEntry is, Keyspace then, KeyEntry was) {
+    return new ValueComparison(keyspace, is, then, was, BEGINNING, Slice.unlimited()).compare()
+        == Result.SAME;
+  }
+
+  public Result compare() {
     if (is.type() != was.type()
         || is.expiry() != was.expiry()
         || is.hasObject() != was.hasObject()) {
       return Result.DIFFERENT;
     }
-    if (is.isPacked() != was.isPacked()) {
-      return compareLayouts(slice);
-    }
-    if (is.isPacked()) {
-      return is.packed().hasSameContent(was.packed()) ? Result.SAME : Result.DIFFERENT;
-    }
     if (!is.hasObject()) {
-      return is.payload().equals(was.payload()) ? Result.SAME : Result.DIFFERENT;
+      return Result.of(is.payload().equals(was.payload()));
     }
     if (is.objectId() == was.objectId() && is.version() == was.version()) {
       return Result.SAME; // The key was not written since, so it can only lack expired fields.
     }
-    if (is.type() == KeyType.STREAM && !is.payload().equals(was.payload())) {
-      return Result.DIFFERENT; // It has other ids, even if it has the same entries.
-    }
-    if (is.size() != was.size() && !is.mayElementsExpire() && !was.mayElementsExpire()) {
-      return Result.DIFFERENT;
-    }
-    return is.type() == KeyType.LIST ? compareLists(from, slice) : compareRows(from, slice);
+    return is.requireType().compare(this);
   }
 
-  byte[] position() {
+  public byte[] position() {
     return position;
   }
 
-  /** The order of an old packed value counts, so that a rewind brings it back. Rows have none. */
-  private Result compareLayouts(Slice slice) {
-    if (!slice.tryTakeRows(Math.min(was.size(), LayoutComparison.MAX_ROWS))) {
-      return Result.UNFINISHED;
-    }
-    long stampMillis = keyspace.context().stampMillis();
-    boolean isSame =
-        was.isPacked()
-            ? new LayoutComparison(was, true).isSameAs(keyspace, is, stampMillis)
-            : new LayoutComparison(is, false).isSameAs(then, was, stampMillis);
-    return isSame ? Result.SAME : Result.DIFFERENT;
+  // For KeyType.compare.
+
+  public Keyspace keyspace() {
+    return keyspace;
   }
 
-  /** Compares by index, because the same elements may be in other rows. */
-  private Result compareLists(byte[] from, Slice slice) {
-    ListWalk left = keyspace.list(is).walk();
-    ListWalk right = then.list(was).walk();
-    for (long i = from.length == 0 ? 0 : ByteBuffer.wrap(from).getLong(); i < is.size(); i++) {
-      left.moveTo(i);
-      ByteBuffer element = left.get(i);
-      if (!slice.tryTake(LIST_ELEMENT_BYTES + (long) element.remaining())) {
-        position = ByteBuffer.allocate(Long.BYTES).putLong(i).array();
-        return Result.UNFINISHED;
-      }
-      right.moveTo(i);
-      if (!element.equals(right.get(i))) {
-        return Result.DIFFERENT;
-      }
-    }
-    return Result.SAME;
+  public KeyEntry is() {
+    return is;
   }
 
-  /** Merges the rows of both values, so that a slice can also end among expired fields. */
-  private Result compareRows(byte[] from, Slice slice) {
-    try (Cursor left = rows(keyspace, is, from);
-        Cursor right = rows(then, was, from)) {
+  public Keyspace then() {
+    return then;
+  }
+
+  public KeyEntry was() {
+    return was;
+  }
+
+  public Slice slice() {
+    return slice;
+  }
+
+  /** Ends the slice. The next one begins at the given position. */
+  public Result unfinishedAt(byte[] next) {
+    position = next;
+    return Result.UNFINISHED;
+  }
+
+  /** Compares all rows of the two objects, byte by byte. */
+  public Result compareRows() {
+    return compareRows(KeyLayout::objectPosition, ByteBuffer::equals);
+  }
+
+  /**
+   * Merges the rows of both values, so that a slice can also end among expired fields.
+   *
+   * @param prefixOf gives the prefix of the rows to compare, for an object id
+   */
+  public Result compareRows(
+      LongFunction<byte[]> prefixOf, BiPredicate<ByteBuffer, ByteBuffer> isSameRow) {
+    if (is.size() != was.size() && !is.mayElementsExpire() && !was.mayElementsExpire()) {
+      return Result.DIFFERENT;
+    }
+    try (Cursor left = rows(keyspace, prefixOf.apply(is.objectId()));
+        Cursor right = rows(then, prefixOf.apply(was.objectId()))) {
       boolean hasLeft = left.next();
       boolean hasRight = right.next();
       while (hasLeft || hasRight) {
         int order = !hasLeft ? 1 : !hasRight ? -1 : order(tail(left), tail(right));
         Cursor first = order <= 0 ? left : right;
         if (!slice.tryTakeRow((long) first.key().remaining() + first.value().remaining())) {
-          position = KeyLayout.bytes(tail(first));
-          return Result.UNFINISHED;
+          return unfinishedAt(KeyLayout.bytes(tail(first)));
         }
         boolean isLeft = order <= 0 && isLasting(left);
         boolean isRight = order >= 0 && isLasting(right);
-        if (isLeft != isRight || (isLeft && !isSameRow(left.value(), right.value()))) {
+        if (isLeft != isRight || (isLeft && !isSameRow.test(left.value(), right.value()))) {
           return Result.DIFFERENT;
         }
         hasLeft = order <= 0 ? left.next() : hasLeft;
@@ -137,30 +143,18 @@ final class ValueComparison {
     }
   }
 
-  private boolean isSameRow(ByteBuffer left, ByteBuffer right) {
-    boolean mayBeCarried = is.type() != KeyType.STRING && is.type() != KeyType.STREAM;
-    return left.equals(right) || (mayBeCarried && PackedLayout.isSameElement(left, right));
-  }
-
   private boolean isLasting(Cursor row) {
     return !FieldExpiries.isDue(row.key(), row.value(), keyspace.context().stampMillis());
   }
 
-  /**
-   * The rows that make up a value, from a position on. A sorted set's tree rows are left out,
-   * because they are derived from its member rows.
-   */
-  private static Cursor rows(Keyspace keyspace, KeyEntry entry, byte[] from) {
-    byte[] prefix =
-        entry.type() == KeyType.SORTED_SET
-            ? KeyLayout.elementPosition(entry.objectId(), KeyLayout.SORTED_SET_MEMBER)
-            : KeyLayout.objectPosition(entry.objectId());
+  /** The rows with a prefix, from the position on. */
+  private Cursor rows(Keyspace moment, byte[] prefix) {
     byte[] begin = prefix;
-    if (from.length > 0) {
-      begin = Arrays.copyOf(prefix, OBJECT_BYTES + from.length);
-      System.arraycopy(from, 0, begin, OBJECT_BYTES, from.length);
+    if (position.length > 0) {
+      begin = Arrays.copyOf(prefix, OBJECT_BYTES + position.length);
+      System.arraycopy(position, 0, begin, OBJECT_BYTES, position.length);
     }
-    return keyspace.reads().scan(begin, KeyLayout.after(prefix));
+    return moment.reads().scan(begin, KeyLayout.after(prefix));
   }
 
   /** The part of a row's raw key after the object id. */

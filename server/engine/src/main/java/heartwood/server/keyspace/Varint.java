@@ -6,16 +6,16 @@ import java.nio.ByteBuffer;
  * Numbers in the rows of collections: seven bits in each byte, the least significant first. The
  * high bit is set in all bytes but the last. Stateless.
  */
-final class Varint {
-  static final int MAX_BYTES = 10;
+public final class Varint {
+  public static final int MAX_BYTES = 10;
 
   private Varint() {}
 
-  static int length(long value) {
+  public static int length(long value) {
     return value == 0 ? 1 : (70 - Long.numberOfLeadingZeros(value)) / 7;
   }
 
-  static void put(ByteBuffer target, long value) {
+  public static void put(ByteBuffer target, long value) {
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
       target.put((byte) (rest | 0x80));
@@ -25,7 +25,7 @@ final class Varint {
   }
 
   /** Reads a number and moves the buffer's position after it. */
-  static long get(ByteBuffer source) {
+  public static long get(ByteBuffer source) {
     long value = 0;
     for (int shift = 0; shift < 7 * MAX_BYTES; shift += 7) {
       byte next = source.get();
@@ -38,11 +38,11 @@ final class Varint {
   }
 
   /** Zigzag-encodes a number, so that small values of either sign become small unsigned values. */
-  static long zigzag(long value) {
+  public static long zigzag(long value) {
     return value << 1 ^ value >> 63;
   }
 
-  static long unzigzag(long value) {
+  public static long unzigzag(long value) {
     return value >>> 1 ^ -(value & 1);
   }
 }

@@ -1,15 +1,14 @@
 /**
- * Stores the Redis types in a store of ordered keys, and offers the operations that commands use.
+ * Stores keys and their values in a store of ordered rows. It names no type of values: see {@code
+ * KeyType}, and the package {@code types} for the row API that a type uses.
  *
- * <p>This package depends only on the storage port and the JDK. It knows nothing of Raft, Netty,
- * LMDB or replies. All of it is confined to the thread that owns the {@link
- * heartwood.server.keyspace.Keyspace}: the apply thread writes and reads the present, other threads
- * read copies. Time and randomness come from {@link heartwood.server.keyspace.CommandContext}
- * alone.
+ * <p>This package knows nothing of Raft, Netty, LMDB or replies. All of it is confined to the
+ * thread that owns the {@link heartwood.server.keyspace.Keyspace}: the apply thread writes and
+ * reads the present, other threads read copies. Time and randomness come from {@link
+ * heartwood.server.keyspace.CommandContext} alone.
  *
- * <p>Begin with {@code Keyspace}, which finds keys. {@code HashValue} is the model of a type; each
- * type has a class beside it. {@code KeyLayout} has the bytes of every raw key, {@code MetadataRow}
- * those of a directory row.
+ * <p>Begin with {@code Keyspace}, which finds keys, and {@code KeyWriter}, which changes them.
+ * {@code KeyLayout} has the bytes of the raw keys, {@code MetadataRow} those of a directory row.
  *
  * <pre>
  *   SELECT 0                     SET greeting "hello"            HSET user name Ada
@@ -55,18 +54,12 @@
  *       hash disappears with its last field. The expiry index lists such a hash under its last
  *       expiry. The sweep finds other hashes with expired fields in the index of first expiries.
  *   <li>The keyspace of the present has a past: {@code Keyspace.at} opens a moment as if it were
- *       now, {@code KeyHistory} and {@code FieldHistory} list the versions of one name, {@code
- *       KeyDiff} compares two moments, and {@code KeyRewinder} writes old values again.
- *   <li>Work that is too large for one revision is a {@code Job}: it builds objects in slices, and
- *       gives them to their keys in its last revision. {@code RewindJob} is one.
+ *       now. The package {@code history} builds on that.
  *   <li>A purged key has a floor, and so has each object that it held ({@code Floor}). {@code
- *       Purging} raises a floor. Rows below it are never read again, because some nodes may have
- *       removed them already. So every read of the past first checks {@code MomentGuard}, which
- *       compares the moment with the floors of the present. Reads of the present need no floors.
- *   <li>A new type is one class like {@code HashValue}. Its elements are rows under an object id,
- *       written through {@code KeyWriter}: {@code touch} announces a change of the key, {@code
- *       putElement} and {@code deleteElement} make it. {@code MemberScan} walks over members that
- *       are found by their bytes. {@code Keyspace} gets a pair of methods that open the type.
+ *       RaisedFloors} raises a floor. Rows below it are never read again, because some nodes may
+ *       have removed them already. So every read of the past first checks {@code MomentGuard},
+ *       which compares the moment with the floors of the present. Reads of the present need no
+ *       floors.
  * </ul>
  */
 @NullMarked

@@ -3,7 +3,7 @@ package heartwood.server.pubsub;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import heartwood.server.keyspace.KeyEventFlags;
-import heartwood.server.keyspace.KeyspaceEvent;
+import heartwood.server.keyspace.event.KeyspaceEvent;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.LongSupplier;

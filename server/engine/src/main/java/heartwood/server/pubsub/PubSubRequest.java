@@ -1,6 +1,6 @@
 package heartwood.server.pubsub;
 
-import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package heartwood.server.tracking;
 
-import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package heartwood.server.tracking;
 
-import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceChanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,11 +2,12 @@ package heartwood.server.command;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.command.data.DataCommands;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MapStore;
+import heartwood.server.types.DataCommands;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Store;
@@ -26,7 +27,7 @@ public final class DataServer implements Server {
   public final MapStore store = new MapStore();
   private final Store present;
   private final boolean isEntryEndedByCaller;
-  public final Keyspace keyspace = new Keyspace();
+  public final Keyspace keyspace = new Keyspace(DataTypes.ALL);
   public final CommandExecutor executor = new CommandExecutor(keyspace);
   private final TreeSink sink = new TreeSink();
   public long stampMillis = 1_700_000_000_000L;
@@ -110,7 +111,7 @@ public final class DataServer implements Server {
     Arguments args = Arguments.of(command);
     CommandSpec spec = requireNonNull(TABLE.lookup(args));
     ReadTxn view = present.past().at(pastRevision);
-    Keyspace then = new Keyspace();
+    Keyspace then = new Keyspace(DataTypes.ALL);
     then.loadPast(keyspace, view, pastRevision);
     CommandContext of = new CommandContext(keyspace.stampOf(pastRevision), 42, pastRevision);
     new CommandExecutor(then).read(spec.keyspaceCommand(), args, database, view, of, sink);

@@ -2,6 +2,8 @@ package heartwood.server.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.name.SipHash;
+import heartwood.server.keyspace.name.Slots;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,7 +36,8 @@ class KeyLayoutTest {
         .isEqualTo(raw);
     assertThat(hex(KeyLayout.expiryKey(KeyLayout.FIELDS, raw, 0x1122)))
         .isEqualTo("06000000070000000000001122" + hex(raw).substring(10));
-    assertThat(hex(KeyLayout.chunkKey(5, 6))).isEqualTo("0300000000000000050100000006");
+    assertThat(hex(KeyLayout.numberedKey(5, (byte) 4, 6)))
+        .isEqualTo("030000000000000005040000000000000006");
     assertThat(hex(KeyLayout.deadKey(9, KeyLayout.DEAD_OBJECT, 5)))
         .isEqualTo("410000000000000009010000000000000005");
   }
@@ -42,7 +45,7 @@ class KeyLayoutTest {
   @Test
   void fieldExpiryRowPointsToTheFieldRow() {
     for (String field : List.of("a\0b", "long".repeat(200))) {
-      byte[] raw = layout.memberKey(5, KeyLayout.HASH_FIELD, bytes(field));
+      byte[] raw = layout.memberKey(5, KeyLayout.FIELD, bytes(field));
 
       byte[] expiryKey = KeyLayout.fieldExpiryKey(raw, 0x1122);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Bytes;
 import heartwood.resp.RespVersion;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
@@ -21,7 +22,7 @@ class OnceTokensTest {
   /** The state of one node. */
   private static final class Node {
     final VersionedStore store;
-    final Keyspace keyspace = new Keyspace();
+    final Keyspace keyspace = new Keyspace(DataTypes.ALL);
     long revision;
 
     Node() {

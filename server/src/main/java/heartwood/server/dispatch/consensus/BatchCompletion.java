@@ -7,7 +7,7 @@ import heartwood.server.command.spec.KeyPositions;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.UnexecutedCommand;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.Slots;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.Client;

@@ -1,6 +1,6 @@
 package heartwood.server.command.acl;
 
-import heartwood.server.keyspace.GlobPattern;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

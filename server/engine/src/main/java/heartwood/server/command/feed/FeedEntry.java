@@ -4,11 +4,11 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.RevisionCauses;
-import heartwood.server.keyspace.ChangeId;
-import heartwood.server.keyspace.ChangeScan;
-import heartwood.server.keyspace.HistoryEvent;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.history.ChangeId;
+import heartwood.server.keyspace.history.ChangeScan;
+import heartwood.server.keyspace.history.HistoryEvent;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,8 +5,8 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.StreamValue;
 import heartwood.server.version.Feature;
 import java.util.Arrays;
 
@@ -53,7 +53,7 @@ public final class FeedName {
    * name passes.
    */
   public static void requireOrdinary(
-      Arguments args, int argument, StreamValue stream, Keyspace keyspace) {
+      Arguments args, int argument, KeyEntry stream, Keyspace keyspace) {
     if (hasPrefix(args, argument) && !stream.exists() && keyspace.has(Feature.RESERVED_FEED_NAME)) {
       throw new CommandException(
           "ERR the change feed is read with XREAD or XRANGE, without other streams, and not in a"

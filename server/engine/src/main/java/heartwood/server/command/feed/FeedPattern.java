@@ -1,10 +1,10 @@
 package heartwood.server.command.feed;
 
 import heartwood.server.command.CommandException;
-import heartwood.server.keyspace.ChangeScan;
-import heartwood.server.keyspace.GlobPattern;
-import heartwood.server.keyspace.LongReadException;
-import heartwood.server.keyspace.ReadBudget;
+import heartwood.server.keyspace.history.ChangeScan;
+import heartwood.server.keyspace.limit.LongReadException;
+import heartwood.server.keyspace.limit.ReadBudget;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.util.Arrays;
 
 /**

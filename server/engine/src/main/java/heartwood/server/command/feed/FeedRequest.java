@@ -1,6 +1,6 @@
 package heartwood.server.command.feed;
 
-import heartwood.server.keyspace.ChangeId;
+import heartwood.server.keyspace.history.ChangeId;
 import org.jspecify.annotations.Nullable;
 
 /**

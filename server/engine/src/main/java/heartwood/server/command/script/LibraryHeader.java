@@ -3,7 +3,7 @@ package heartwood.server.command.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.server.command.CommandException;
-import heartwood.server.keyspace.FunctionLibraries;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

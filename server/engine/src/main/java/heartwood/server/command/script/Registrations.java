@@ -8,7 +8,7 @@ import heartwood.lua.runtime.LuaState;
 import heartwood.lua.runtime.LuaString;
 import heartwood.lua.runtime.LuaTable;
 import heartwood.lua.runtime.Values;
-import heartwood.server.keyspace.FunctionLibraries.Definition;
+import heartwood.server.keyspace.script.FunctionLibraries.Definition;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -6,7 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.ScriptBodies;
+import heartwood.server.keyspace.script.ScriptBodies;
 import java.nio.ByteBuffer;
 
 /** EVAL, EVALSHA, their read-only forms, and SCRIPT. Thread-safe. */

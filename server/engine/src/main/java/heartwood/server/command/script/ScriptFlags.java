@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
-import heartwood.server.keyspace.FunctionLibraries;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.ScriptBodies;
+import heartwood.server.keyspace.script.FunctionLibraries;
+import heartwood.server.keyspace.script.ScriptBodies;
 import java.nio.ByteBuffer;
 
 /**

@@ -12,7 +12,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceChanges;
 import java.nio.ByteBuffer;
 
 /**

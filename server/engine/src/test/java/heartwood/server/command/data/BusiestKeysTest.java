@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.BusiestKeys;
+import heartwood.server.keyspace.event.BusiestKeys;
 import heartwood.testsupport.commands.RandomCommands;
 import org.junit.jupiter.api.Test;
 

@@ -10,6 +10,8 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.DataCommands;
+import heartwood.server.types.DataTypes;
 import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
@@ -42,7 +44,7 @@ final class KeyspaceBenchmark {
   }
 
   private final HashTxn txn = new HashTxn();
-  private final Keyspace keyspace = new Keyspace();
+  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
   private final CommandExecutor executor = new CommandExecutor(keyspace);
   private final NullSink sink = new NullSink();
   private final int[] order = new Random(1).ints(PER_ROUND, 0, KEYS).toArray();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What some commands mean, said as simply as can be: maps of maps, and a clock. */
-final class ModelServer implements Server {
+public final class ModelServer implements Server {
   private static final String WRONG_TYPE =
       "-WRONGTYPE Operation against a key holding the wrong kind of value";
 
@@ -62,16 +62,16 @@ final class ModelServer implements Server {
 
   private List<Map<String, Value>> databases = new ArrayList<>();
   int database;
-  long stampMillis;
+  public long stampMillis;
 
-  ModelServer() {
+  public ModelServer() {
     for (int i = 0; i < 16; i++) {
       databases.add(new HashMap<>());
     }
   }
 
   /** Keys that exist in a database; the expired ones are dropped. */
-  Map<String, Value> keys(int ofDatabase) {
+  public Map<String, Value> keys(int ofDatabase) {
     Map<String, Value> keys = databases.get(ofDatabase);
     keys.values().removeIf(value -> value.isGone(stampMillis));
     return keys;
@@ -93,9 +93,9 @@ final class ModelServer implements Server {
   }
 
   /** All keys of all databases at a stamp, as they can be looked at later. */
-  final class Picture {
+  public final class Picture {
     private final List<Map<String, Value>> pictured = new ArrayList<>();
-    final long stampMillis;
+    public final long stampMillis;
 
     private Picture(List<Map<String, Value>> shown, long stampMillis) {
       this.stampMillis = stampMillis;
@@ -108,12 +108,12 @@ final class ModelServer implements Server {
     }
 
     /** The same at a later time, if nothing was written until then. */
-    Picture at(long laterMillis) {
+    public Picture at(long laterMillis) {
       return new Picture(pictured, laterMillis);
     }
 
     /** Type, number of fields or value, and expiry of a key, as HISTORY tells it. */
-    String outline(int ofDatabase, String key) {
+    public String outline(int ofDatabase, String key) {
       Value value = pictured.get(ofDatabase).get(key);
       if (value == null) {
         return "none nil -1";
@@ -123,19 +123,19 @@ final class ModelServer implements Server {
       return content + " " + (value.expiry == 0 ? -1 : value.expiry);
     }
 
-    boolean has(int ofDatabase, String key) {
+    public boolean has(int ofDatabase, String key) {
       return pictured.get(ofDatabase).containsKey(key);
     }
 
     /** All that there is to tell of each key. */
-    Map<String, String> texts(int ofDatabase) {
+    public Map<String, String> texts(int ofDatabase) {
       Map<String, String> texts = new HashMap<>();
       pictured.get(ofDatabase).forEach((key, value) -> texts.put(key, value.toString()));
       return texts;
     }
 
     /** The value of a field and its expiry, as HISTORY tells it. */
-    String field(int ofDatabase, String key, String field) {
+    public String field(int ofDatabase, String key, String field) {
       Value value = pictured.get(ofDatabase).get(key);
       String content = value == null ? null : value.fields.get(field);
       if (value == null || content == null) {
@@ -145,7 +145,7 @@ final class ModelServer implements Server {
     }
 
     /** What REWIND does to one key of the selected database, and what it says. */
-    String rewind(String key) {
+    public String rewind(String key) {
       Map<String, Value> present = keys(database);
       Value was = pictured.get(database).get(key);
       if (was == null) {
@@ -159,7 +159,7 @@ final class ModelServer implements Server {
     }
   }
 
-  Picture clusterState() {
+  public Picture clusterState() {
     return new Picture(databases, stampMillis);
   }
 
@@ -181,7 +181,7 @@ final class ModelServer implements Server {
   }
 
   /** Whether this model knows the command. */
-  static boolean knows(byte[][] command) {
+  public static boolean knows(byte[][] command) {
     return switch (text(command[0])) {
       case "GET", "APPEND", "STRLEN", "INCRBY", "DEL", "EXISTS", "TYPE", "PEXPIRE", "PTTL" -> true;
       case "PERSIST", "RENAME", "RENAMENX", "COPY", "MOVE", "SWAPDB", "FLUSHDB", "FLUSHALL" -> true;

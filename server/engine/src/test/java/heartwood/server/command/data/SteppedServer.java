@@ -17,11 +17,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
 /** For tests of what is left of the past, in answers and on disk: commands over a stepped store. */
-abstract class SteppedServer {
+public abstract class SteppedServer {
   private final MemoryTables tables = new MemoryTables();
-  final VersionedStore store =
+  public final VersionedStore store =
       VersionedStore.openStepped(tables, Keyspace.rowKinds(), 1 << 20, () -> Long.MAX_VALUE);
-  final DataServer server = new DataServer(store);
+  public final DataServer server = new DataServer(store);
 
   @AfterEach
   final void nothingFailedThroughOurOwnFault() {
@@ -29,7 +29,7 @@ abstract class SteppedServer {
   }
 
   /** Ends entries until nothing is left to be swept, checkpointed or merged. */
-  final void quiet() {
+  protected final void quiet() {
     for (int i = 0; i < 100; i++) {
       if (i % 25 == 0) {
         store.requestCheckpoint();
@@ -40,7 +40,7 @@ abstract class SteppedServer {
     store.refresh();
   }
 
-  final boolean isOnDisk(String text) {
+  protected final boolean isOnDisk(String text) {
     byte[] wanted = text.getBytes(StandardCharsets.ISO_8859_1);
     return rows().stream().anyMatch(row -> contains(row, wanted));
   }
@@ -70,7 +70,7 @@ abstract class SteppedServer {
     return rows;
   }
 
-  final long rowsOf(byte table) {
+  protected final long rowsOf(byte table) {
     long count = 0;
     try (var cursor = store.read().scan(new byte[] {table}, new byte[] {(byte) (table + 1)})) {
       while (cursor.next()) {
@@ -87,7 +87,7 @@ abstract class SteppedServer {
   }
 
   /** Runs commands, an entry each, and tells the revision of the first. */
-  final long run(String... lines) {
+  protected final long run(String... lines) {
     long first = server.revision + 1;
     for (String line : lines) {
       server.stampMillis++;
@@ -96,11 +96,11 @@ abstract class SteppedServer {
     return first;
   }
 
-  final String call(String line) {
+  protected final String call(String line) {
     return server.call(CommandLine.parse(line)).toString();
   }
 
-  final String at(long revision, String line) {
+  protected final String at(long revision, String line) {
     return server.callAt(revision, CommandLine.parse(line)).toString();
   }
 }

@@ -10,7 +10,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.command.TreeSink;
-import heartwood.server.keyspace.KeyspaceEvent.Published;
+import heartwood.server.keyspace.event.KeyspaceEvent.Published;
 import heartwood.server.pubsub.SubscriberRegistry;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.ScriptBodies;
+import heartwood.server.keyspace.script.ScriptBodies;
 import org.junit.jupiter.api.Test;
 
 /** Which scripts the cluster knows, and for how long. */

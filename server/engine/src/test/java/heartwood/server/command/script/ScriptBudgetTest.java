@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
-import heartwood.server.keyspace.HeapTooSmallException;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.limit.HeapTooSmallException;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;

@@ -3,7 +3,7 @@ package heartwood.server.command.data.common;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.DiscardException;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.MemoryBounds;
+import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.version.Feature;
 
 /**

@@ -2,6 +2,8 @@ package heartwood.server.command.data.common;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.version.Feature;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -59,6 +61,11 @@ public final class LongDouble {
 
   public static LongDouble of(double finite) {
     return new LongDouble(new BigDecimal(finite));
+  }
+
+  /** Whether floats may be hexadecimal, as in Redis. Nodes of earlier releases refuse them. */
+  public static boolean takesHexadecimal(Keyspace keyspace) {
+    return keyspace.has(Feature.HEXADECIMAL_FLOATS);
   }
 
   /**

@@ -1,14 +1,17 @@
 package heartwood.server.command.data.dump;
 
 import heartwood.rdb.DumpPayload;
+import heartwood.rdb.MemoryLimit;
 import heartwood.rdb.RdbException;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.version.Feature;
 
 /** Commands that move a value between servers. */
@@ -55,7 +58,7 @@ public final class DumpCommands {
     }
     if (hasLiveElements
         && (expiry == KeyEntry.NO_EXPIRY || expiry > keyspace.clock().expiredUntilMillis())) {
-      ValueRestore.run(payload, keyspace, entry);
+      store(payload, keyspace, entry);
       entry.setExpiry(expiry);
       keyspace.writer().save(entry);
       keyspace.events().ofKey(NotificationClass.GENERIC, "restore", entry);
@@ -63,6 +66,15 @@ public final class DumpCommands {
       keyspace.events().ofKey(NotificationClass.GENERIC, "del", entry);
     }
     reply.ok();
+  }
+
+  private static void store(DumpPayload checked, Keyspace keyspace, KeyEntry entry) {
+    try {
+      checked.readByType(
+          MemoryLimit.NONE, type -> DataType.of(keyspace, type).restore(keyspace, entry));
+    } catch (RdbException e) {
+      throw new IllegalStateException("a checked payload is invalid", e);
+    }
   }
 
   /** The payload in an argument, if its version and its checksum are right. */

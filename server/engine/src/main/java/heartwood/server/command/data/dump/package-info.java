@@ -1,6 +1,7 @@
 /**
  * DUMP and RESTORE: values as payloads in Redis' RDB format. The module {@code rdb} knows the
- * bytes, and this package maps its events to the value classes. Begin with {@code DumpCommands}.
+ * bytes, and each {@code DataType} maps them to its values. Begin with {@code DumpCommands}.
+ * Confined to the thread of the keyspace.
  */
 @NullMarked
 package heartwood.server.command.data.dump;

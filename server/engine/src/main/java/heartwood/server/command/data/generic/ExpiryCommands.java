@@ -8,7 +8,7 @@ import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.keyspace.event.NotificationClass;
 
 /**
  * The expiry of keys. All times refer to the stamp of the log. A time in the past deletes the key

@@ -9,7 +9,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.NotificationClass;
+import heartwood.server.keyspace.event.NotificationClass;
 
 /** Commands on keys of any type. */
 public final class KeyCommands {

@@ -5,10 +5,11 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.FoundKeys;
 import heartwood.server.command.data.common.ScanOptions;
-import heartwood.server.keyspace.GlobPattern;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.Slots;
+import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.keyspace.name.Slots;
 
 /** Commands that walk over the keys of a database. */
 public final class ScanCommands {

@@ -1,6 +1,5 @@
 package heartwood.server.command.data.history;
 
-import heartwood.resp.DoubleText;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -10,13 +9,14 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.BelowFloorException;
-import heartwood.server.keyspace.FieldHistory;
-import heartwood.server.keyspace.HistoryEvent;
 import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyHistory;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
-import java.nio.ByteBuffer;
+import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.history.FieldHistory;
+import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.ScalarType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -181,7 +181,7 @@ public final class HistoryCommand {
 
     /** The number of bytes that an event's value adds to the reply. */
     private long valueBytesOf(HistoryEvent event) {
-      boolean hasValue = event.type() == KeyType.STRING || event.value() != null;
+      boolean hasValue = event.type() instanceof ScalarType || event.value() != null;
       return hasValue && !options.hasNoValues ? event.size() : 0;
     }
 
@@ -240,8 +240,8 @@ public final class HistoryCommand {
       long horizon,
       ReplySink reply) {
     byte[] value = event.value();
-    if (value != null && event.type() == KeyType.SORTED_SET) {
-      reply.bulk(DoubleText.of(ByteBuffer.wrap(value).getDouble()));
+    if (value != null && event.type() instanceof MemberType members) {
+      reply.bulk(members.shown(value));
     } else if (value != null) {
       reply.bulk(value);
     } else if (event.type() == null || options.field != null) {
@@ -249,10 +249,12 @@ public final class HistoryCommand {
     } else {
       long revision = Math.max(event.revision(), horizon);
       Keyspace then = keyspace.at(revision, keyspace.stampOf(revision));
-      if (event.type() == KeyType.STRING) {
-        reply.bulk(then.string(key).copy());
+      if (event.type() instanceof ScalarType scalar) {
+        reply.bulk(scalar.bytesOf(then, then.find(key)));
+      } else if (event.type() instanceof MemberType members) {
+        reply.integer(members.shownSize(then, key, event.size()));
       } else {
-        reply.integer(event.type() == KeyType.HASH ? then.hash(key).size() : event.size());
+        reply.integer(event.size());
       }
     }
   }

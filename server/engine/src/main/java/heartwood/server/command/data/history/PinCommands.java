@@ -9,7 +9,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.Pins;
+import heartwood.server.keyspace.history.Pins;
 import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.version.Feature;
 import java.util.List;

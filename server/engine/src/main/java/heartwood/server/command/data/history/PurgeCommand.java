@@ -6,9 +6,9 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Timeline;
-import heartwood.server.keyspace.HistoryPurge;
-import heartwood.server.keyspace.KeyHistory;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.HistoryPurge;
+import heartwood.server.keyspace.history.KeyHistory;
 
 /**
  * TIMELINE PURGE: removes the history of a key, for example when a person's data must be deleted.

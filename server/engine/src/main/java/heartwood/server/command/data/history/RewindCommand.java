@@ -10,20 +10,19 @@ import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
-import heartwood.server.keyspace.GlobPattern;
-import heartwood.server.keyspace.HistoryEvent;
-import heartwood.server.keyspace.KeyDiff;
 import heartwood.server.keyspace.KeyEntry;
-import heartwood.server.keyspace.KeyHistory;
-import heartwood.server.keyspace.KeyRewinder;
-import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.LaterWrites;
-import heartwood.server.keyspace.MissingKeys;
 import heartwood.server.keyspace.RevisionMeter;
-import heartwood.server.keyspace.RewindJob;
-import heartwood.server.keyspace.RewindJob.Mode;
-import heartwood.server.keyspace.RewindJob.Plan;
+import heartwood.server.keyspace.history.HistoryEvent;
+import heartwood.server.keyspace.history.KeyDiff;
+import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.KeyRewinder;
+import heartwood.server.keyspace.history.LaterWrites;
+import heartwood.server.keyspace.history.MissingKeys;
+import heartwood.server.keyspace.history.RewindJob;
+import heartwood.server.keyspace.history.RewindJob.Mode;
+import heartwood.server.keyspace.history.RewindJob.Plan;
+import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -48,7 +47,6 @@ public final class RewindCommand {
   /** The most rows that one revision writes for several named keys. */
   private static final long MAX_ROWS_OF_KEYS = 100_000;
 
-  private static final int CHUNK_BYTES = 4096;
   private static final int MAX_VERSIONS_BACK = 1000;
   private static final String TOO_MANY_VERSIONS =
       "ERR more than " + KeyHistory.MAX_VERSIONS + " versions to read: ";
@@ -160,8 +158,7 @@ public final class RewindCommand {
 
   /** The number of rows to copy for a key. */
   private static long rowsOf(KeyEntry entry) {
-    boolean isString = entry.type() == KeyType.STRING;
-    return 1 + (isString ? entry.size() / CHUNK_BYTES : entry.size());
+    return 1 + (entry.exists() ? entry.requireType().rowsOf(entry.size()) : 0);
   }
 
   /** Finds the moment for each key. This happens for all keys before the first is written. */

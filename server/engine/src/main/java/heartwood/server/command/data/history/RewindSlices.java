@@ -11,10 +11,10 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
-import heartwood.server.keyspace.Jobs;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.RewindJob;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.history.RewindJob;
+import heartwood.server.keyspace.job.Jobs;
 
 /**
  * Runs the internal commands of {@link SlicedRewind}. The slice that ends the job has the reply of

@@ -59,7 +59,7 @@ final class ImportBatch {
   /** Returns the error, or null. */
   private @Nullable String call(Arguments command) {
     CommandSpec spec =
-        command.is(0, StreamParts.NAME)
+        command.is(0, "xrestore")
             ? table.get(InternalCommand.RESTORE_STREAM_PART)
             : table.lookup(command);
     if (spec == null || spec.facts().clusterVersion() > keyspace.clusterVersion()) {

@@ -7,10 +7,10 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
-import heartwood.server.keyspace.FunctionLibraries;
 import heartwood.server.keyspace.ImportMode;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.script.FunctionLibraries;
 import java.util.Arrays;
 
 /**
@@ -38,7 +38,6 @@ public final class ImportCommands {
     table.write("import|end", ImportCommands::end);
     table.read("import|status", ImportCommands::status);
     table.read("import|read", ImportRead::run);
-    StreamParts.register(table);
   }
 
   /** IMPORT BEGIN position [REPLACE]. Without REPLACE, there may be no keys and no functions. */

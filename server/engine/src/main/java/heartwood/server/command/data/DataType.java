@@ -1,0 +1,60 @@
+package heartwood.server.command.data;
+
+import heartwood.rdb.RdbWriter;
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import java.util.function.LongConsumer;
+
+/**
+ * Everything that the engine needs of a type of values. This interface has the commands and the
+ * payloads. {@link KeyType} has what the keyspace needs. A type that is also a {@code ScalarType}
+ * or a {@code MemberType} shows more than its size in history. Stateless.
+ */
+public interface DataType extends KeyType {
+  /**
+   * Where a value is dumped.
+   *
+   * @param hasExpiries what {@link #hasFieldExpiries} has returned
+   * @param willBuffer hears of bytes that the writer holds before they reach its stream
+   */
+  record Dump(RdbWriter writer, boolean hasExpiries, LongConsumer willBuffer) {}
+
+  /** The type of a key that exists. */
+  static DataType of(KeyEntry entry) {
+    return (DataType) entry.requireType();
+  }
+
+  /** The type that restores a payload. */
+  static DataType of(Keyspace keyspace, ValueType rdbType) {
+    for (KeyType each : keyspace.types()) {
+      if (each instanceof DataType type && type.rdbType() == rdbType) {
+        return type;
+      }
+    }
+    throw new CommandException(PayloadCheck.BAD_FORMAT);
+  }
+
+  void registerCommands(CommandTable table);
+
+  /** The type of its values in RDB files and payloads. */
+  ValueType rdbType();
+
+  /** Whether a value needs an RDB format that has expiries of fields. */
+  default boolean hasFieldExpiries(Keyspace keyspace, KeyEntry entry) {
+    return false;
+  }
+
+  /** Writes a value element by element, for DUMP and exports. */
+  void dump(Keyspace keyspace, KeyEntry entry, Dump out);
+
+  /** A visitor that writes nothing, and throws if a payload breaks a rule of this type. */
+  ValueVisitor check(Keyspace keyspace, PayloadCheck check);
+
+  /** A visitor that stores a checked payload under a key that does not exist. */
+  ValueVisitor restore(Keyspace keyspace, KeyEntry entry);
+}

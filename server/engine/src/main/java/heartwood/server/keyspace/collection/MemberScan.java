@@ -1,0 +1,202 @@
+package heartwood.server.keyspace.collection;
+
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.KeyScan;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Cursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Walks over elements that are stored in the order of a hash of their bytes, such as the fields of
+ * a hash or the members of a set. A filter may leave some out. Confined to the thread of its
+ * keyspace, valid until the next write.
+ *
+ * <p>The cursor is the top 53 bits of the hash, with the same guarantees as in {@link KeyScan}.
+ *
+ * <p>In a small value, random elements are drawn by their number, so all have the same chance. In a
+ * large value, each draw starts at a random hash and walks up to 15 rows further. The walk evens
+ * out the gaps between hashes, and the cost does not depend on the size.
+ */
+public final class MemberScan {
+  private static final int UNUSED_BITS = 11;
+  private static final long SMALL = 1024;
+  private static final int MAX_WALK = 16;
+
+  /** The cost of a draw from a large value, in rows: about half of the longest walk. */
+  private static final int ROWS_A_DRAW = MAX_WALK / 2;
+
+  /** Receives the rows of a walk. The buffers are valid during the call. */
+  @FunctionalInterface
+  public interface Visitor {
+    void row(ByteBuffer rawKey, ByteBuffer value);
+  }
+
+  /** Decides which rows a walk visits. */
+  @FunctionalInterface
+  public interface Filter {
+    boolean passes(ByteBuffer value);
+  }
+
+  public static final Filter EVERY = value -> true;
+
+  private record CopiedRow(ByteBuffer rawKey, ByteBuffer value) {
+    void visit(Visitor visitor) {
+      visitor.row(rawKey, value);
+    }
+  }
+
+  /** The memory for remembering a drawn element, besides its raw key. */
+  private static final int SEEN_BYTES = 128;
+
+  private final Keyspace keyspace;
+  private final long objectId;
+  private final byte kind;
+  private final Filter filter;
+  private final byte[] start;
+  private final byte[] end;
+
+  public MemberScan(Keyspace keyspace, long objectId, byte kind, Filter filter) {
+    this.keyspace = keyspace;
+    this.objectId = objectId;
+    this.kind = kind;
+    this.filter = filter;
+    this.start = KeyLayout.elementPosition(objectId, kind);
+    this.end = KeyLayout.after(start);
+  }
+
+  /** Visits at least {@code count} rows, or all that are left, and returns the next cursor or 0. */
+  public long page(long cursorValue, long count, Visitor visitor) {
+    return page(cursorValue, count, Long.MAX_VALUE, visitor);
+  }
+
+  /** A page that also ends once its rows have {@code maxBytes}. */
+  public long page(long cursorValue, long count, long maxBytes, Visitor visitor) {
+    if (cursorValue >>> (64 - UNUSED_BITS) != 0) {
+      return 0;
+    }
+    byte[] from = KeyLayout.numberedKey(objectId, kind, cursorValue << UNUSED_BITS);
+    long visited = 0;
+    long bytes = 0;
+    long last = -1;
+    try (Cursor cursor = keyspace.reads().scan(from, end)) {
+      while (cursor.next()) {
+        ByteBuffer rawKey = cursor.key();
+        long here = rawKey.getLong(rawKey.position() + KeyLayout.ELEMENT_HEAD) >>> UNUSED_BITS;
+        if ((visited >= count || bytes >= maxBytes) && here != last) {
+          return here;
+        }
+        last = here;
+        visited++;
+        bytes += cursor.value().remaining();
+        if (filter.passes(cursor.value())) {
+          visitor.row(rawKey, cursor.value());
+        }
+      }
+    }
+    return 0;
+  }
+
+  private boolean next(Cursor cursor) {
+    while (cursor.next()) {
+      if (filter.passes(cursor.value())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public void all(Visitor visitor) {
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      while (next(cursor)) {
+        visitor.row(cursor.key(), cursor.value());
+      }
+    }
+  }
+
+  /** Visits {@code count} different elements out of {@code size}. Invariant: count <= size. */
+  public void randomDistinct(long count, long size, Visitor visitor) {
+    if (size <= SMALL || count > size / 8) {
+      keyspace.budget().willVisit(size);
+      sample(count, size, visitor);
+      return;
+    }
+    keyspace.budget().willVisit(count * ROWS_A_DRAW);
+    Set<ByteBuffer> seen = new HashSet<>();
+    while (seen.size() < count) {
+      CopiedRow row = thrown(size);
+      if (seen.add(row.rawKey)) {
+        keyspace.meter().collect(SEEN_BYTES + (long) row.rawKey.remaining());
+        row.visit(visitor);
+      }
+    }
+  }
+
+  /** Selection sampling (Knuth, volume 2, 3.4.2, algorithm S): each subset has the same chance. */
+  private void sample(long count, long size, Visitor visitor) {
+    long wanted = count;
+    long left = size;
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      while (wanted > 0 && next(cursor)) {
+        if (keyspace.random().next(left) < wanted) {
+          visitor.row(cursor.key(), cursor.value());
+          wanted--;
+        }
+        left--;
+      }
+    }
+  }
+
+  /** Visits {@code count} elements, each drawn from all {@code size} elements. */
+  public void randomRepeated(long count, long size, Visitor visitor) {
+    keyspace.budget().willVisit(size > SMALL ? count * ROWS_A_DRAW : size + count);
+    if (size > SMALL) {
+      for (long i = 0; i < count; i++) {
+        thrown(size).visit(visitor);
+      }
+      return;
+    }
+    List<CopiedRow> rows = new ArrayList<>((int) size);
+    all(
+        (rawKey, value) -> {
+          keyspace.meter().collect(value.remaining());
+          rows.add(copy(rawKey, value));
+        });
+    for (long i = 0; i < count; i++) {
+      rows.get((int) keyspace.random().next(rows.size())).visit(visitor);
+    }
+  }
+
+  private CopiedRow thrown(long size) {
+    byte[] from = KeyLayout.numberedKey(objectId, kind, keyspace.random().next());
+    long walk = keyspace.random().next(Math.min(size, MAX_WALK));
+    try (Cursor cursor = keyspace.reads().scan(from, end)) {
+      while (next(cursor)) {
+        if (walk-- == 0) {
+          return copy(cursor.key(), cursor.value());
+        }
+      }
+    }
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      while (next(cursor)) {
+        if (walk-- <= 0) {
+          return copy(cursor.key(), cursor.value());
+        }
+      }
+    }
+    throw new IllegalStateException("an empty value has no random element");
+  }
+
+  private static CopiedRow copy(ByteBuffer rawKey, ByteBuffer value) {
+    return new CopiedRow(copy(rawKey), copy(value));
+  }
+
+  private static ByteBuffer copy(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.get(buffer.position(), bytes);
+    return ByteBuffer.wrap(bytes);
+  }
+}

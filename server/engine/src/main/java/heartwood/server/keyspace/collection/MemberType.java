@@ -1,0 +1,83 @@
+package heartwood.server.keyspace.collection;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.PackedElements;
+import heartwood.server.keyspace.ValueComparison;
+import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A type whose elements are members: they are found by their bytes, and each has a history. Small
+ * values are packed ({@link PackedLayout}). Others have a row for each member, under {@link
+ * KeyLayout#memberKey}, whose first byte holds flags.
+ */
+public interface MemberType extends KeyType {
+  /** Receives the members of a walk. The value is in its packed form, and valid during the call. */
+  @FunctionalInterface
+  interface Visitor {
+    void member(byte[] name, ByteBuffer value, long expiry);
+  }
+
+  /** The kind of the members' rows. */
+  byte memberKind();
+
+  /** Visits all members of a value in rows, in the order in which commands list them. */
+  void forEach(Keyspace keyspace, KeyEntry entry, Visitor visitor);
+
+  /** Whether commands list the members in the order of their rows. */
+  default boolean isListedByHash(Keyspace keyspace, KeyEntry entry) {
+    return !entry.isPacked();
+  }
+
+  @Override
+  default ValueComparison.Result compare(ValueComparison values) {
+    return values.is().isPacked() || values.was().isPacked()
+        ? LayoutComparison.compare(this, values)
+        : values.compareRows(this::comparedRows, PackedLayout::isSameElement);
+  }
+
+  /** The prefix of an object's rows that a comparison reads. */
+  default byte[] comparedRows(long objectId) {
+    return KeyLayout.objectPosition(objectId);
+  }
+
+  // History.
+
+  /** A view of a member's value in its row. */
+  ByteBuffer valueIn(ByteBuffer row);
+
+  /** A member's value in a packed value, in the same form as in a row. */
+  default byte[] valueIn(PackedElements packed, int position) {
+    return packed.copyOfValue(position);
+  }
+
+  default long expiryIn(ByteBuffer row) {
+    return KeyEntry.NO_EXPIRY;
+  }
+
+  /** A member's value as HISTORY shows it. */
+  default byte[] shown(byte[] value) {
+    return value;
+  }
+
+  /** The number of members that HISTORY shows for a key, whose metadata row has the given size. */
+  default long shownSize(Keyspace then, byte[] key, long storedSize) {
+    return storedSize;
+  }
+
+  /**
+   * Whether a member of two successive objects of a key only stayed while its value moved, as with
+   * {@link BulkRemoval}. That is no event in the member's history.
+   */
+  default boolean hasStayed(long sizeBefore, long sizeAfter, BooleanSupplier hasSameValue) {
+    return false;
+  }
+
+  /** Whether a purge also reaches the packed versions that a value had under its former names. */
+  default boolean purgesFormerNames() {
+    return false;
+  }
+}

@@ -1,0 +1,110 @@
+package heartwood.server.keyspace.event;
+
+import heartwood.storage.Hash64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Estimates which keys write the most bytes, and so use up the history. Each node has its own
+ * estimate; no command depends on it. One thread calls {@link #isSampled} and {@link #sample}; the
+ * other methods are thread-safe.
+ */
+public final class BusiestKeys {
+  /*
+   * A write costs one subtraction, unless it holds a sampled byte. The distance between samples
+   * varies, so keys that are written alternately are all seen. The table follows Space-Saving
+   * (Metwally, Agrawal and El Abbadi, 2005): a new key replaces the lightest one and inherits its
+   * weight, so a key with more than 1/MAX_KEYS of the samples is never lost. Only its own samples
+   * are reported.
+   */
+  private static final int MEAN_SAMPLE_BYTES = 32 << 10;
+  private static final int MAX_KEYS = 64;
+  private static final int REPORTED_KEYS = 10;
+  private static final int MAX_NAME_BYTES = 128;
+
+  /**
+   * A key and about how many bytes it has written. Immutable.
+   *
+   * @param name its first 128 bytes; those that would break a line of INFO are written like \x2c
+   */
+  public record Key(int database, String name, long writtenBytes) {}
+
+  private record Name(int database, String text) {}
+
+  private static final class Tally {
+    final Name name;
+    long samples;
+    long weight;
+
+    Tally(Name name) {
+      this.name = name;
+    }
+  }
+
+  private final Map<Name, Tally> tallies = new HashMap<>();
+  private long bytesUntilSample = MEAN_SAMPLE_BYTES;
+  private long drawCount;
+
+  /** Counts a write. If this returns true, the caller must pass the key to {@link #sample}. */
+  public boolean isSampled(long bytes) {
+    bytesUntilSample -= bytes;
+    return bytesUntilSample < 0;
+  }
+
+  public synchronized void sample(int database, byte[] key) {
+    Tally tally = tallyOf(new Name(database, printable(key)));
+    while (bytesUntilSample < 0) {
+      tally.samples++;
+      tally.weight++;
+      bytesUntilSample += Math.floorMod(Hash64.mix(1, ++drawCount), 2 * MEAN_SAMPLE_BYTES);
+    }
+  }
+
+  private Tally tallyOf(Name name) {
+    Tally tally = tallies.get(name);
+    if (tally == null) {
+      tally = new Tally(name);
+      if (tallies.size() == MAX_KEYS) {
+        Tally lightest =
+            Collections.min(tallies.values(), Comparator.comparingLong(each -> each.weight));
+        tallies.remove(lightest.name);
+        tally.weight = lightest.weight;
+      }
+      tallies.put(name, tally);
+    }
+    return tally;
+  }
+
+  private static String printable(byte[] key) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < Math.min(key.length, MAX_NAME_BYTES); i++) {
+      if (key[i] > ' ' && key[i] <= '~' && ",=\\".indexOf(key[i]) < 0) {
+        text.append((char) key[i]);
+      } else {
+        text.append("\\x").append(HexFormat.of().toHexDigits(key[i]));
+      }
+    }
+    return text.toString();
+  }
+
+  /**
+   * Up to ten keys, the busiest first. Keys with only one sample are left out, because that may be
+   * chance.
+   */
+  public synchronized List<Key> top() {
+    return tallies.values().stream()
+        .filter(each -> each.samples > 1)
+        .map(each -> new Key(each.name.database, each.name.text, each.samples * MEAN_SAMPLE_BYTES))
+        .sorted(Comparator.comparingLong(Key::writtenBytes).reversed())
+        .limit(REPORTED_KEYS)
+        .toList();
+  }
+
+  public synchronized void reset() {
+    tallies.clear();
+  }
+}

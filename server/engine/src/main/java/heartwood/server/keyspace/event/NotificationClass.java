@@ -1,0 +1,34 @@
+package heartwood.server.keyspace.event;
+
+/** The classes of key events, with the letters of Redis' {@code notify-keyspace-events}. */
+public enum NotificationClass {
+  GENERIC('g'),
+  STRING('$'),
+  LIST('l'),
+  SET('s'),
+  HASH('h'),
+  SORTED_SET('z'),
+  EXPIRED('x'),
+  EVICTED('e'),
+  STREAM('t'),
+  MODULE('d'),
+  /** A key that did not exist before. Not part of {@code A}. */
+  NEW('n'),
+  /** A read that found no key. Not part of {@code A}. */
+  KEY_MISS('m');
+
+  private final char letter;
+
+  NotificationClass(char letter) {
+    this.letter = letter;
+  }
+
+  public char letter() {
+    return letter;
+  }
+
+  /** Whether the letter {@code A} stands for this class too. */
+  public boolean isInAll() {
+    return this != NEW && this != KEY_MISS;
+  }
+}

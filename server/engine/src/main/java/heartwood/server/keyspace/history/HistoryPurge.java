@@ -1,0 +1,108 @@
+package heartwood.server.keyspace.history;
+
+import heartwood.server.keyspace.FloorReason;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.MetadataRow;
+import heartwood.server.keyspace.Namespaces;
+import heartwood.server.keyspace.RaisedFloors;
+import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.version.Feature;
+import heartwood.storage.Past;
+import heartwood.storage.Row;
+import heartwood.storage.WriteTxn;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Permanently removes the history of a key before a revision. Confined to the thread of its
+ * keyspace, valid within one command.
+ *
+ * <p>To do so, it raises the floors of the name in each namespace that its database had: see {@link
+ * RaisedFloors}. If SWAPDB gave a namespace to several databases, all of them lose the key's
+ * history.
+ */
+public final class HistoryPurge {
+  public static final int MAX_VERSIONS = 1_000_000;
+  public static final int MAX_OBJECTS = 100_000;
+
+  private final Keyspace keyspace;
+  private final Past past;
+  private final RaisedFloors floors;
+
+  /** The key's rows in namespaces that FLUSHDB had emptied before the floor. */
+  private final List<byte[]> flushed = new ArrayList<>();
+
+  public HistoryPurge(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    this.past = keyspace.past();
+    this.floors = new RaisedFloors(keyspace, FloorReason.PURGED);
+  }
+
+  /**
+   * Purges the history of a key of the selected database before a revision, which may be the
+   * present one.
+   *
+   * @return false, without any change, if there were more than {@link #MAX_VERSIONS} versions or
+   *     {@link #MAX_OBJECTS} objects
+   */
+  public boolean purge(byte[] key, long revision) {
+    long horizon = past.horizon();
+    FormerNames formerNames = new FormerNames(keyspace, floors);
+    List<Namespaces.Span> spans =
+        Namespaces.spans(past, keyspace.databases().selected(), horizon, keyspace.lastRevision());
+    for (int i = 0; i < spans.size(); i++) {
+      Namespaces.Span span = spans.get(i);
+      long floor = i == 0 ? revision : Math.min(revision, span.last() + 1);
+      byte[] rawKey = keyspace.layout().directoryKey(span.namespace(), key);
+      long from = Math.max(horizon, floors.floorOf(rawKey));
+      if (floor > from) {
+        floors.add(rawKey, from, floor, MAX_VERSIONS + 1 - floors.versionCount());
+        if (keyspace.has(Feature.PURGED_FORMER_NAMES)) {
+          formerNames.add(rawKey, from, floor);
+        }
+        byte[] death =
+            KeyLayout.deadKey(span.last() + 1, KeyLayout.DEAD_NAMESPACE, span.namespace());
+        if (floor == span.last() + 1 && keyspace.reads().get(death) != null) {
+          flushed.add(rawKey);
+        }
+      }
+    }
+    if (!formerNames.purge()
+        || floors.versionCount() > MAX_VERSIONS
+        || floors.objectCount() > MAX_OBJECTS) {
+      return false;
+    }
+    removeExpired(key, revision);
+    floors.write();
+    flushed.forEach(this::forget);
+    int database = keyspace.databases().selected();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.PURGE, database, 1);
+    return true;
+  }
+
+  /**
+   * Deletes the key if it has expired but was not swept. Its value is history then, and not a
+   * present value.
+   */
+  private void removeExpired(byte[] key, long revision) {
+    KeyEntry present = keyspace.find(key);
+    if (present.isStored() && !present.exists() && revision > keyspace.lastRevision()) {
+      keyspace.writer().remove(present);
+    }
+  }
+
+  /** Deletes a row that would otherwise stay until the sweep reaches its namespace. */
+  private void forget(byte[] rawKey) {
+    Row row = keyspace.reads().get(rawKey);
+    if (row != null) {
+      long objectId = MetadataRow.objectIdOf(row.value());
+      WriteTxn txn = keyspace.writes();
+      txn.forget(rawKey);
+      if (objectId != KeyEntry.NO_OBJECT) {
+        keyspace.writer().dropObject(objectId);
+      }
+    }
+  }
+}

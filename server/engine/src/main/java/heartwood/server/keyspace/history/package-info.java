@@ -1,0 +1,17 @@
+/**
+ * Reads and restores the past of a keyspace. It names no type, and asks {@code KeyType}, {@code
+ * ScalarType} and {@code MemberType} instead. Confined to the thread of the keyspace.
+ *
+ * <ul>
+ *   <li>{@code KeyHistory} and {@code FieldHistory} list the versions of one name. Begin there.
+ *   <li>{@code KeyDiff} compares two moments, and {@code ChangeScan} lists the changes for the
+ *       feed.
+ *   <li>{@code KeyRewinder} writes old values again, {@code RewindJob} does that in slices, and
+ *       {@code ExactRewind} does it for a restore.
+ *   <li>{@code Pins} keep moments, and {@code HistoryPurge} removes the history of a key.
+ * </ul>
+ */
+@NullMarked
+package heartwood.server.keyspace.history;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+package heartwood.server.keyspace.limit;
+
+/**
+ * A command needs more memory than it may have. All nodes throw it at the same point. The whole
+ * revision must be discarded.
+ */
+public final class LargeChangeException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private LargeChangeException(String reply) {
+    super(reply, null, false, false);
+  }
+
+  /** The fixed limit of cluster versions 1 and 2. */
+  public static LargeChangeException overFixedLimit(long maxBytes) {
+    return new LargeChangeException(
+        "ERR the command would change more than " + (maxBytes >> 20) + " MB at once");
+  }
+
+  public static LargeChangeException overBudget(long budgetBytes) {
+    return new LargeChangeException(
+        "ERR the command needs more than "
+            + (budgetBytes >> 20)
+            + " MB of memory (command-budget), nothing was written");
+  }
+
+  /** Only one node runs a read, so its own memory is the limit. */
+  public static LargeChangeException overReadLimit() {
+    return new LargeChangeException("ERR the reply is too large for this node's memory");
+  }
+
+  public static LargeChangeException entryIsFull() {
+    return new LargeChangeException(
+        "OOM too many large writes at the same time, the command was not executed: send it again");
+  }
+
+  /** The reply to the client. */
+  public String reply() {
+    return String.valueOf(getMessage());
+  }
+}

@@ -1,0 +1,87 @@
+package heartwood.server.keyspace.limit;
+
+/**
+ * Limits the work of one read on its thread. A read that would do more ends with a {@link
+ * LongReadException}, and the caller runs it again on another thread. Writes have no such limit.
+ * Confined to the thread of its keyspace.
+ */
+public final class ReadBudget {
+  /** This many steps, of about a nanosecond each, cost as much as visiting one row. */
+  private static final int STEPS_A_ROW = 300;
+
+  private long maxRows = Long.MAX_VALUE;
+  private boolean isWrite;
+  private long steps;
+  private long visitedRows;
+  private Runnable stepWatch = () -> {};
+
+  public void begin(boolean forWrite) {
+    isWrite = forWrite;
+    steps = 0;
+    visitedRows = 0;
+  }
+
+  /** Whether the present command may write, so that all nodes run it. */
+  public boolean isWrite() {
+    return isWrite;
+  }
+
+  /** Sets the number of rows that a read may visit. */
+  public void limitRows(long rows) {
+    maxRows = rows;
+  }
+
+  /** The limit for views of the past that the current command opens. */
+  public long maxRowsOfViews() {
+    return isWrite ? Long.MAX_VALUE : maxRows;
+  }
+
+  /** Announces about how many rows the command will visit, or work that costs as much. */
+  public void willVisit(long rows) {
+    visitedRows += rows;
+    requireShort(visitedRows); // A transaction may have many short reads.
+  }
+
+  private void requireShort(long rows) {
+    if (rows > maxRows && !isWrite) {
+      throw new LongReadException();
+    }
+  }
+
+  /** Whether a command needs to announce this many rows. */
+  public boolean mustAnnounce(long rows) {
+    return isWrite || rows > maxRows;
+  }
+
+  /**
+   * The rows that were announced since the revision or the read began. For writes the number is the
+   * same on every node, so it can be charged to a script's budget.
+   */
+  public long visitedRows() {
+    return visitedRows + steps / STEPS_A_ROW;
+  }
+
+  /**
+   * Counts work whose amount is not known in advance, such as matching patterns. May end the read
+   * at any step.
+   */
+  public void onSteps(long more) {
+    steps += more;
+    requireShort(steps / STEPS_A_ROW);
+    stepWatch.run();
+  }
+
+  /** Counts a row that is visited, where the number of rows is not known in advance. */
+  public void onRow() {
+    onSteps(STEPS_A_ROW);
+  }
+
+  /**
+   * Sets a check that runs regularly while a read counts its steps.
+   *
+   * @param watch may throw to end the read
+   */
+  public void watchSteps(Runnable watch) {
+    stepWatch = watch;
+  }
+}

@@ -1,0 +1,73 @@
+package heartwood.server.keyspace.statistics;
+
+import heartwood.server.keyspace.event.BusiestKeys;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the keys that reads found or missed on this node, the expired keys and fields, the bytes
+ * that keys write, and the waits for checkpoints. Thread-safe.
+ */
+public final class KeyspaceCounters {
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+  private final LongAdder expiredKeys = new LongAdder();
+  private final LongAdder expiredFields = new LongAdder();
+  private final LongAdder checkpointWaits = new LongAdder();
+  private final LongAdder checkpointWaitNanos = new LongAdder();
+  private final BusiestKeys busiestKeys = new BusiestKeys();
+
+  /** Called after a read that looked up keys. */
+  public void onRead(int found, int missed) {
+    hits.add(found);
+    misses.add(missed);
+  }
+
+  public void onExpired(long keys, long fields) {
+    expiredKeys.add(keys);
+    expiredFields.add(fields);
+  }
+
+  /** Called after the apply thread had to wait for a checkpoint. */
+  public void onCheckpointWait(long nanos) {
+    checkpointWaits.increment();
+    checkpointWaitNanos.add(nanos);
+  }
+
+  public long checkpointWaits() {
+    return checkpointWaits.sum();
+  }
+
+  public long checkpointWaitNanos() {
+    return checkpointWaitNanos.sum();
+  }
+
+  public long hits() {
+    return hits.sum();
+  }
+
+  public long misses() {
+    return misses.sum();
+  }
+
+  public long expiredKeys() {
+    return expiredKeys.sum();
+  }
+
+  public long expiredFields() {
+    return expiredFields.sum();
+  }
+
+  public BusiestKeys busiestKeys() {
+    return busiestKeys;
+  }
+
+  public void reset() {
+    busiestKeys.reset();
+    hits.reset();
+    misses.reset();
+    expiredKeys.reset();
+    expiredFields.reset();
+    checkpointWaits.reset();
+    checkpointWaitNanos.reset();
+  }
+}

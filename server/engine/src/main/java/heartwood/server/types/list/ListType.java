@@ -1,0 +1,69 @@
+package heartwood.server.types.list;
+
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Value;
+import heartwood.server.keyspace.ValueComparison;
+
+/** The type of lists. */
+public enum ListType implements DataType {
+  LIST;
+
+  @Override
+  public int code() {
+    return 3;
+  }
+
+  @Override
+  public String redisName() {
+    return "list";
+  }
+
+  @Override
+  public Value open(Keyspace keyspace, KeyEntry entry) {
+    return ListValue.open(keyspace, entry);
+  }
+
+  @Override
+  public void registerCommands(CommandTable table) {
+    ListCommands.register(table);
+    BlockingListCommands.register(table);
+  }
+
+  @Override
+  public ValueComparison.Result compare(ValueComparison values) {
+    return ListValue.compare(values);
+  }
+
+  @Override
+  public ValueType rdbType() {
+    return ValueType.LIST;
+  }
+
+  @Override
+  public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
+    ListValue list = ListValue.open(keyspace, entry);
+    out.writer().beginList(list.size());
+    list.forEach(0, list.size(), out.writer()::element);
+  }
+
+  @Override
+  public ValueVisitor check(Keyspace keyspace, PayloadCheck check) {
+    return new ValueVisitor() {
+      @Override
+      public void element(byte[] element) {
+        check.onElement();
+      }
+    };
+  }
+
+  @Override
+  public ValueVisitor restore(Keyspace keyspace, KeyEntry entry) {
+    return new ListRestore(ListValue.open(keyspace, entry));
+  }
+}

@@ -1,0 +1,70 @@
+package heartwood.server.types.set;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.collection.SetDifference;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The ways to combine sets. Stateless. */
+enum SetCombination {
+  /** All members; those of several sets are visited several times. */
+  UNION {
+    @Override
+    void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
+      sets.forEach(set -> set.walk(visitor));
+    }
+
+    @Override
+    long rows(List<SetValue> sets, Keyspace keyspace) {
+      return sets.stream().mapToLong(SetValue::size).sum();
+    }
+  },
+
+  /** The members that all sets have. */
+  INTERSECTION {
+    @Override
+    void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
+      SetValue smallest = smallest(sets);
+      smallest.walk(
+          member -> {
+            boolean isInAll =
+                sets.stream().allMatch(each -> each == smallest || each.contains(member));
+            return !isInAll || visitor.test(member);
+          });
+    }
+
+    @Override
+    long rows(List<SetValue> sets, Keyspace keyspace) {
+      return smallest(sets).size() * sets.size();
+    }
+  },
+
+  /** The members that only the first set has. */
+  DIFFERENCE {
+    @Override
+    void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor) {
+      SetDifference subtraction = subtraction(sets, keyspace);
+      sets.get(0).walk(member -> subtraction.removes(member) || visitor.test(member));
+    }
+
+    @Override
+    long rows(List<SetValue> sets, Keyspace keyspace) {
+      return subtraction(sets, keyspace).rows();
+    }
+  };
+
+  /** Visits the result until the visitor returns false. The visitor may write other keys. */
+  abstract void visit(List<SetValue> sets, Keyspace keyspace, Predicate<byte[]> visitor);
+
+  /** About how many rows the combination reads. */
+  abstract long rows(List<SetValue> sets, Keyspace keyspace);
+
+  private static SetDifference subtraction(List<SetValue> sets, Keyspace keyspace) {
+    return new SetDifference(keyspace, sets.stream().map(SetValue::entry).toList());
+  }
+
+  private static SetValue smallest(List<SetValue> sets) {
+    return sets.stream().min(Comparator.comparingLong(SetValue::size)).orElseThrow();
+  }
+}

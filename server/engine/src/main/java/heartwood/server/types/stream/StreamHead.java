@@ -1,0 +1,210 @@
+package heartwood.server.types.stream;
+
+import heartwood.server.keyspace.Varint;
+import heartwood.server.keyspace.settings.SharedLimit;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The payload of a stream's directory row: what is known about the stream as a whole. Confined to
+ * the thread of its keyspace.
+ *
+ * <p>Every entry has a place, which is a number. Entries belong to the same block if their places
+ * divided by {@link #blockSize} are equal. Redis stores a stream in such blocks, and {@code MAXLEN
+ * ~} removes only whole ones. As in Redis, the entry after a block that has lost all its entries
+ * begins a new one.
+ *
+ * <pre>
+ *   1         format 1 (high four bits) │ flags (low four bits): 1 has idempotent ids, 2 a block size
+ *   varint    the last id: ms    │ varint   sequence
+ *   varint    the highest id that XDEL has deleted, the same way; 0-0 if there is none
+ *   varint    the id of the first entry, the same way; 0-0 if there is none
+ *   varint    entries added
+ *   varint    the place of the next entry
+ *   varint    entries in the last block
+ *   varint    the place of the first entry
+ *   varint    entries in the first block, plus one; 0: not counted yet
+ *   varint    the next number for the rows of a consumer group
+ *   varint    with the flag: the block size, if it is not the default
+ *   varints   with the flag: see {@link IdempotentIds}
+ * </pre>
+ */
+public final class StreamHead {
+  static final long NOT_COUNTED = -1;
+
+  private static final byte FORMAT = 1 << 4;
+  private static final byte HAS_IDEMPOTENT_IDS = 1;
+  private static final byte HAS_BLOCK_SIZE = 2;
+  private static final int MAX_BYTES = 1 + 13 * Varint.MAX_BYTES;
+
+  StreamId last = StreamId.ZERO;
+  StreamId highestDeleted = StreamId.ZERO;
+
+  /** The id of the first entry; 0-0 exactly if the stream is empty. */
+  private StreamId first = StreamId.ZERO;
+
+  long entriesAdded;
+  private long nextPlace;
+  private long lastBlockCount;
+  private long firstPlace;
+  private long firstBlockCount;
+  private long nextNumber = 1;
+
+  /** See {@link SharedLimit#STREAM_BLOCK_SIZE}. It may change only while the stream is empty. */
+  int blockSize = (int) SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
+
+  /** Null until the stream's first XADD IDMP or XCFGSET. */
+  IdempotentIds.@Nullable Summary idempotentIds;
+
+  static StreamHead decode(ByteBuffer payload) {
+    byte format = payload.get();
+    if ((format & ~(HAS_IDEMPOTENT_IDS | HAS_BLOCK_SIZE)) != FORMAT) {
+      throw new IllegalStateException("format of a stream: " + (format >> 4 & 0xf));
+    }
+    StreamHead head = new StreamHead();
+    head.last = getId(payload);
+    head.highestDeleted = getId(payload);
+    head.first = getId(payload);
+    head.entriesAdded = Varint.get(payload);
+    head.nextPlace = Varint.get(payload);
+    head.lastBlockCount = Varint.get(payload);
+    head.firstPlace = Varint.get(payload);
+    head.firstBlockCount = Varint.get(payload) - 1;
+    head.nextNumber = Varint.get(payload);
+    if ((format & HAS_BLOCK_SIZE) != 0) {
+      head.blockSize = (int) Varint.get(payload);
+    }
+    if ((format & HAS_IDEMPOTENT_IDS) != 0) {
+      head.idempotentIds = IdempotentIds.Summary.decode(payload);
+    }
+    return head;
+  }
+
+  byte[] encode() {
+    ByteBuffer target =
+        ByteBuffer.allocate(
+            MAX_BYTES + (idempotentIds == null ? 0 : IdempotentIds.Summary.MAX_BYTES));
+    boolean hasBlockSize = blockSize != SharedLimit.STREAM_BLOCK_SIZE.defaultValue();
+    int flags =
+        (idempotentIds == null ? 0 : HAS_IDEMPOTENT_IDS) | (hasBlockSize ? HAS_BLOCK_SIZE : 0);
+    target.put((byte) (FORMAT | flags));
+    putId(target, last);
+    putId(target, highestDeleted);
+    putId(target, first);
+    Varint.put(target, entriesAdded);
+    Varint.put(target, nextPlace);
+    Varint.put(target, lastBlockCount);
+    Varint.put(target, firstPlace);
+    Varint.put(target, firstBlockCount + 1);
+    Varint.put(target, nextNumber);
+    if (hasBlockSize) {
+      Varint.put(target, blockSize);
+    }
+    if (idempotentIds != null) {
+      idempotentIds.encode(target);
+    }
+    return Arrays.copyOf(target.array(), target.position());
+  }
+
+  static void putId(ByteBuffer target, StreamId id) {
+    Varint.put(target, id.millis());
+    Varint.put(target, id.sequence());
+  }
+
+  static StreamId getId(ByteBuffer source) {
+    long millis = Varint.get(source);
+    return new StreamId(millis, Varint.get(source));
+  }
+
+  StreamId first() {
+    return first;
+  }
+
+  /** Adds an entry and returns its place. */
+  long add(StreamId id) {
+    if (lastBlockCount == 0) {
+      nextPlace = endOfBlock(nextPlace - 1);
+    }
+    long place = nextPlace++;
+    lastBlockCount = place % blockSize == 0 ? 1 : lastBlockCount + 1;
+    if (first.equals(StreamId.ZERO)) {
+      first = id;
+      firstPlace = place;
+      firstBlockCount = 1;
+    } else if (firstBlockCount != NOT_COUNTED && isInFirstBlock(place)) {
+      firstBlockCount++;
+    }
+    last = id;
+    entriesAdded++;
+    return place;
+  }
+
+  /**
+   * Records that an entry was removed. If it was the first one, the caller must then call {@link
+   * #setFirst}.
+   */
+  void remove(long place) {
+    if (isInLastBlock(place)) {
+      lastBlockCount--;
+    }
+    if (firstBlockCount != NOT_COUNTED && isInFirstBlock(place)) {
+      firstBlockCount--;
+    }
+  }
+
+  /** Sets the first entry, or null if the stream is now empty. */
+  void setFirst(@Nullable StreamEntry entry) {
+    first = entry == null ? StreamId.ZERO : entry.id();
+    if (entry != null) {
+      firstBlockCount = isInFirstBlock(entry.place()) ? firstBlockCount : NOT_COUNTED;
+      firstPlace = entry.place();
+    }
+  }
+
+  /** How many entries the first block has, or {@link #NOT_COUNTED}. */
+  long firstBlockCount() {
+    return firstBlockCount;
+  }
+
+  void setFirstBlockCount(long count) {
+    firstBlockCount = count;
+  }
+
+  void setLastBlockCount(long count) {
+    lastBlockCount = count;
+  }
+
+  boolean isInFirstBlock(long place) {
+    return isSameBlock(place, firstPlace);
+  }
+
+  boolean isSameBlock(long place, long other) {
+    return endOfBlock(place) == endOfBlock(other);
+  }
+
+  boolean isInLastBlock(long place) {
+    return isSameBlock(place, nextPlace - 1);
+  }
+
+  /** The first place after the block that contains the given place. */
+  private long endOfBlock(long place) {
+    return (Math.floorDiv(place, blockSize) + 1) * blockSize;
+  }
+
+  /** How many blocks there are in a stream that is not empty. */
+  long blockCount() {
+    return (endOfBlock(nextPlace - 1) - endOfBlock(firstPlace)) / blockSize + 1;
+  }
+
+  /** A lower bound on the number of entries before a place, in a stream of the given size. */
+  long leastBefore(long place, long size) {
+    long gaps = nextPlace - firstPlace - size;
+    return place - firstPlace - gaps;
+  }
+
+  /** Allocates a number for the rows of a group. */
+  long takeNumber() {
+    return nextNumber++;
+  }
+}

@@ -1,0 +1,64 @@
+package heartwood.server.types.stream;
+
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Value;
+import heartwood.server.keyspace.ValueComparison;
+
+/** The type of streams, with their consumer groups. */
+public enum StreamType implements DataType {
+  STREAM;
+
+  @Override
+  public int code() {
+    return 6;
+  }
+
+  @Override
+  public String redisName() {
+    return "stream";
+  }
+
+  @Override
+  public Value open(Keyspace keyspace, KeyEntry entry) {
+    return StreamValue.open(keyspace, entry);
+  }
+
+  @Override
+  public void registerCommands(CommandTable table) {
+    StreamCommands.register(table);
+    StreamParts.register(table);
+  }
+
+  /** Streams with the same entries differ if their heads have other ids. */
+  @Override
+  public ValueComparison.Result compare(ValueComparison values) {
+    boolean hasSameHead = values.is().payload().equals(values.was().payload());
+    return hasSameHead ? values.compareRows() : ValueComparison.Result.DIFFERENT;
+  }
+
+  @Override
+  public ValueType rdbType() {
+    return ValueType.STREAM;
+  }
+
+  @Override
+  public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
+    StreamDump.write(StreamValue.open(keyspace, entry), out.writer(), out.willBuffer());
+  }
+
+  @Override
+  public ValueVisitor check(Keyspace keyspace, PayloadCheck check) {
+    return new StreamCheck(keyspace, check);
+  }
+
+  @Override
+  public ValueVisitor restore(Keyspace keyspace, KeyEntry entry) {
+    return new StreamRestore(StreamValue.open(keyspace, entry), keyspace);
+  }
+}

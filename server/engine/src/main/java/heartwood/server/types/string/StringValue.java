@@ -1,0 +1,305 @@
+package heartwood.server.types.string;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Value;
+import heartwood.storage.Cursor;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * A string. Up to 1024 bytes are in the directory row. A longer string is in chunks under an object
+ * id, so that a small change rewrites only one chunk. Confined to the thread of its keyspace, valid
+ * within one command.
+ *
+ * <pre>
+ *   chunk row   03 │ object id 8 │ 01 │ chunk number 4   →   format 1 (1 byte) │ up to 4032 bytes
+ * </pre>
+ *
+ * <p>Chunk n holds the bytes from 4032 n on. Missing chunks, and missing bytes at the end of a
+ * chunk, are zero bytes up to the size in the directory row. So a SETRANGE far past the end writes
+ * only one chunk. 4032 leaves 63 bytes of a 4096-byte page to the store. Once a string is stored in
+ * chunks, it stays in chunks until SET replaces it.
+ */
+public final class StringValue implements Value {
+  /** The greatest length of a string, as Redis' proto-max-bulk-len. */
+  public static final long MAX_BYTES = 512L << 20;
+
+  static final int MAX_INLINE_BYTES = 1024;
+  static final int CHUNK_BYTES = 4032;
+
+  /** How many bytes to process at a time in a string that may be large: whole chunks. */
+  public static final int PAGE_BYTES = 16 * CHUNK_BYTES;
+
+  /** Redis calls strings up to this length embstr, and longer ones raw. */
+  private static final int MAX_EMBSTR_BYTES = 44;
+
+  private static final int MAX_LONG_DIGITS = 20;
+  private static final byte CHUNK_KIND = 1;
+  private static final byte FORMAT = 1;
+  private static final byte[] ZEROS = new byte[CHUNK_BYTES];
+
+  private final Keyspace keyspace;
+  private final KeyEntry entry;
+
+  private StringValue(Keyspace keyspace, KeyEntry entry) {
+    this.keyspace = keyspace;
+    this.entry = entry;
+  }
+
+  /** The string under a key, or an empty handle; throws WRONGTYPE. */
+  public static StringValue open(Keyspace keyspace, byte[] key) {
+    return open(keyspace, keyspace.find(key));
+  }
+
+  public static StringValue open(Keyspace keyspace, KeyEntry entry) {
+    entry.requireTypeOrAbsent(StringType.STRING);
+    return new StringValue(keyspace, entry);
+  }
+
+  /** A handle to write a string over a value of any type. */
+  public static StringValue over(Keyspace keyspace, KeyEntry entry) {
+    return new StringValue(keyspace, entry);
+  }
+
+  public boolean exists() {
+    return entry.exists();
+  }
+
+  /** The key that holds the string. */
+  public KeyEntry entry() {
+    return entry;
+  }
+
+  public long length() {
+    return entry.size();
+  }
+
+  /** The whole string; a view that is valid until the next write. */
+  public ByteBuffer bytes() {
+    if (!entry.exists()) {
+      return ByteBuffer.allocate(0);
+    }
+    return entry.hasObject()
+        ? ByteBuffer.wrap(range(0, Math.toIntExact(entry.size())))
+        : entry.payload();
+  }
+
+  /** A copy of the whole string. */
+  public byte[] copy() {
+    return range(0, Math.toIntExact(entry.size()));
+  }
+
+  /** Announces how many bytes will be read, piece by piece. */
+  public void willRead(long byteCount) {
+    keyspace.budget().willVisit(byteCount / CHUNK_BYTES);
+  }
+
+  /** Copies a range of bytes, which must be within the string. */
+  public byte[] range(long from, int length) {
+    willRead(length);
+    keyspace.meter().requireFree(length);
+    byte[] target = new byte[length];
+    if (!entry.hasObject()) {
+      entry.copyPayload((int) from, target, 0, length);
+      return target;
+    }
+    byte[] start = chunkKey((int) (from / CHUNK_BYTES));
+    byte[] end = chunkKey((int) ((from + length + CHUNK_BYTES - 1) / CHUNK_BYTES));
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      while (cursor.next()) {
+        ByteBuffer chunk = cursor.value();
+        long chunkFrom = firstPositionOf(cursor.key());
+        long copyFrom = Math.max(from, chunkFrom);
+        long copyTo = Math.min(from + length, chunkFrom + chunk.remaining() - 1);
+        if (copyFrom < copyTo) {
+          chunk.get(
+              (int) (chunk.position() + 1 + copyFrom - chunkFrom),
+              target,
+              (int) (copyFrom - from),
+              (int) (copyTo - copyFrom));
+        }
+      }
+    }
+    return target;
+  }
+
+  /** Copies up to {@link #PAGE_BYTES} bytes. The position must be within the string. */
+  public byte[] page(long from) {
+    return range(from, (int) Math.min(PAGE_BYTES, entry.size() - from));
+  }
+
+  /** The byte at a position, or 0 if the string is shorter. */
+  public byte byteAt(long position) {
+    if (position >= entry.size()) {
+      return 0;
+    }
+    return entry.hasObject() ? range(position, 1)[0] : entry.payloadByte((int) position);
+  }
+
+  /**
+   * Skips missing chunks. Returns a position at or after the given one, such that all bytes between
+   * the two are zero; {@code Long.MAX_VALUE} if no byte is stored from there on.
+   */
+  public long skipGap(long position) {
+    if (position >= entry.size()) {
+      return Long.MAX_VALUE;
+    }
+    if (!entry.hasObject()) {
+      return position;
+    }
+    willRead(CHUNK_BYTES);
+    byte[] start = chunkKey((int) (position / CHUNK_BYTES));
+    byte[] end = KeyLayout.objectPosition(entry.objectId() + 1);
+    try (Cursor cursor = keyspace.reads().scan(start, end)) {
+      return cursor.next() ? Math.max(position, firstPositionOf(cursor.key())) : Long.MAX_VALUE;
+    }
+  }
+
+  private byte[] chunkKey(int chunk) {
+    byte[] raw = KeyLayout.elementKey(entry.objectId(), CHUNK_KIND, Integer.BYTES);
+    KeyLayout.putInt(raw, KeyLayout.ELEMENT_HEAD, chunk);
+    return raw;
+  }
+
+  private static long firstPositionOf(ByteBuffer chunkKey) {
+    return (long) CHUNK_BYTES * chunkKey.getInt(chunkKey.position() + KeyLayout.ELEMENT_HEAD);
+  }
+
+  /** Keeps this string readable while the command writes, even if it replaces this key. */
+  public void keepOpen() {
+    keyspace.meter().collectOpenKey(entry);
+    entry.detach();
+  }
+
+  /** Replaces the value by zero bytes, which take no rows. The expiry of the entry stays. */
+  public void setZeros(long length) {
+    if (length <= MAX_INLINE_BYTES) {
+      entry.setInline(StringType.STRING, new byte[(int) length], 0, (int) length);
+    } else {
+      entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
+      entry.setSize(length);
+    }
+    entry.setLarge(true);
+    keyspace.writer().save(entry);
+  }
+
+  /**
+   * Writes a page over zero bytes. Chunks that stay zero are not stored.
+   *
+   * @param position a multiple of {@link #PAGE_BYTES}
+   */
+  public void fill(long position, byte[] page) {
+    for (int from = 0; from < page.length; from += CHUNK_BYTES) {
+      int length = Math.min(CHUNK_BYTES, page.length - from);
+      if (!Arrays.equals(page, from, from + length, ZEROS, 0, length)) {
+        overwrite(position + from, page, from, length);
+      }
+    }
+  }
+
+  /** Replaces the value, whatever its type. The expiry of the entry stays. */
+  public void set(byte[] bytes) {
+    set(bytes, 0, bytes.length);
+  }
+
+  public void set(byte[] array, int offset, int length) {
+    if (length <= MAX_INLINE_BYTES) {
+      entry.setInline(StringType.STRING, array, offset, length);
+    } else {
+      entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
+      writeChunks(0, array, offset, length);
+      entry.setSize(length);
+    }
+    keyspace.writer().save(entry);
+  }
+
+  /** Appends bytes; the caller has checked the length. */
+  public void append(byte[] array, int offset, int length) {
+    overwrite(entry.size(), array, offset, length);
+  }
+
+  /** Overwrites the bytes starting at a position. Zero bytes fill any gap before it. */
+  public void overwrite(long position, byte[] array, int offset, int length) {
+    int oldSize = (int) entry.size();
+    long newSize = Math.max(oldSize, position + length);
+    if (entry.hasObject()) {
+      writeChunks(position, array, offset, length);
+    } else {
+      byte[] inline = new byte[oldSize];
+      if (entry.exists()) {
+        entry.copyPayload(0, inline, 0, oldSize);
+      }
+      if (newSize <= MAX_INLINE_BYTES) {
+        byte[] changed = Arrays.copyOf(inline, (int) newSize);
+        System.arraycopy(array, offset, changed, (int) position, length);
+        entry.setInline(StringType.STRING, changed, 0, changed.length);
+        entry.setLarge(true);
+        keyspace.writer().save(entry);
+        return;
+      }
+      entry.setObject(StringType.STRING, keyspace.writer().newObjectId());
+      entry.setSize(oldSize);
+      writeChunks(0, inline, 0, oldSize);
+      writeChunks(position, array, offset, length);
+    }
+    entry.setSize(newSize);
+    entry.setLarge(true);
+    keyspace.writer().touch(entry);
+  }
+
+  private void writeChunks(long position, byte[] array, int offset, int length) {
+    int done = 0;
+    while (done < length) {
+      int chunk = (int) ((position + done) / CHUNK_BYTES);
+      int from = (int) ((position + done) % CHUNK_BYTES);
+      int count = Math.min(length - done, CHUNK_BYTES - from);
+      byte[] rawKey = chunkKey(chunk);
+      byte[] row = count == CHUNK_BYTES ? new byte[1 + count] : grownChunk(rawKey, from + count);
+      row[0] = FORMAT;
+      System.arraycopy(array, offset + done, row, 1 + from, count);
+      keyspace.writer().putElement(entry, rawKey, row);
+      done += count;
+    }
+  }
+
+  /** A copy of a chunk's row, with room for at least {@code bytes} bytes. */
+  private byte[] grownChunk(byte[] rawKey, int bytes) {
+    Row stored = keyspace.reads().get(rawKey);
+    if (stored == null) {
+      return new byte[1 + bytes];
+    }
+    ByteBuffer value = stored.value();
+    byte[] row = new byte[Math.max(1 + bytes, value.remaining())];
+    value.get(value.position(), row, 0, value.remaining());
+    return row;
+  }
+
+  @Override
+  public long estimatedBytes(long samples) {
+    return entry.size();
+  }
+
+  @Override
+  public String encoding() {
+    if (entry.isLarge() || entry.size() > MAX_EMBSTR_BYTES) {
+      return "raw";
+    }
+    return isCanonicalLong() ? "int" : "embstr";
+  }
+
+  private boolean isCanonicalLong() {
+    if (entry.size() == 0 || entry.size() > MAX_LONG_DIGITS) {
+      return false;
+    }
+    String text = new String(copy(), StandardCharsets.ISO_8859_1);
+    try {
+      return Long.toString(Long.parseLong(text)).equals(text);
+    } catch (NumberFormatException e) {
+      return false;
+    }
+  }
+}

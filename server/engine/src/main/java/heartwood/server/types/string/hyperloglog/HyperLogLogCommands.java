@@ -1,0 +1,126 @@
+package heartwood.server.types.string.hyperloglog;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.types.string.StringValue;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Commands that estimate the number of distinct elements. */
+public final class HyperLogLogCommands {
+  /** Reading all registers of a HyperLogLog costs as much as visiting this many rows. */
+  private static final int ROWS_OF_REGISTERS = 50;
+
+  private HyperLogLogCommands() {}
+
+  public static void register(CommandTable table) {
+    table.write("pfadd", HyperLogLogCommands::pfadd);
+    table.read("pfcount", HyperLogLogCommands::pfcount);
+    table.write("pfmerge", HyperLogLogCommands::pfmerge);
+  }
+
+  /** PFADD key [element ...]: replies 1 if the key is new or the estimate may change, else 0. */
+  private static void pfadd(Arguments args, Keyspace keyspace, ReplySink reply) {
+    StringValue string = StringValue.open(keyspace, args.bytes(1));
+    HyperLogLog log = open(string);
+    boolean isChanged = !string.exists();
+    for (int i = 2; i < args.count(); i++) {
+      isChanged |= log.add(args.bytes(i));
+    }
+    if (isChanged) {
+      save(log, string, keyspace);
+    }
+    reply.integer(isChanged ? 1 : 0);
+  }
+
+  /**
+   * PFCOUNT key [key ...]: replies with the estimate for all keys together. It is not stored in the
+   * value, because this is a read.
+   */
+  private static void pfcount(Arguments args, Keyspace keyspace, ReplySink reply) {
+    keyspace.budget().willVisit((long) ROWS_OF_REGISTERS * (args.count() - 1));
+    if (args.count() == 2) {
+      StringValue string = StringValue.open(keyspace, args.bytes(1));
+      reply.integer(string.exists() ? open(string).estimate() : 0);
+      return;
+    }
+    byte[] registers = new byte[HyperLogLog.REGISTERS];
+    for (int i = 1; i < args.count(); i++) {
+      open(StringValue.open(keyspace, args.bytes(i))).addTo(registers);
+    }
+    reply.integer(CardinalityEstimate.of(registers));
+  }
+
+  /** PFMERGE destination [source ...]: adds the elements of the sources to the destination. */
+  private static void pfmerge(Arguments args, Keyspace keyspace, ReplySink reply) {
+    keyspace.budget().willVisit((long) ROWS_OF_REGISTERS * args.count());
+    byte[] registers = new byte[HyperLogLog.REGISTERS];
+    boolean isDense = false;
+    for (int i = 1; i < args.count(); i++) {
+      HyperLogLog source = open(StringValue.open(keyspace, args.bytes(i)));
+      source.addTo(registers);
+      isDense |= source.isDense();
+    }
+    StringValue string = StringValue.open(keyspace, args.bytes(1));
+    HyperLogLog merged = open(string);
+    if (isDense) {
+      merged.makeDense();
+    }
+    for (int i = 0; i < registers.length; i++) {
+      if (registers[i] > 0) {
+        merged.raise(i, registers[i]);
+      }
+    }
+    save(merged, string, keyspace);
+    reply.ok();
+  }
+
+  /** The registers of a string in either encoding, or null if it is no HyperLogLog. */
+  public static byte @Nullable [] registersOf(byte[] string) {
+    if (string.length > HyperLogLog.MAX_BYTES || !HyperLogLog.hasValidHeader(string)) {
+      return null;
+    }
+    byte[] registers = new byte[HyperLogLog.REGISTERS];
+    try {
+      HyperLogLog.of(string).addTo(registers);
+      return registers;
+    } catch (CommandException e) {
+      return null;
+    }
+  }
+
+  /** The HyperLogLog in a string, or an empty one if there is no string. */
+  private static HyperLogLog open(StringValue string) {
+    if (!string.exists()) {
+      return HyperLogLog.empty();
+    }
+    if (string.length() <= HyperLogLog.MAX_BYTES) {
+      return HyperLogLog.of(string.copy());
+    }
+    HyperLogLog.of(string.range(0, HyperLogLog.HEADER_BYTES)); // Throws if it is something else.
+    throw HyperLogLog.corrupted();
+  }
+
+  /** Writes only what has changed, because each changed row is also kept for the past. */
+  private static void save(HyperLogLog log, StringValue string, Keyspace keyspace) {
+    log.expireEstimate();
+    byte[] bytes = log.bytes();
+    byte[] former = string.exists() ? string.copy() : new byte[0];
+    int from = Arrays.mismatch(former, bytes);
+    if (bytes.length < former.length) {
+      string.set(bytes, 0, bytes.length - 1);
+      string.append(bytes, bytes.length - 1, 1); // The encoding stays "raw", as in Redis.
+    } else if (from >= 0) {
+      int to = bytes.length;
+      while (bytes.length == former.length && bytes[to - 1] == former[to - 1]) {
+        to--;
+      }
+      string.overwrite(from, bytes, from, to - from);
+    }
+    keyspace.events().ofKey(NotificationClass.STRING, "pfadd", string.entry());
+  }
+}

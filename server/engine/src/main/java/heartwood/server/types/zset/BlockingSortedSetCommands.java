@@ -1,0 +1,62 @@
+package heartwood.server.types.zset;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockingRequest;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.list.BlockingListCommands;
+
+/**
+ * The blocking commands on sorted sets. As with {@link BlockingListCommands}, these methods never
+ * wait.
+ */
+public final class BlockingSortedSetCommands {
+  private BlockingSortedSetCommands() {}
+
+  public static void register(CommandTable table) {
+    table.blocking(
+        "bzpopmin",
+        BlockingSortedSetCommands::keysThenTimeout,
+        (args, keyspace, reply) -> pop(args, keyspace, reply, false));
+    table.blocking(
+        "bzpopmax",
+        BlockingSortedSetCommands::keysThenTimeout,
+        (args, keyspace, reply) -> pop(args, keyspace, reply, true));
+    table.blocking(
+        "bzmpop", BlockingSortedSetCommands::ofBzmpop, BlockingSortedSetCommands::bzmpop);
+  }
+
+  private static BlockingRequest keysThenTimeout(Arguments args) {
+    int last = args.count() - 1;
+    return BlockingRequest.of(args, last, 1, last - 1, SortedSetType.SORTED_SET);
+  }
+
+  /** BZPOPMIN key [key ...] timeout, or BZPOPMAX: replies with a key, its member and the score. */
+  private static void pop(Arguments args, Keyspace keyspace, ReplySink reply, boolean isMax) {
+    BlockingRequest request = keysThenTimeout(args);
+    for (int i = 1; i <= request.keyCount(); i++) {
+      SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(i));
+      if (set.exists()) {
+        ScoredMember popped = SortedSetPopCommands.pop(set, 1, isMax, keyspace).members().get(0);
+        reply.array(3);
+        reply.bulk(args.slice(i));
+        reply.bulk(popped.member());
+        reply.doubleValue(popped.score());
+        return;
+      }
+    }
+    reply.nullArray();
+  }
+
+  private static BlockingRequest ofBzmpop(Arguments args) {
+    SortedSetPopCommands.MultiPop pop = SortedSetPopCommands.MultiPop.parse(args, 2);
+    return BlockingRequest.of(args, 1, 3, pop.keyCount(), SortedSetType.SORTED_SET);
+  }
+
+  /** BZMPOP timeout numkeys key [key ...] MIN|MAX [COUNT count]. */
+  private static void bzmpop(Arguments args, Keyspace keyspace, ReplySink reply) {
+    ofBzmpop(args);
+    SortedSetPopCommands.MultiPop.parse(args, 2).run(args, keyspace, reply);
+  }
+}

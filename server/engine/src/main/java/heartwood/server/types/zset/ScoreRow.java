@@ -1,0 +1,160 @@
+package heartwood.server.types.zset;
+
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Varint;
+import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
+
+/**
+ * Searches and edits a row of a {@link ScoreTree} as bytes, without an object for each entry.
+ * {@link ScoreNode} has the layouts. An edit returns a new row, with the bytes that {@link
+ * ScoreNode#encode} would make. Valid as long as the row's buffer is. Confined to one command.
+ */
+final class ScoreRow {
+  /** A step from an inner node to one of its children. */
+  record Step(int at, long child) {}
+
+  /** A longer row has few and long entries, so a search takes few steps in it. */
+  private static final int MAX_COPIED_BYTES = 4096;
+
+  private final ByteBuffer row;
+  private final int begin;
+  private final int end;
+
+  /** The next byte to read. Each search starts after the format byte. */
+  private int offset;
+
+  ScoreRow(ByteBuffer stored) {
+    // Stored rows come in several kinds of buffer. With only one kind, the JIT inlines each read.
+    this.row =
+        stored.remaining() <= MAX_COPIED_BYTES ? ByteBuffer.wrap(KeyLayout.bytes(stored)) : stored;
+    this.begin = row.position();
+    this.end = row.limit();
+  }
+
+  boolean isInner() {
+    return row.get(begin) == ScoreNode.INNER;
+  }
+
+  /** The whole row, to decode it. */
+  ByteBuffer bytes() {
+    return row;
+  }
+
+  // An inner node.
+
+  /** Finds the child that holds the members just before a point. */
+  Step stepBefore(ScorePoint point) {
+    offset = begin + 1;
+    long child = varint();
+    skipEntry();
+    int at = 0;
+    while (offset < end) {
+      long next = varint();
+      if (!trySkipEntryBefore(point)) {
+        break;
+      }
+      child = next;
+      at++;
+    }
+    return new Step(at, child);
+  }
+
+  long[] childIds() {
+    LongStream.Builder ids = LongStream.builder();
+    for (offset = begin + 1; offset < end; skipEntry()) {
+      ids.add(varint());
+    }
+    return ids.build().toArray();
+  }
+
+  // A leaf.
+
+  /** The number of members before a point. Leaves the offset at the next member. */
+  int membersBefore(ScorePoint point) {
+    offset = begin + 1;
+    int count = 0;
+    while (offset < end && trySkipEntryBefore(point)) {
+      count++;
+    }
+    return count;
+  }
+
+  /** The leaf with one more member, whatever its size becomes. */
+  byte[] with(ScoredMember member) {
+    seek(member);
+    byte[] copy = copyWithGap(offset, offset, ScoreNode.encodedBytes(member));
+    ScoreNode.put(ByteBuffer.wrap(copy).position(offset - begin), member);
+    return copy;
+  }
+
+  /** The leaf without one of its members. */
+  byte[] without(ScoredMember member) {
+    seek(member);
+    return copyWithGap(offset, offset + ScoreNode.encodedBytes(member), 0);
+  }
+
+  private void seek(ScoredMember member) {
+    membersBefore(ScorePoint.ofMember(member.score(), member.member(), false));
+  }
+
+  // The counts of an inner node.
+
+  /** The number of members below the children before one. Leaves the offset at that one's count. */
+  long countBefore(int child) {
+    offset = begin + 1;
+    long sum = 0;
+    for (int i = 0; i < child; i++) {
+      sum += varint();
+    }
+    return sum;
+  }
+
+  /** The counts after a child has gained members, or lost them if the number is negative. */
+  byte[] withMore(int child, long members) {
+    countBefore(child);
+    int from = offset;
+    long count = varint() + members;
+    byte[] copy = copyWithGap(from, offset, Varint.length(count));
+    Varint.put(ByteBuffer.wrap(copy).position(from - begin), count);
+    return copy;
+  }
+
+  // Bytes.
+
+  /** Copies the row with a gap in the place of a range. */
+  private byte[] copyWithGap(int from, int to, int gapBytes) {
+    int head = from - begin;
+    byte[] copy = new byte[head + gapBytes + end - to];
+    row.get(begin, copy, 0, head);
+    row.get(to, copy, head + gapBytes, end - to);
+    return copy;
+  }
+
+  /** Moves past a member or limit if it is before a point. */
+  private boolean trySkipEntryBefore(ScorePoint point) {
+    int entry = offset;
+    offset += Double.BYTES;
+    int length = (int) varint();
+    boolean isBefore = point.isAfter(row.getDouble(entry), row, offset, length);
+    offset = isBefore ? offset + length : entry;
+    return isBefore;
+  }
+
+  private void skipEntry() {
+    offset += Double.BYTES;
+    int length = (int) varint();
+    offset += length;
+  }
+
+  private long varint() {
+    long value = 0;
+    for (int shift = 0; ; shift += 7) {
+      byte next = row.get(offset++);
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+  }
+}

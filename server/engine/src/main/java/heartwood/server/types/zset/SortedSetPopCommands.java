@@ -1,0 +1,108 @@
+package heartwood.server.types.zset;
+
+import heartwood.resp.ReplySink;
+import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.Keyspace;
+
+/** Commands that remove the members with the lowest or highest scores. */
+final class SortedSetPopCommands {
+  private static final String TOO_FEW_KEYS = "ERR numkeys should be greater than 0";
+  private static final String TOO_FEW = "ERR count should be greater than 0";
+
+  private SortedSetPopCommands() {}
+
+  static void register(CommandTable table) {
+    table.write("zpopmin", (args, keyspace, reply) -> pop(args, keyspace, reply, false));
+    table.write("zpopmax", (args, keyspace, reply) -> pop(args, keyspace, reply, true));
+    table.write("zmpop", SortedSetPopCommands::zmpop);
+  }
+
+  /** ZPOPMIN and ZPOPMAX key [count]: reply with the removed members and their scores. */
+  private static void pop(Arguments args, Keyspace keyspace, ReplySink reply, boolean isMax) {
+    if (args.count() > 3) {
+      throw Errors.syntax();
+    }
+    boolean hasCount = args.count() == 3;
+    long count = hasCount ? Numbers.requirePopCount(args, 2) : 1;
+    SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
+    FoundMembers popped = pop(set, count, isMax, keyspace);
+    if (reply.version() == RespVersion.RESP3 && !hasCount) {
+      popped.replyFlat(reply);
+    } else {
+      popped.reply(reply, true);
+    }
+  }
+
+  /** Removes up to {@code count} members with the lowest or the highest scores. */
+  static FoundMembers pop(SortedSetValue set, long count, boolean isMax, Keyspace keyspace) {
+    FoundMembers popped = new FoundMembers(keyspace);
+    if (set.exists()) {
+      set.forEach(0, count, isMax, popped::add);
+      long from = isMax ? set.size() - popped.members().size() : 0;
+      MemberRange.Ranks ranks = new MemberRange.Ranks(from, from + popped.members().size());
+      SortedSetRangeCommands.removeAll(
+          ranks, popped.members(), set, keyspace, isMax ? "zpopmax" : "zpopmin");
+    }
+    return popped;
+  }
+
+  /**
+   * ZMPOP numkeys key [key ...] MIN | MAX [COUNT count]: pops from the first sorted set that
+   * exists, and replies with its key and the members, or with null.
+   */
+  private static void zmpop(Arguments args, Keyspace keyspace, ReplySink reply) {
+    MultiPop.parse(args, 1).run(args, keyspace, reply);
+  }
+
+  /** The arguments of ZMPOP, starting at numkeys. */
+  record MultiPop(int firstKey, int keyCount, boolean isMax, long count) {
+    static MultiPop parse(Arguments args, int numkeys) {
+      long keyCount = Numbers.requireLong(args, numkeys, TOO_FEW_KEYS);
+      if (keyCount < 1) {
+        throw new CommandException(TOO_FEW_KEYS);
+      }
+      if (keyCount > args.count() - numkeys - 2) {
+        throw Errors.syntax();
+      }
+      int where = numkeys + 1 + (int) keyCount;
+      boolean isMax = args.is(where, "max");
+      if (!isMax && !args.is(where, "min")) {
+        throw Errors.syntax();
+      }
+      return new MultiPop(numkeys + 1, (int) keyCount, isMax, requirePopCount(args, where + 1));
+    }
+
+    void run(Arguments args, Keyspace keyspace, ReplySink reply) {
+      for (int i = firstKey; i < firstKey + keyCount; i++) {
+        SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(i));
+        if (set.exists()) {
+          FoundMembers popped = pop(set, count, isMax, keyspace);
+          reply.array(2);
+          reply.bulk(args.bytes(i));
+          popped.replyPairs(reply);
+          return;
+        }
+      }
+      reply.nullArray();
+    }
+  }
+
+  private static long requirePopCount(Arguments args, int from) {
+    if (args.count() == from) {
+      return 1;
+    }
+    if (args.count() != from + 2 || !args.is(from, "count")) {
+      throw Errors.syntax();
+    }
+    long count = Numbers.requireLong(args, from + 1, TOO_FEW);
+    if (count < 1) {
+      throw new CommandException(TOO_FEW);
+    }
+    return count;
+  }
+}

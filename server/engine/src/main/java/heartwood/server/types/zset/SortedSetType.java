@@ -1,0 +1,129 @@
+package heartwood.server.types.zset;
+
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.resp.DoubleText;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.RedisText;
+import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Value;
+import heartwood.server.keyspace.collection.BulkRemoval;
+import heartwood.server.keyspace.collection.MemberType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** The type of sorted sets. A member's value is its score, as the 8 bytes of a double. */
+public enum SortedSetType implements DataType, MemberType {
+  SORTED_SET;
+
+  @Override
+  public int code() {
+    return 5;
+  }
+
+  @Override
+  public String redisName() {
+    return "zset";
+  }
+
+  @Override
+  public Value open(Keyspace keyspace, KeyEntry entry) {
+    return SortedSetValue.open(keyspace, entry);
+  }
+
+  @Override
+  public void registerCommands(CommandTable table) {
+    SortedSetCommands.register(table);
+    BlockingSortedSetCommands.register(table);
+  }
+
+  @Override
+  public byte memberKind() {
+    return SortedSetValue.MEMBER_KIND;
+  }
+
+  @Override
+  public void forEach(Keyspace keyspace, KeyEntry entry, Visitor visitor) {
+    SortedSetValue.open(keyspace, entry)
+        .forEach(
+            0,
+            entry.size(),
+            false,
+            each -> visitor.member(each.member(), bytesOf(each.score()), KeyEntry.NO_EXPIRY));
+  }
+
+  private static ByteBuffer bytesOf(double score) {
+    return ByteBuffer.allocate(Double.BYTES).putDouble(0, score);
+  }
+
+  /** The rows of the tree are left out, because they are derived from those of the members. */
+  @Override
+  public byte[] comparedRows(long objectId) {
+    return KeyLayout.elementPosition(objectId, memberKind());
+  }
+
+  @Override
+  public ByteBuffer valueIn(ByteBuffer row) {
+    return SortedSetValue.scoreIn(row);
+  }
+
+  @Override
+  public byte[] shown(byte[] value) {
+    return RedisText.ascii(DoubleText.of(ByteBuffer.wrap(value).getDouble()));
+  }
+
+  /** A large sorted set may get a new object id when it shrinks. */
+  @Override
+  public boolean hasStayed(long sizeBefore, long sizeAfter, BooleanSupplier hasSameValue) {
+    return sizeBefore > BulkRemoval.MANY_ELEMENTS
+        && sizeAfter < sizeBefore
+        && hasSameValue.getAsBoolean();
+  }
+
+  @Override
+  public ValueType rdbType() {
+    return ValueType.SORTED_SET;
+  }
+
+  /** Redis loads a sorted set fastest from its highest member down. */
+  @Override
+  public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
+    SortedSetValue set = SortedSetValue.open(keyspace, entry);
+    out.writer().beginSortedSet(set.size());
+    set.forEach(0, set.size(), true, each -> out.writer().member(each.member(), each.score()));
+  }
+
+  @Override
+  public ValueVisitor check(Keyspace keyspace, PayloadCheck check) {
+    return new ValueVisitor() {
+      @Override
+      public void member(byte[] member, double score) {
+        check.onMember(member, true);
+      }
+    };
+  }
+
+  @Override
+  public ValueVisitor restore(Keyspace keyspace, KeyEntry entry) {
+    SortedSetValue set = SortedSetValue.open(keyspace, entry);
+    List<ScoredMember> members = new ArrayList<>();
+    return new ValueVisitor() {
+      @Override
+      public void member(byte[] member, double score) {
+        keyspace.meter().collect((long) PayloadCheck.NODE_BYTES + member.length);
+        members.add(new ScoredMember(member, score));
+      }
+
+      @Override
+      public void end() {
+        set.create(members);
+      }
+    };
+  }
+}
