@@ -30,7 +30,8 @@ public final class RawConnection implements AutoCloseable {
    * @param timeout for connecting, and for every reply
    */
   public static RawConnection open(int port, Duration timeout) throws IOException {
-    return new RawConnection(RespConnection.open("127.0.0.1", port, timeout, timeout));
+    return new RawConnection(
+        RespConnection.open(ClientOptions.of("127.0.0.1", port).withTimeout(timeout)));
   }
 
   /** Connects, with TLS if the options have it. Does not log in. */

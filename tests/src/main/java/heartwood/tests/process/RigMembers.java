@@ -1,9 +1,9 @@
 package heartwood.tests.process;
 
 import heartwood.resp.Reply;
+import heartwood.tools.client.Member;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Adds and removes members of a rig's cluster, as an operator does. Confined to one thread. */
@@ -54,23 +54,12 @@ public final class RigMembers {
 
   /** The voters according to the leader; empty if the node is no longer the leader. */
   public List<String> voters() {
-    List<String> voters = new ArrayList<>();
     try (RawConnection connection = rig.connect(rig.awaitLeader())) {
-      if (connection.call("RAFT", "MEMBERS") instanceof Reply.Array members) {
-        for (Reply member : members.elements()) {
-          List<Reply> facts = ((Reply.Array) member).elements();
-          if (text(facts.get(3)).equals("voter")) {
-            voters.add(text(facts.get(1)));
-          }
-        }
-      }
+      return connection.call("RAFT", "MEMBERS") instanceof Reply.Array members
+          ? Member.allOf(members).stream().filter(Member::isVoter).map(Member::node).toList()
+          : List.of();
     } catch (IOException e) {
       return List.of();
     }
-    return voters;
-  }
-
-  private static String text(Reply reply) {
-    return ((Reply.BulkString) reply).value().utf8();
   }
 }

@@ -57,10 +57,9 @@ final class DebianPackage {
     for (String name : Installation.TOP_PAGES) {
       data.addFile(DOC + name, installation.content(name));
     }
-    for (String name : List.of("docs", "deploy", "licenses")) {
+    for (String name : List.of("docs", "ops", "deploy", "licenses")) {
       data.addTree(DOC + name, installation.below(name));
     }
-    data.addLink(DOC + "ops", Installation.MONITORING);
     return data;
   }
 

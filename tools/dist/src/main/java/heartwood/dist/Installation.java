@@ -32,9 +32,6 @@ final class Installation {
   static final List<String> TOP_PAGES =
       List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "API.md");
 
-  /** Release 0.2.0 had these files in {@code ops}, and users' configurations name that folder. */
-  static final String MONITORING = "deploy/monitoring";
-
   /** Where the jars keep their libraries for Linux with glibc, by the JVM's {@code os.arch}. */
   private static final Map<String, Pattern> NATIVE_LIBRARIES =
       Map.of(
@@ -75,7 +72,9 @@ final class Installation {
     for (String name : TOP_PAGES) {
       tree.addCopy(name, checkout.root().resolve(name));
     }
-    return tree.addTree("deploy", deployment(checkout)).addLink("ops", MONITORING);
+    // Users' configurations name this folder. It is a copy, since dpkg makes no link of a folder.
+    tree.addCopy("ops", checkout.root().resolve("deploy/monitoring"));
+    return tree.addTree("deploy", deployment(checkout));
   }
 
   /** The chart and the recipes that the manual names, without the checks, which need a checkout. */

@@ -8,18 +8,17 @@ import heartwood.server.backup.EntryBlock;
 import heartwood.server.users.PasswordChange;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RejectedException;
 import heartwood.tools.client.RespConnection;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Output;
 import heartwood.tools.console.Progress;
 import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -91,20 +90,11 @@ final class NodeSource implements AutoCloseable {
   }
 
   boolean isLeader() throws Refusal {
-    return "leader".equals(fields(call("RAFT", "STATUS")).get("role"));
+    return "leader".equals(text(Words.field(call("RAFT", "STATUS"), "role")));
   }
 
-  /** The addresses of all members. */
-  List<ClientOptions> members() throws Refusal {
-    List<ClientOptions> members = new ArrayList<>();
-    for (Reply member : elements(call("RAFT", "MEMBERS"))) {
-      Map<String, String> fields = fields(member);
-      int port = Integer.parseInt(fields.getOrDefault("redirect-port", "0"));
-      if (port != 0) {
-        members.add(options.at(fields.getOrDefault("host", options.host()), port));
-      }
-    }
-    return members;
+  List<Member> members() throws Refusal {
+    return Member.allOf(call("RAFT", "MEMBERS"));
   }
 
   Point point(boolean mayBeStale) throws Refusal {
@@ -271,15 +261,6 @@ final class NodeSource implements AutoCloseable {
       throw refusal("ERR", "data was damaged in transit");
     }
     return bytes;
-  }
-
-  private Map<String, String> fields(Reply reply) throws Refusal {
-    List<Reply> elements = elements(reply);
-    Map<String, String> fields = new HashMap<>();
-    for (int i = 0; i + 1 < elements.size(); i += 2) {
-      fields.put(text(elements.get(i)), text(elements.get(i + 1)));
-    }
-    return fields;
   }
 
   private List<Reply> elements(Reply reply) throws Refusal {

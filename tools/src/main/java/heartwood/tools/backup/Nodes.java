@@ -2,10 +2,10 @@ package heartwood.tools.backup;
 
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.ClientOptions;
-import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.ClusterAddresses;
+import heartwood.tools.client.Member;
 import heartwood.tools.console.Failure;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -16,31 +16,25 @@ import org.jspecify.annotations.Nullable;
 final class Nodes {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private volatile List<ClientOptions> named;
+  private final ClusterAddresses addresses;
   private final Duration timeout;
-
-  /** Members that a node has reported; tried if no named node can serve. */
-  private volatile List<ClientOptions> learned = List.of();
 
   /**
    * @param timeout how long a reply, or an election, may take
    */
   Nodes(List<ClientOptions> named, Duration timeout) {
-    this.named = List.copyOf(named);
+    addresses = new ClusterAddresses(named);
     this.timeout = timeout;
   }
 
   /** Remembers the other members of a node's cluster. */
   void learnFrom(NodeSource node) throws Refusal {
-    List<String> known = named.stream().map(ClientOptions::address).toList();
-    learned = node.members().stream().filter(each -> !known.contains(each.address())).toList();
+    addresses.learn(node.members(), Member::redirectPort);
   }
 
   /** Makes new connections use the certificates of a newer reading of the same options. */
   void renewTls(Nodes newer) {
-    ClientTls tls = newer.named.get(0).tls();
-    named = newer.named;
-    learned = learned.stream().map(each -> each.withTls(tls)).toList();
+    addresses.renewTls(newer.all().get(0).tls());
   }
 
   /**
@@ -65,9 +59,10 @@ final class Nodes {
 
   private NodeSource connectOnce(boolean mayBeStale) throws Refusal {
     List<ClientOptions> candidates = all();
+    int namedCount = addresses.given().size();
     ClientOptions leader = null;
     Refusal reason = null;
-    for (int i = 0; i < candidates.size() && (leader == null || i < named.size()); i++) {
+    for (int i = 0; i < candidates.size() && (leader == null || i < namedCount); i++) {
       NodeSource node = new NodeSource(candidates.get(i), timeout);
       try {
         node.point(mayBeStale);
@@ -89,9 +84,7 @@ final class Nodes {
 
   /** The named nodes, and then the other members. */
   List<ClientOptions> all() {
-    List<ClientOptions> all = new ArrayList<>(named);
-    all.addAll(learned);
-    return all;
+    return addresses.all();
   }
 
   /** Connects to one node. Null if it is down, not up to date, or of another origin. */

@@ -185,8 +185,7 @@ public final class CliCommand implements Callable<Integer> {
             database,
             isResp3 || (isJson && !isResp2),
             isFollowing,
-            Duration.ofSeconds(5),
-            timeout,
+            ClientOptions.Limits.ofReply(timeout),
             given.tls());
     ClientOptions asked = uri == null ? options : ofUri(uri, options);
     if (asked.port() < 1 || asked.port() > ClientOptions.MAX_PORT) {
@@ -224,8 +223,7 @@ public final class CliCommand implements Callable<Integer> {
         database,
         defaults.isResp3(),
         defaults.isFollowing(),
-        defaults.connectTimeout(),
-        defaults.readTimeout(),
+        defaults.limits(),
         isTls && defaults.tls() == null ? ClientTls.ofSystem() : defaults.tls());
   }
 

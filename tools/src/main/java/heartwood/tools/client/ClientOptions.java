@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param user empty for the default user
  * @param password empty for none
  * @param isFollowing whether to follow MOVED and ASK
- * @param readTimeout how long a reply may take; zero for no limit
  * @param tls null for plaintext
  */
 public record ClientOptions(
@@ -21,106 +20,62 @@ public record ClientOptions(
     int database,
     boolean isResp3,
     boolean isFollowing,
-    Duration connectTimeout,
-    Duration readTimeout,
+    Limits limits,
     @Nullable ClientTls tls) {
   public static final int MAX_PORT = 65_535;
 
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
-  /** Options without TLS. */
-  public ClientOptions(
-      String host,
-      int port,
-      String user,
-      String password,
-      int database,
-      boolean isResp3,
-      boolean isFollowing,
-      Duration connectTimeout,
-      Duration readTimeout) {
-    this(
-        host,
-        port,
-        user,
-        password,
-        database,
-        isResp3,
-        isFollowing,
-        connectTimeout,
-        readTimeout,
-        null);
+  /**
+   * How long a client waits.
+   *
+   * @param reply zero for no limit
+   */
+  public record Limits(Duration connect, Duration reply) {
+    public static Limits ofReply(Duration reply) {
+      return new Limits(Duration.ofSeconds(5), reply);
+    }
   }
 
   /** No password, database 0, RESP2, and no time limit for replies. */
   public static ClientOptions of(String host, int port) {
-    return new ClientOptions(host, port, "", "", 0, false, false, CONNECT_TIMEOUT, Duration.ZERO);
+    return new ClientOptions(
+        host, port, "", "", 0, false, false, Limits.ofReply(Duration.ZERO), null);
   }
 
   public ClientOptions at(String host, int port) {
     return new ClientOptions(
-        host,
-        port,
-        user,
-        password,
-        database,
-        isResp3,
-        isFollowing,
-        connectTimeout,
-        readTimeout,
-        tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls);
   }
 
   public ClientOptions following() {
-    return new ClientOptions(
-        host, port, user, password, database, isResp3, true, connectTimeout, readTimeout, tls);
+    return new ClientOptions(host, port, user, password, database, isResp3, true, limits, tls);
   }
 
   public ClientOptions withTimeout(Duration timeout) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, timeout, timeout, tls);
+        host,
+        port,
+        user,
+        password,
+        database,
+        isResp3,
+        isFollowing,
+        new Limits(timeout, timeout),
+        tls);
   }
 
   public ClientOptions withLogin(String user, String password) {
     return new ClientOptions(
-        host,
-        port,
-        user,
-        password,
-        database,
-        isResp3,
-        isFollowing,
-        connectTimeout,
-        readTimeout,
-        tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls);
   }
 
   public ClientOptions withDatabase(int database) {
     return new ClientOptions(
-        host,
-        port,
-        user,
-        password,
-        database,
-        isResp3,
-        isFollowing,
-        connectTimeout,
-        readTimeout,
-        tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls);
   }
 
   public ClientOptions withTls(@Nullable ClientTls tls) {
     return new ClientOptions(
-        host,
-        port,
-        user,
-        password,
-        database,
-        isResp3,
-        isFollowing,
-        connectTimeout,
-        readTimeout,
-        tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls);
   }
 
   /** Host and port, with brackets around an IPv6 address. */

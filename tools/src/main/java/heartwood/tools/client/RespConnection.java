@@ -15,7 +15,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 
 /** A blocking connection to a server. Confined to one thread. */
@@ -43,21 +42,10 @@ public final class RespConnection implements AutoCloseable {
     this.readTimeoutMillis = readTimeoutMillis;
   }
 
-  /**
-   * Connects.
-   *
-   * @param readTimeout how long a reply may take; zero for no limit
-   */
-  public static RespConnection open(
-      String host, int port, Duration connectTimeout, Duration readTimeout) throws IOException {
-    return open(
-        new ClientOptions(host, port, "", "", 0, false, false, connectTimeout, readTimeout));
-  }
-
   /** Connects, with TLS if the options have it. Does not log in. */
   public static RespConnection open(ClientOptions options) throws IOException {
-    int connectMillis = (int) options.connectTimeout().toMillis();
-    int readMillis = (int) options.readTimeout().toMillis();
+    int connectMillis = (int) options.limits().connect().toMillis();
+    int readMillis = (int) options.limits().reply().toMillis();
     ClientTls tls = options.tls();
     Socket socket = new Socket();
     try {

@@ -36,7 +36,7 @@ public final class RetryingClient implements AutoCloseable {
   private static final Set<String> PASSING_ERRORS =
       Set.of("BUSY", "CLUSTERDOWN", "LOADING", "MASTERDOWN", "OOM", "TRYAGAIN", "UNCERTAIN");
 
-  private final List<ClientOptions> addresses = new ArrayList<>();
+  private final ClusterAddresses addresses;
   private Duration timeout = TIMEOUT;
   private int maxTimeouts = 1;
   private int current;
@@ -47,7 +47,7 @@ public final class RetryingClient implements AutoCloseable {
   private long failingSinceNanos;
 
   private RetryingClient(List<ClientOptions> given) {
-    addresses.addAll(given);
+    addresses = new ClusterAddresses(given);
   }
 
   /** Connects to the first address that answers. */
@@ -89,11 +89,7 @@ public final class RetryingClient implements AutoCloseable {
       throw Failure.failed(this + (isOther ? " is not a Heartwood node." : " replies: " + error));
     }
     isCluster = true;
-    for (Reply member : Words.list(members)) {
-      long proxyPort = Words.number(Words.field(member, "proxy-port"));
-      long port = proxyPort > 0 ? proxyPort : Words.number(Words.field(member, "redirect-port"));
-      addresses.add(options().at(Words.text(Words.field(member, "host")), (int) port));
-    }
+    addresses.learn(Member.allOf(members), Member::clientPort);
   }
 
   /**
@@ -109,7 +105,7 @@ public final class RetryingClient implements AutoCloseable {
   }
 
   public ClientOptions options() {
-    return addresses.get(current);
+    return addresses.all().get(current);
   }
 
   /** A connection for the caller's own pipeline, which must end before the next call here. */
@@ -178,7 +174,9 @@ public final class RetryingClient implements AutoCloseable {
       }
       Redirect redirect = isCluster && error != null ? Redirect.of(reply, options().host()) : null;
       if (redirect != null) {
-        tryNext(options().at(redirect.host(), redirect.port()));
+        // The next attempt takes the address after the current one.
+        int next = addresses.learn(redirect.host(), redirect.port());
+        current = Math.floorMod(next - 1, addresses.all().size());
         throw new IOException(error);
       }
       replies.add(reply);
@@ -202,13 +200,6 @@ public final class RetryingClient implements AutoCloseable {
     }
   }
 
-  private void tryNext(ClientOptions next) {
-    if (!addresses.contains(next)) {
-      addresses.add(next);
-    }
-    current = Math.floorMod(addresses.indexOf(next) - 1, addresses.size());
-  }
-
   /** Whether a command may succeed if it is sent again. */
   public static boolean isPassing(String error) {
     return PASSING_ERRORS.contains(error.split(" ", 2)[0]);
@@ -222,7 +213,7 @@ public final class RetryingClient implements AutoCloseable {
       failingSinceNanos = System.nanoTime();
     }
     requirePatience(failingSinceNanos, cause);
-    current = (current + 1) % addresses.size();
+    current = (current + 1) % addresses.all().size();
     LockSupport.parkNanos(RETRY_NANOS);
   }
 

@@ -15,9 +15,11 @@ import heartwood.tools.status.ClusterReports.NodeSight;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,15 +50,16 @@ record ClusterStatus(
       List<ClientOptions> addresses, Map<String, Integer> numbers, ClusterReports sight) {
     Map<String, MemberStatus> reported = reported(sight);
     Map<String, MemberStatus> found = new LinkedHashMap<>();
+    Set<String> asked = new HashSet<>();
     List<ClientOptions> open = new ArrayList<>(addresses);
     while (!open.isEmpty()) {
       ClientOptions options = open.remove(0);
-      if (found.containsKey(options.address())) {
+      if (!asked.add(options.address()) || found.containsKey(options.address())) {
         continue;
       }
       MemberStatus known = reported.get(options.address());
       MemberStatus member = known == null ? MemberStatus.ask(options.withTimeout(TIMEOUT)) : known;
-      found.put(options.address(), member);
+      found.put(member.address(), member);
       for (String address : member.members()) {
         int colon = address.lastIndexOf(':');
         open.add(

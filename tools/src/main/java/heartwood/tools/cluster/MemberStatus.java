@@ -41,7 +41,7 @@ record MemberStatus(
 
   private static final String REFUSES_PASSWORD = "rejected the given password";
 
-  private static final Pattern MEMBER = Pattern.compile(".*\\bhost=(.+?),port=(\\d+),.*");
+  private static final Pattern MEMBER = Pattern.compile("id=(\\w+),host=(.+?),port=(\\d+),.*");
 
   /** Asks a member for its status. Without a reply in time it is unreachable. */
   static MemberStatus ask(ClientOptions options) {
@@ -125,16 +125,24 @@ record MemberStatus(
         members.stream().sorted().toList());
   }
 
-  /** Reads the status from the fields of INFO raft. */
-  static MemberStatus of(String host, int port, Map<String, String> fields) {
+  /**
+   * Reads the status from the fields of INFO raft. A member that was asked at another port, or by
+   * another name, gets the address that its peers list.
+   */
+  static MemberStatus of(String askedHost, int askedPort, Map<String, String> fields) {
+    String host = askedHost;
+    int port = askedPort;
     List<String> members = new ArrayList<>();
-    fields.forEach(
-        (name, value) -> {
-          Matcher matcher = MEMBER.matcher(value);
-          if (name.matches("raft_member\\d+") && matcher.matches()) {
-            members.add(matcher.group(1) + ":" + matcher.group(2));
-          }
-        });
+    for (Map.Entry<String, String> field : fields.entrySet()) {
+      Matcher member = MEMBER.matcher(field.getValue());
+      if (field.getKey().matches("raft_member\\d+") && member.matches()) {
+        members.add(member.group(2) + ":" + member.group(3));
+        if (member.group(1).equals(fields.get("raft_node_id"))) {
+          host = member.group(2);
+          port = Integer.parseInt(member.group(3));
+        }
+      }
+    }
     boolean isMember = fields.containsKey("raft_role");
     return new MemberStatus(
         host,

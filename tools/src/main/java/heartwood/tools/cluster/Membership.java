@@ -3,12 +3,13 @@ package heartwood.tools.cluster;
 import heartwood.resp.Reply;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.Member;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the leader of a local cluster to change its members. Confined to one thread. */
@@ -50,18 +51,15 @@ final class Membership {
       return true;
     }
     lastError = error.message();
-    boolean mayAskAgain =
-        lastError.startsWith("TRYAGAIN")
-            || lastError.startsWith("CLUSTERDOWN")
-            || lastError.startsWith("UNCERTAIN");
-    if (mayAskAgain) {
+    if (RetryingClient.isPassing(lastError)) {
       return false;
     }
     String refusal = lastError;
-    if (!(call("RAFT", "MEMBERS") instanceof Reply.Array members)) {
+    List<Member> members = members();
+    if (members.isEmpty()) {
       return false;
     }
-    boolean isThere = members.elements().stream().anyMatch(each -> is(each, "node", "n" + number));
+    boolean isThere = members.stream().anyMatch(each -> each.node().equals("n" + number));
     if (isThere != isMember) {
       throw Failure.failed(refusal);
     }
@@ -70,8 +68,7 @@ final class Membership {
 
   /** Whether a node is a voter. */
   boolean isVoter(int number) {
-    return call("RAFT", "MEMBERS") instanceof Reply.Array members
-        && isVoter(number, members.elements());
+    return isVoter(number, members());
   }
 
   /**
@@ -79,31 +76,22 @@ final class Membership {
    * the others could still need the votes of the previous voters.
    */
   boolean isVoterForGood(int number) {
-    if (!(call("RAFT", "MEMBERS") instanceof Reply.Array members)
-        || !isVoter(number, members.elements())) {
+    List<Member> members = members();
+    if (!isVoter(number, members)) {
       return false;
     }
-    int others = members.elements().size() / 2;
+    int others = members.size() / 2;
     Reply reached = call("WAIT", Integer.toString(others), "1000");
     return reached instanceof Reply.IntegerReply count && count.value() >= others;
   }
 
-  private static boolean isVoter(int number, List<Reply> members) {
-    return members.stream()
-        .anyMatch(each -> is(each, "node", "n" + number) && is(each, "vote", "voter"));
+  private static boolean isVoter(int number, List<Member> members) {
+    return members.stream().anyMatch(each -> each.node().equals("n" + number) && each.isVoter());
   }
 
-  private static boolean is(Reply member, String name, String value) {
-    return member instanceof Reply.Array pairs
-        && IntStream.range(0, pairs.elements().size() / 2)
-            .anyMatch(
-                i ->
-                    text(pairs.elements().get(2 * i)).equals(name)
-                        && text(pairs.elements().get(2 * i + 1)).equals(value));
-  }
-
-  private static String text(Reply reply) {
-    return reply instanceof Reply.BulkString bulk ? bulk.value().utf8() : "";
+  /** Empty if the leader does not answer. */
+  private List<Member> members() {
+    return call("RAFT", "MEMBERS") instanceof Reply.Array reply ? Member.allOf(reply) : List.of();
   }
 
   private @Nullable Reply call(String... command) {

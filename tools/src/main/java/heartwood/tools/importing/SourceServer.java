@@ -28,7 +28,7 @@ final class SourceServer {
 
   /** Asks once, and briefly: the importer has other work. */
   static Map<String, String> askInfo(ClientOptions options, String section) {
-    try (RedisClient client = RedisClient.logIn(options.withTimeout(options.connectTimeout()))) {
+    try (RedisClient client = RedisClient.logIn(options.withTimeout(options.limits().connect()))) {
       return Words.infoFields(client.call("INFO", section));
     } catch (IOException e) {
       throw Failure.failed("no answer from " + options.address() + ": " + FileFault.told(e));

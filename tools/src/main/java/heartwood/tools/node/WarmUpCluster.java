@@ -8,6 +8,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.Directories;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.cluster.FreePorts;
 import heartwood.tools.console.ExitCode;
@@ -110,7 +111,8 @@ final class WarmUpCluster implements AutoCloseable {
 
   /** Connects to the leader or to a follower, and logs in. Without a leader, any node is taken. */
   RespConnection connect(boolean toLeader) throws IOException {
-    RespConnection connection = RespConnection.open(HOST, port(toLeader), TIMEOUT, TIMEOUT);
+    RespConnection connection =
+        RespConnection.open(ClientOptions.of(HOST, port(toLeader)).withTimeout(TIMEOUT));
     try {
       connection.send(List.of("AUTH".getBytes(US_ASCII), password.getBytes(US_ASCII)));
       connection.read();

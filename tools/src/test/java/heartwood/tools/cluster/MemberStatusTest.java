@@ -75,6 +75,14 @@ class MemberStatusTest {
     assertThat(status.json()).contains("\"leader\":null");
   }
 
+  @Test
+  void memberThatIsAskedAtItsProxyPortHasItsListedAddress() {
+    Map<String, String> info =
+        Map.of("raft_node_id", "ab", "raft_member0", "id=ab,host=127.0.0.1,port=7001,role=leader");
+
+    assertThat(MemberStatus.of("localhost", 7101, info).address()).isEqualTo("127.0.0.1:7001");
+  }
+
   private static ClusterStatus status(MemberStatus... members) {
     return new ClusterStatus(List.of(members), Map.of("127.0.0.1:7001", 1));
   }

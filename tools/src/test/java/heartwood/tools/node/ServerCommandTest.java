@@ -6,6 +6,7 @@ import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ class ServerCommandTest {
     List<String> flags =
         List.of("--port", "0", "--loglevel", "warning", "--dir", directory.toString());
     try (ServerNode node = ServerCommand.start(ConfigReader.read(flags), null);
-        RespConnection client = RespConnection.open("127.0.0.1", node.port(), BOUND, BOUND)) {
+        RespConnection client =
+            RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
       assertThat(ofTheServer.isInfoEnabled()).isFalse();
 
       assertThat(call(client, "CONFIG", "SET", "loglevel", "debug"))

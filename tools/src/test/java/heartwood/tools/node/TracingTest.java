@@ -9,6 +9,7 @@ import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import heartwood.tools.cluster.FreePorts;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
@@ -90,7 +91,8 @@ class TracingTest {
   }
 
   private static Reply set(ServerNode node) throws IOException {
-    try (RespConnection client = RespConnection.open("127.0.0.1", node.port(), BOUND, BOUND)) {
+    try (RespConnection client =
+        RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
       client.send(
           Stream.of("SET", "private-key", "private-value")
               .map(word -> word.getBytes(UTF_8))

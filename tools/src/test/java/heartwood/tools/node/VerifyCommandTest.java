@@ -18,6 +18,7 @@ import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.StateDirectory;
+import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +127,8 @@ class VerifyCommandTest {
 
   private void runNode() throws Exception {
     try (ServerNode node = ServerNode.start(config, null);
-        RespConnection client = RespConnection.open("127.0.0.1", node.port(), BOUND, BOUND)) {
+        RespConnection client =
+            RespConnection.open(ClientOptions.of("127.0.0.1", node.port()).withTimeout(BOUND))) {
       for (int i = 0; i < 200; i++) {
         client.send(List.of(bytes("SET"), bytes("k"), bytes("v" + i)));
         client.read();
