@@ -6,6 +6,8 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -163,7 +165,10 @@ class ArchitectureTest {
   static final ArchRule commandsDoNotDependOnRaftNettyOrLmdb =
       noClasses()
           .that()
-          .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
+          .resideInAnyPackage(
+              "heartwood.server.command..",
+              "heartwood.server.keyspace..",
+              "heartwood.server.types..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -197,6 +202,32 @@ class ArchitectureTest {
     }
 
     assertThat(found).as("add a constant to Feature, and ask has() or isIn()").isEmpty();
+  }
+
+  @ArchTest
+  static final ArchRule coreOfTheEngineNamesNoType =
+      noClasses()
+          .that()
+          .resideInAnyPackage("heartwood.server.command..", "heartwood.server.keyspace..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("heartwood.server.types..");
+
+  @ArchTest
+  static final ArchRule noTypeUsesAnother =
+      slices()
+          .matching("heartwood.server.types.(*)..")
+          .should()
+          .notDependOnEachOther()
+          .ignoreDependency(
+              resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood.."));
+
+  @ArchTest
+  static void noFolderHasMoreThanFiftyClasses(JavaClasses classes) {
+    classes.stream()
+        .filter(each -> each.isTopLevelClass() && !each.getSimpleName().equals("package-info"))
+        .collect(groupingBy(each -> each.getPackageName(), counting()))
+        .forEach((folder, count) -> assertThat(count).as(folder).isLessThanOrEqualTo(50));
   }
 
   // ---- Configuration ----

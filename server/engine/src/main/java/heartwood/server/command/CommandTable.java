@@ -8,6 +8,7 @@ import heartwood.server.command.CommandAction.Write;
 import heartwood.server.command.spec.CommandDescription;
 import heartwood.server.command.spec.CommandFile;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ public final class CommandTable {
   private final TreeMap<String, CommandSpec> commands = new TreeMap<>();
   private final Map<String, Function<Request, @Nullable CommandSpec>> substitutes = new HashMap<>();
   private final WordIndex index = new WordIndex();
-  private final CommandSpec[] byId;
+  private CommandSpec[] byId;
 
   /** A table for commands on the data, the connection and the node. */
   public CommandTable() {
@@ -83,18 +84,23 @@ public final class CommandTable {
 
   private CommandTable(List<String> groups) {
     int maxId = 0;
-    for (String group : groups) {
-      for (CommandDescription command : CommandFile.read(group)) {
-        if (facts.put(command.name(), command) != null) {
-          throw new IllegalStateException(command.name() + ": described twice");
-        }
-        maxId = Math.max(maxId, command.id());
-      }
-    }
     for (InternalCommand command : InternalCommand.values()) {
       maxId = Math.max(maxId, command.id());
     }
     byId = new CommandSpec[maxId + 1];
+    groups.forEach(group -> describe(CommandFile.read(group)));
+  }
+
+  /** Adds descriptions that are not among the {@link #GROUPS}, before their code is registered. */
+  public void describe(List<CommandDescription> group) {
+    for (CommandDescription command : group) {
+      if (facts.put(command.name(), command) != null) {
+        throw new IllegalStateException(command.name() + ": described twice");
+      }
+      if (command.id() >= byId.length) {
+        byId = Arrays.copyOf(byId, command.id() + 1);
+      }
+    }
   }
 
   /**

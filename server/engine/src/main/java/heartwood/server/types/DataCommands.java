@@ -36,7 +36,7 @@ public final class DataCommands {
     register(table, DataTypes.ALL);
   }
 
-  static void register(CommandTable table, List<DataType> types) {
+  public static void register(CommandTable table, List<DataType> types) {
 
     table.register("at", new ReadPast(table));
     table.register("timeline|wait", new ReadPast(table));

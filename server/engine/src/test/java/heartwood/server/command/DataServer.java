@@ -2,6 +2,7 @@ package heartwood.server.command;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.command.data.DataType;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
@@ -12,6 +13,7 @@ import heartwood.storage.Applied;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
+import java.util.List;
 
 /**
  * The data commands over a store in memory, on a clock of its own. Each command is an entry, but
@@ -27,8 +29,9 @@ public final class DataServer implements Server {
   public final MapStore store = new MapStore();
   private final Store present;
   private final boolean isEntryEndedByCaller;
-  public final Keyspace keyspace = new Keyspace(DataTypes.ALL);
-  public final CommandExecutor executor = new CommandExecutor(keyspace);
+  private final CommandTable table;
+  public final Keyspace keyspace;
+  public final CommandExecutor executor;
   private final TreeSink sink = new TreeSink();
   public long stampMillis = 1_700_000_000_000L;
   public long revision;
@@ -37,12 +40,22 @@ public final class DataServer implements Server {
   public int sweepRows = 3;
 
   public DataServer() {
+    table = TABLE;
+    keyspace = new Keyspace(DataTypes.ALL);
+    executor = new CommandExecutor(keyspace);
     present = store;
     isEntryEndedByCaller = false;
     initialize();
   }
 
   public DataServer(Store anyStore) {
+    this(anyStore, TABLE, DataTypes.ALL);
+  }
+
+  public DataServer(Store anyStore, CommandTable table, List<DataType> types) {
+    this.table = table;
+    keyspace = new Keyspace(types);
+    executor = new CommandExecutor(keyspace);
     present = anyStore;
     isEntryEndedByCaller = true;
     revision = 1;
@@ -56,6 +69,9 @@ public final class DataServer implements Server {
   }
 
   private DataServer(Store store, Applied applied) {
+    table = TABLE;
+    keyspace = new Keyspace(DataTypes.ALL);
+    executor = new CommandExecutor(keyspace);
     present = store;
     isEntryEndedByCaller = true;
     revision = applied.revision();
@@ -83,9 +99,9 @@ public final class DataServer implements Server {
       database = Integer.parseInt(args.text(1));
       return "OK";
     }
-    CommandSpec spec = TABLE.lookup(args);
+    CommandSpec spec = table.lookup(args);
     if (spec == null) {
-      return "-" + TABLE.unknown(args);
+      return "-" + table.unknown(args);
     }
     if (!spec.accepts(args.count())) {
       return "-" + spec.wrongArgumentCount();
@@ -109,9 +125,9 @@ public final class DataServer implements Server {
   /** Runs a read as of a revision of the past. */
   public Object callAt(long pastRevision, byte[]... command) {
     Arguments args = Arguments.of(command);
-    CommandSpec spec = requireNonNull(TABLE.lookup(args));
+    CommandSpec spec = requireNonNull(table.lookup(args));
     ReadTxn view = present.past().at(pastRevision);
-    Keyspace then = new Keyspace(DataTypes.ALL);
+    Keyspace then = new Keyspace(keyspace.types());
     then.loadPast(keyspace, view, pastRevision);
     CommandContext of = new CommandContext(keyspace.stampOf(pastRevision), 42, pastRevision);
     new CommandExecutor(then).read(spec.keyspaceCommand(), args, database, view, of, sink);
@@ -121,7 +137,7 @@ public final class DataServer implements Server {
   /** Runs a command that then fails through our own fault. */
   public Object callAndFail(byte[]... command) {
     Arguments args = Arguments.of(command);
-    CommandSpec spec = TABLE.lookup(args);
+    CommandSpec spec = table.lookup(args);
     if (spec == null || !spec.isWrite()) {
       return "OK";
     }

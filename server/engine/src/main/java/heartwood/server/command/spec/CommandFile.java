@@ -64,8 +64,13 @@ public final class CommandFile {
 
   /** Reads the file of a group, a resource in the package of this class. */
   public static List<CommandDescription> read(String group) {
+    return read(CommandFile.class, group);
+  }
+
+  /** Reads the file of a group, a resource in the package of the given class. */
+  public static List<CommandDescription> read(Class<?> owner, String group) {
     String resource = group + ".commands";
-    try (InputStream in = CommandFile.class.getResourceAsStream(resource)) {
+    try (InputStream in = owner.getResourceAsStream(resource)) {
       if (in == null) {
         throw new IllegalStateException("resource is missing: " + resource);
       }

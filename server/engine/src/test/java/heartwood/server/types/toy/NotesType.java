@@ -1,0 +1,129 @@
+package heartwood.server.types.toy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.rdb.ValueType;
+import heartwood.rdb.ValueVisitor;
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.DataType;
+import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.command.spec.CommandFile;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Value;
+import heartwood.storage.Cursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A toy type, with a row for each note. RDB has no code for it, so it borrows that of lists. */
+enum NotesType implements DataType {
+  NOTES;
+
+  private static final byte NOTE_KIND = 1;
+
+  private record Notes(Keyspace keyspace, KeyEntry entry) implements Value {
+    Notes {
+      entry.requireTypeOrAbsent(NOTES);
+    }
+
+    void add(byte[] note) {
+      if (!entry.exists()) {
+        entry.setObject(NOTES, keyspace.writer().newObjectId());
+      }
+      keyspace.writer().touch(entry);
+      keyspace
+          .writer()
+          .putElement(
+              entry, KeyLayout.numberedKey(entry.objectId(), NOTE_KIND, entry.size()), note);
+      entry.setSize(entry.size() + 1);
+    }
+
+    List<byte[]> all() {
+      List<byte[]> notes = new ArrayList<>();
+      byte[] begin = KeyLayout.elementPosition(entry.objectId(), NOTE_KIND);
+      try (Cursor rows = keyspace.reads().scan(begin, KeyLayout.after(begin))) {
+        while (rows.next()) {
+          notes.add(KeyLayout.bytes(rows.value()));
+        }
+      }
+      return notes;
+    }
+
+    @Override
+    public String encoding() {
+      return "rows";
+    }
+
+    @Override
+    public long estimatedBytes(long samples) {
+      return entry.size();
+    }
+  }
+
+  @Override
+  public int code() {
+    return 15;
+  }
+
+  @Override
+  public String redisName() {
+    return "notes";
+  }
+
+  @Override
+  public Value open(Keyspace keyspace, KeyEntry entry) {
+    return new Notes(keyspace, entry);
+  }
+
+  @Override
+  public void registerCommands(CommandTable table) {
+    table.describe(CommandFile.read(NotesType.class, "notes"));
+    table.write("note", NotesType::note);
+    table.read("notes", NotesType::notes);
+  }
+
+  private static void note(Arguments args, Keyspace keyspace, ReplySink reply) {
+    new Notes(keyspace, keyspace.find(args.bytes(1))).add(args.bytes(2));
+    reply.ok();
+  }
+
+  private static void notes(Arguments args, Keyspace keyspace, ReplySink reply) {
+    List<byte[]> notes = new Notes(keyspace, keyspace.find(args.bytes(1))).all();
+    reply.bulk(String.join(" ", notes.stream().map(note -> new String(note, UTF_8)).toList()));
+  }
+
+  @Override
+  public ValueType rdbType() {
+    return ValueType.LIST;
+  }
+
+  @Override
+  public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
+    out.writer().beginList(entry.size());
+    new Notes(keyspace, entry).all().forEach(note -> out.writer().element(ByteBuffer.wrap(note)));
+  }
+
+  @Override
+  public ValueVisitor check(Keyspace keyspace, PayloadCheck check) {
+    return new ValueVisitor() {
+      @Override
+      public void element(byte[] note) {
+        check.onElement();
+      }
+    };
+  }
+
+  @Override
+  public ValueVisitor restore(Keyspace keyspace, KeyEntry entry) {
+    return new ValueVisitor() {
+      @Override
+      public void element(byte[] note) {
+        new Notes(keyspace, entry).add(note);
+      }
+    };
+  }
+}
