@@ -11,8 +11,8 @@ import heartwood.server.auth.UserSharing;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserTable;
-import heartwood.server.config.AccessDirectives;
 import heartwood.server.config.ConfigException;
+import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.directory.NodeData;
@@ -179,7 +179,7 @@ public final class ServerNode implements AutoCloseable {
         .logins()
         .attachTo(
             new Logins.Sources(
-                password::present, () -> config.get(AccessDirectives.RESCUE_PASSWORD), users));
+                password::present, () -> config.get(Directives.RESCUE_PASSWORD), users));
     gossip = new GossipExchange(core, password, users, sentinel, observability.clusterState);
     NodeServices services = observability.services(password, this::onShutdownCommand);
     NodeCommands.register(core.table, services);

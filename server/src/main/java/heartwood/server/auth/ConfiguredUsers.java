@@ -7,7 +7,6 @@ import heartwood.server.command.acl.RuleException;
 import heartwood.server.command.acl.User;
 import heartwood.server.command.acl.UserLines;
 import heartwood.server.command.acl.UserTable;
-import heartwood.server.config.AccessDirectives;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
@@ -60,7 +59,7 @@ public final class ConfiguredUsers {
             .map(User::name)
             .filter(name -> !users.containsKey(name) && !name.equals(Login.DEFAULT_NAME))
             .toList();
-    boolean hasList = !users.isEmpty() || !config.get(AccessDirectives.ACLFILE).isEmpty();
+    boolean hasList = !users.isEmpty() || !config.get(Directives.ACLFILE).isEmpty();
     if (hasList && !unlisted.isEmpty()) {
       logger.warn(
           "users are missing from the configuration but still exist, ACL DELUSER removes them users=\"{}\"",
@@ -72,7 +71,7 @@ public final class ConfiguredUsers {
   static Map<String, List<String>> read(ServerConfig config, CommandTable commands)
       throws ConfigException {
     Map<String, List<String>> lines = ofLines(config, commands);
-    String file = config.get(AccessDirectives.ACLFILE);
+    String file = config.get(Directives.ACLFILE);
     if (file.isEmpty()) {
       return lines;
     }
@@ -93,7 +92,7 @@ public final class ConfiguredUsers {
       throws ConfigException {
     Map<String, List<String>> users;
     try {
-      users = UserLines.parse(config.get(AccessDirectives.USER), commands);
+      users = UserLines.parse(config.get(Directives.USER), commands);
     } catch (RuleException e) {
       throw new ConfigException("user: " + e.reason());
     }

@@ -1,47 +1,45 @@
 package heartwood.server.config;
 
-import static heartwood.server.config.Directive.Change.AT_START;
-import static heartwood.server.config.Directive.Change.LIVE;
-import static heartwood.server.config.Directive.Scope.NODE;
+import static heartwood.server.config.ValueType.integer;
+import static heartwood.server.config.ValueType.passwordHash;
+import static heartwood.server.config.ValueType.secretLines;
+import static heartwood.server.config.ValueType.text;
+import static heartwood.server.config.ValueType.yesNo;
 
 import java.util.List;
 
-/** The directives about ACL users. */
-public final class AccessDirectives {
-  public static final Directive<List<List<String>>> USER =
-      new Directive<>(
-          "user",
-          ValueType.secretLines("NAME RULE..."),
-          "",
-          AT_START,
-          NODE,
-          "A user for a cluster whose users were never changed; one line for each.");
-  public static final Directive<String> ACLFILE =
-      new Directive<>(
-          "aclfile",
-          ValueType.text("FILE"),
-          "",
-          AT_START,
-          NODE,
-          "The file of ACL LOAD and ACL SAVE. It also has the users for a cluster whose users were never changed.");
-  public static final Directive<Integer> ACLLOG_MAX_LEN =
-      new Directive<>(
-          "acllog-max-len",
-          ValueType.integer(0, Integer.MAX_VALUE),
-          "128",
-          LIVE,
-          NODE,
-          "The most entries of ACL LOG.");
-  public static final Directive<String> RESCUE_PASSWORD =
-      new Directive<>(
-          "rescue-password",
-          ValueType.passwordHash(),
-          "",
-          AT_START,
-          NODE,
-          "Password of the user rescue, which has all rights and can log in only from this machine; empty: no such user.");
+/** The directives about passwords, users and who may connect. */
+public interface AccessDirectives {
+  DirectiveGroup ACCESS_GROUP = new DirectiveGroup();
 
-  static final List<Directive<?>> ALL = List.of(USER, ACLFILE, ACLLOG_MAX_LEN, RESCUE_PASSWORD);
-
-  private AccessDirectives() {}
+  Directive<Boolean> PROTECTED_MODE =
+      ACCESS_GROUP
+          .live("protected-mode", yesNo(), "yes")
+          .help("Whether clients from other machines are refused while no password is set.");
+  Directive<String> REQUIREPASS =
+      ACCESS_GROUP
+          .live("requirepass", text("PASSWORD"), "")
+          .help("Password of the default user, or sha256: and its hash; empty: none.");
+  Directive<List<List<String>>> USER =
+      ACCESS_GROUP
+          .atStart("user", secretLines("NAME RULE..."), "")
+          .help("A user for a cluster whose users were never changed; one line for each.");
+  Directive<String> ACLFILE =
+      ACCESS_GROUP
+          .atStart("aclfile", text("FILE"), "")
+          .help(
+              "The file of ACL LOAD and ACL SAVE. It also has the users for a cluster whose users were never changed.");
+  Directive<Integer> ACLLOG_MAX_LEN =
+      ACCESS_GROUP
+          .live("acllog-max-len", integer(0, Integer.MAX_VALUE), "128")
+          .help("The most entries of ACL LOG.");
+  Directive<String> RESCUE_PASSWORD =
+      ACCESS_GROUP
+          .atStart("rescue-password", passwordHash(), "")
+          .help(
+              "Password of the user rescue, which has all rights and can log in only from this machine; empty: no such user.");
+  Directive<Boolean> PEER_INSECURE =
+      ACCESS_GROUP
+          .atStart("peer-insecure", yesNo(), "no")
+          .help("Whether members may connect to other machines without tls-peers require.");
 }

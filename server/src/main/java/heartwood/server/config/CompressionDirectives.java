@@ -1,21 +1,17 @@
 package heartwood.server.config;
 
-import static heartwood.server.config.Directive.Change.LIVE;
-import static heartwood.server.config.Directive.Scope.NODE;
+import static heartwood.server.config.ValueType.choice;
 
-/** The directive for compression between peers. Immutable. */
-public final class CompressionDirectives {
-  public static final String LZ4 = "lz4";
+/** The directive for compression between peers. */
+public interface CompressionDirectives {
+  DirectiveGroup COMPRESSION_GROUP = new DirectiveGroup();
 
-  public static final Directive<String> PEER_COMPRESSION =
-      new Directive<>(
-          "peer-compression",
-          ValueType.choice("off", LZ4),
-          "off",
-          LIVE,
-          NODE,
-          "Compresses the entries and snapshots that this node sends to its peers, from cluster"
-              + " version 3 on.");
+  String LZ4 = "lz4";
 
-  private CompressionDirectives() {}
+  Directive<String> PEER_COMPRESSION =
+      COMPRESSION_GROUP
+          .live("peer-compression", choice("off", LZ4), "off")
+          .help(
+              "Compresses the entries and snapshots that this node sends to its peers, from cluster"
+                  + " version 3 on.");
 }

@@ -1,9 +1,12 @@
 package heartwood.server.config;
 
-import static heartwood.server.config.Directive.Change.AT_START;
 import static heartwood.server.config.Directive.Change.LIVE;
+import static heartwood.server.config.ValueType.choice;
+import static heartwood.server.config.ValueType.integer;
+import static heartwood.server.config.ValueType.text;
+import static heartwood.server.config.ValueType.words;
+import static heartwood.server.config.ValueType.yesNo;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** The directives of TLS. {@link Directives} lists them with the others. Immutable. */
@@ -11,32 +14,23 @@ public final class TlsDirectives {
   /** The name that {@code heartwood certs} puts into the certificates of nodes. */
   public static final String DEFAULT_PEER_NAME = "heartwood-peer";
 
-  /** Filled without a call to {@link Directives}, which reads it while it is initialized. */
-  private static final List<Directive<?>> ALL = new ArrayList<>();
+  static final DirectiveGroup GROUP = new DirectiveGroup();
 
   private TlsDirectives() {}
 
   public static final Directive<String> CLIENTS =
-      add(
-          "tls-clients",
-          ValueType.choice("off", "allow", "require"),
-          "off",
-          LIVE,
-          "TLS on all TCP ports for clients. allow: each port takes both TLS and plaintext.");
+      GROUP
+          .live("tls-clients", choice("off", "allow", "require"), "off")
+          .help("TLS on all TCP ports for clients. allow: each port takes both TLS and plaintext.");
   public static final Directive<String> ADMIN =
-      add(
-          "tls-admin",
-          ValueType.choice("off", "allow", "require"),
-          "off",
-          LIVE,
-          "HTTPS on the admin port. allow: the port takes both HTTPS and HTTP.");
+      GROUP
+          .live("tls-admin", choice("off", "allow", "require"), "off")
+          .help("HTTPS on the admin port. allow: the port takes both HTTPS and HTTP.");
   public static final Directive<String> PEERS =
-      add(
-          "tls-peers",
-          ValueType.choice("off", "allow", "prefer", "require"),
-          "off",
-          LIVE,
-          "Mutual TLS between nodes. allow: accept both, and connect in plaintext. prefer: accept both, and connect with TLS.");
+      GROUP
+          .live("tls-peers", choice("off", "allow", "prefer", "require"), "off")
+          .help(
+              "Mutual TLS between nodes. allow: accept both, and connect in plaintext. prefer: accept both, and connect with TLS.");
   public static final Directive<String> CERT_FILE =
       file(
           "tls-cert-file",
@@ -44,12 +38,9 @@ public final class TlsDirectives {
   public static final Directive<String> KEY_FILE =
       file("tls-key-file", "The private key of that certificate: RSA or EC, in PEM format.");
   public static final Directive<String> KEY_FILE_PASS =
-      add(
-          "tls-key-file-pass",
-          ValueType.text("PASSWORD"),
-          "",
-          LIVE,
-          "The password of tls-key-file, if it is encrypted.");
+      GROUP
+          .live("tls-key-file-pass", text("PASSWORD"), "")
+          .help("The password of tls-key-file, if it is encrypted.");
   public static final Directive<String> CLIENT_CERT_FILE =
       file(
           "tls-client-cert-file",
@@ -57,68 +48,46 @@ public final class TlsDirectives {
   public static final Directive<String> CLIENT_KEY_FILE =
       file("tls-client-key-file", "The private key of tls-client-cert-file.");
   public static final Directive<String> CLIENT_KEY_FILE_PASS =
-      add(
-          "tls-client-key-file-pass",
-          ValueType.text("PASSWORD"),
-          "",
-          LIVE,
-          "The password of tls-client-key-file, if it is encrypted.");
+      GROUP
+          .live("tls-client-key-file-pass", text("PASSWORD"), "")
+          .help("The password of tls-client-key-file, if it is encrypted.");
   public static final Directive<String> CA_CERT_FILE =
       file("tls-ca-cert-file", "The CAs whose certificates the node accepts, in PEM format.");
   public static final Directive<String> CA_CERT_DIR =
-      add("tls-ca-cert-dir", ValueType.text("DIR"), "", LIVE, "A directory with more such files.");
+      GROUP.live("tls-ca-cert-dir", text("DIR"), "").help("A directory with more such files.");
   public static final Directive<String> AUTH_CLIENTS =
-      add(
-          "tls-auth-clients",
-          ValueType.choice("yes", "no", "optional"),
-          "yes",
-          LIVE,
-          "Whether TLS clients need a certificate. optional: a certificate is verified if the client has one.");
+      GROUP
+          .live("tls-auth-clients", choice("yes", "no", "optional"), "yes")
+          .help(
+              "Whether TLS clients need a certificate. optional: a certificate is verified if the client has one.");
   public static final Directive<List<String>> PEER_NAME =
-      add(
-          "tls-peer-name",
-          ValueType.words("PATTERN …"),
-          DEFAULT_PEER_NAME,
-          LIVE,
-          "A peer's certificate needs a DNS name that matches one of these. * matches within one label.");
+      GROUP
+          .live("tls-peer-name", words("PATTERN …"), DEFAULT_PEER_NAME)
+          .help(
+              "A peer's certificate needs a DNS name that matches one of these. * matches within one label.");
   public static final Directive<List<String>> PROTOCOLS =
-      add(
-          "tls-protocols",
-          ValueType.words("VERSION …"),
-          "TLSv1.2 TLSv1.3",
-          LIVE,
-          "The versions of TLS. Versions before 1.2 are never used.");
+      GROUP
+          .live("tls-protocols", words("VERSION …"), "TLSv1.2 TLSv1.3")
+          .help("The versions of TLS. Versions before 1.2 are never used.");
   public static final Directive<String> PROVIDER =
-      add(
-          "tls-provider",
-          ValueType.choice("auto", "jdk"),
-          "auto",
-          LIVE,
-          "The library for TLS. auto: BoringSSL on Linux with glibc, otherwise the JDK.");
+      GROUP
+          .live("tls-provider", choice("auto", "jdk"), "auto")
+          .help("The library for TLS. auto: BoringSSL on Linux with glibc, otherwise the JDK.");
   public static final Directive<Integer> PORT =
-      add(
-          "tls-port",
-          ValueType.integer(0, 65_535),
-          "0",
-          AT_START,
-          "As in Redis: a second port like port, for TLS only; 0: none. With port 0 it replaces that port. It makes allow the default of tls-clients, or require with port 0.");
+      GROUP
+          .atStart("tls-port", integer(0, 65_535), "0")
+          .help(
+              "As in Redis: a second port like port, for TLS only; 0: none. With port 0 it replaces that port. It makes allow the default of tls-clients, or require with port 0.");
   private static final Directive<Boolean> REPLICATION =
-      add(
-          "tls-replication",
-          ValueType.yesNo(),
-          "no",
-          AT_START,
-          "Redis' directive. yes makes require the default of tls-peers.");
+      GROUP
+          .atStart("tls-replication", yesNo(), "no")
+          .help("Redis' directive. yes makes require the default of tls-peers.");
   private static final Directive<Boolean> CLUSTER =
-      add("tls-cluster", ValueType.yesNo(), "no", AT_START, "The same as tls-replication.");
-
-  static List<Directive<?>> all() {
-    return List.copyOf(ALL);
-  }
+      GROUP.atStart("tls-cluster", yesNo(), "no").help("The same as tls-replication.");
 
   /** Whether a name in lower case is that of a TLS directive that CONFIG SET can change. */
   public static boolean isLive(String name) {
-    return ALL.stream().anyMatch(each -> each.name().equals(name) && each.change() == LIVE);
+    return GROUP.stream().anyMatch(each -> each.name().equals(name) && each.change() == LIVE);
   }
 
   /** Whether any port takes TLS. Otherwise the files are not read. */
@@ -152,14 +121,6 @@ public final class TlsDirectives {
   }
 
   private static Directive<String> file(String name, String help) {
-    return add(name, ValueType.text("FILE"), "", LIVE, help);
-  }
-
-  private static <T> Directive<T> add(
-      String name, ValueType<T> type, String defaultWords, Directive.Change change, String help) {
-    Directive<T> directive =
-        new Directive<>(name, type, defaultWords, change, Directive.Scope.NODE, help);
-    ALL.add(directive);
-    return directive;
+    return GROUP.live(name, text("FILE"), "").help(help);
   }
 }

@@ -78,6 +78,10 @@ abstract class ValueType<T> {
     abstract T parse(String word) throws ConfigException;
   }
 
+  static ValueType<Integer> port() {
+    return integer(0, 65_535);
+  }
+
   static ValueType<Integer> integer(int min, int max) {
     return new OneWord<>("N") {
       @Override

@@ -1,6 +1,5 @@
 package heartwood.server.directory;
 
-import heartwood.server.config.CheckpointDirectives;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.storage.version.VersionedStore;
@@ -46,7 +45,7 @@ public final class CheckpointSchedule {
   /** Called about twice a second. */
   public void look() {
     VersionedStore present = store.get();
-    int replaySeconds = config.get().get(CheckpointDirectives.REPLAY_MAX_SECONDS);
+    int replaySeconds = config.get().get(Directives.REPLAY_MAX_SECONDS);
     present.limitOverlays(overlayBytes.getAsLong(), TimeUnit.SECONDS.toNanos(replaySeconds));
     limitLog.accept(logLimitBytes());
     if (isIdle(present.applied().revision())
@@ -73,7 +72,7 @@ public final class CheckpointSchedule {
       revision = presentRevision;
       revisionSinceNanos = now;
     }
-    int seconds = config.get().get(CheckpointDirectives.CHECKPOINT_IDLE_SECONDS);
+    int seconds = config.get().get(Directives.CHECKPOINT_IDLE_SECONDS);
     return seconds > 0 && now - revisionSinceNanos >= TimeUnit.SECONDS.toNanos(seconds);
   }
 }

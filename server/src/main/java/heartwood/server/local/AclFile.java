@@ -10,8 +10,8 @@ import heartwood.server.command.HeldException;
 import heartwood.server.command.acl.RuleException;
 import heartwood.server.command.acl.Rules;
 import heartwood.server.command.acl.UserLines;
-import heartwood.server.config.AccessDirectives;
 import heartwood.server.config.ConfigFile;
+import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.storage.FileFault;
 import java.io.IOException;
@@ -98,7 +98,7 @@ public final class AclFile {
   }
 
   private Path file() {
-    String name = config.get(AccessDirectives.ACLFILE);
+    String name = config.get(Directives.ACLFILE);
     if (name.isEmpty()) {
       throw new CommandException(
           "ERR This instance is not configured to use an ACL file. ACL SETUSER needs none: the"

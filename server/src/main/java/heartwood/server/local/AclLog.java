@@ -5,7 +5,7 @@ import heartwood.server.command.Caller;
 import heartwood.server.command.Connection;
 import heartwood.server.command.acl.Denial;
 import heartwood.server.command.acl.Users;
-import heartwood.server.config.AccessDirectives;
+import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.keyspace.Rights;
 import java.time.Clock;
@@ -50,7 +50,7 @@ final class AclLog implements Users.DenialListener {
             ? ClientLine.of(connection, now)
             : ClientLine.ofForwarded(caller);
     newestFirst.addFirst(counted(event, client, now));
-    while (newestFirst.size() > config.get(AccessDirectives.ACLLOG_MAX_LEN)) {
+    while (newestFirst.size() > config.get(Directives.ACLLOG_MAX_LEN)) {
       newestFirst.removeLast();
     }
   }

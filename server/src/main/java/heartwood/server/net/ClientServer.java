@@ -7,7 +7,6 @@ import heartwood.server.command.PortKind;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.config.Directives;
-import heartwood.server.config.LimitDirectives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.NetworkRules;
 import heartwood.server.config.OutputLimits;
@@ -93,12 +92,12 @@ final class ClientServer implements ClientRegistry {
     this.statistics = statistics;
     this.slowReaders = new SlowReaders(room);
     this.lastClientId = lastClientId;
-    rates = new UserRates(config.get(LimitDirectives.USER_RATE_LIMIT));
+    rates = new UserRates(config.get(Directives.USER_RATE_LIMIT));
     config.onChange(changed -> followRates());
   }
 
   private synchronized void followRates() {
-    rates = rates.following(config.get(LimitDirectives.USER_RATE_LIMIT));
+    rates = rates.following(config.get(Directives.USER_RATE_LIMIT));
   }
 
   UserRates rates() {
@@ -255,7 +254,7 @@ final class ClientServer implements ClientRegistry {
     }
     long idleMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.TIMEOUT));
     rates.dropIdle(System.nanoTime());
-    long loginMillis = TimeUnit.SECONDS.toMillis(config.get(LimitDirectives.LOGIN_TIMEOUT));
+    long loginMillis = TimeUnit.SECONDS.toMillis(config.get(Directives.LOGIN_TIMEOUT));
     for (SocketClient client : clients.values()) {
       if (loginMillis > 0 && nowMillis - client.createdMillis() > loginMillis) {
         client.requireLogin();
@@ -269,7 +268,7 @@ final class ClientServer implements ClientRegistry {
 
   /** Whether a client that has not logged in may not have a buffer of this size. */
   boolean isOverLoginLimit(long bufferBytes) {
-    long limit = config.get(LimitDirectives.LOGIN_BUFFER_LIMIT);
+    long limit = config.get(Directives.LOGIN_BUFFER_LIMIT);
     return limit > 0 && bufferBytes > limit;
   }
 

@@ -10,7 +10,6 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.config.BindAddress;
-import heartwood.server.config.CompressionDirectives;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
@@ -132,10 +131,7 @@ public final class NodeNetwork {
     this.compressor =
         new FrameCompressor(
             identity,
-            () ->
-                config
-                    .get(CompressionDirectives.PEER_COMPRESSION)
-                    .equals(CompressionDirectives.LZ4),
+            () -> config.get(Directives.PEER_COMPRESSION).equals(Directives.LZ4),
             clusterVersion);
     this.config = config;
     this.clients = null;

@@ -204,7 +204,7 @@ class ConfigReaderTest {
     ServerConfig config = read("requirepass \"a\\xff\"", "user app \">a\\xff\"");
 
     assertThat(PasswordHash.of(config.get(Directives.REQUIREPASS))).isEqualTo(hash);
-    assertThat(config.get(AccessDirectives.USER))
+    assertThat(config.get(Directives.USER))
         .containsExactly(List.of("app", "#" + HexFormat.of().formatHex(hash)));
   }
 

@@ -155,8 +155,8 @@ class RedisDirectivesTest {
   void configGetShowsNeitherUsersNorTheRescuePassword() throws Exception {
     ServerConfig config = read("user alice on >secret\nrescue-password secret");
 
-    assertThat(config.text(AccessDirectives.USER)).isEmpty();
-    assertThat(config.text(AccessDirectives.RESCUE_PASSWORD)).startsWith("sha256:");
+    assertThat(config.text(Directives.USER)).isEmpty();
+    assertThat(config.text(Directives.RESCUE_PASSWORD)).startsWith("sha256:");
   }
 
   private void assertRefused(String text) {

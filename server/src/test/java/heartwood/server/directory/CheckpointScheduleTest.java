@@ -3,7 +3,6 @@ package heartwood.server.directory;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.config.CheckpointDirectives;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
@@ -84,9 +83,7 @@ class CheckpointScheduleTest {
   @Test
   void zeroTurnsBothTimesOff() {
     config =
-        config
-            .with(CheckpointDirectives.REPLAY_MAX_SECONDS, 0)
-            .with(CheckpointDirectives.CHECKPOINT_IDLE_SECONDS, 0);
+        config.with(Directives.REPLAY_MAX_SECONDS, 0).with(Directives.CHECKPOINT_IDLE_SECONDS, 0);
     lookAfter(0);
 
     write(1000);

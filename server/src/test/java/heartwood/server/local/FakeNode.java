@@ -16,7 +16,6 @@ import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserSpread;
 import heartwood.server.command.acl.Users;
 import heartwood.server.command.pubsub.PubSubCommands;
-import heartwood.server.config.AccessDirectives;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
@@ -95,7 +94,7 @@ public final class FakeNode
             () ->
                 new PasswordChange(
                     0, 0, 0, PasswordHash.hashed(config.get(Directives.REQUIREPASS))),
-            () -> config.get(AccessDirectives.RESCUE_PASSWORD),
+            () -> config.get(Directives.RESCUE_PASSWORD),
             UserSpread.ALONE));
     Clock clock = Clock.fixed(Instant.ofEpochMilli(NOW_MILLIS), ZoneOffset.UTC);
     slowLog = new SlowLog(config, clock);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigReader;
-import heartwood.server.config.LimitDirectives;
+import heartwood.server.config.Directives;
 import heartwood.server.config.RateLimits;
 import heartwood.server.config.RateLimits.Limit;
 import java.util.List;
@@ -19,7 +19,7 @@ class UserRatesTest {
   private static final long BEGIN = Math.subtractExact(Long.MAX_VALUE, SECOND);
 
   private static RateLimits limits(String flags) throws ConfigException {
-    return ConfigReader.read(List.of(flags.split(" "))).get(LimitDirectives.USER_RATE_LIMIT);
+    return ConfigReader.read(List.of(flags.split(" "))).get(Directives.USER_RATE_LIMIT);
   }
 
   @Test

@@ -10,20 +10,29 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import heartwood.server.config.Directive;
 import heartwood.server.config.Directives;
 import heartwood.tests.docs.DocPages;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -112,10 +121,37 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("heartwood.embedded");
 
-  @ArchTest static final ArchRule packagesHaveNoCycles = noCycles();
+  /**
+   * In each package, the folders with all that is below them, and the package's own classes, depend
+   * on each other in one direction only.
+   */
+  @ArchTest
+  static void packagesHaveNoCyclesAtAnyLevel(JavaClasses classes) {
+    JavaPackage root = classes.getPackage("heartwood");
+    Set<JavaPackage> parents = new HashSet<>(root.getSubpackagesInTree());
+    parents.add(root);
+    parents.removeIf(each -> each.getSubpackages().isEmpty());
+    for (JavaPackage parent : parents) {
+      slices().assignedFrom(new Folders(parent.getName())).should().beFreeOfCycles().check(classes);
+    }
+  }
 
-  private static ArchRule noCycles() {
-    return slices().matching("heartwood.(**)").should().beFreeOfCycles();
+  /** One slice for each folder directly in a package, and one for its own classes. */
+  private record Folders(String parent) implements SliceAssignment {
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      String name = type.getPackageName() + ".";
+      if (!name.startsWith(parent + ".")) {
+        return SliceIdentifier.ignore();
+      }
+      int end = name.indexOf('.', parent.length() + 1);
+      return SliceIdentifier.of(end < 0 ? parent : name.substring(0, end));
+    }
+
+    @Override
+    public String getDescription() {
+      return "the folders of " + parent;
+    }
   }
 
   // ---- The core is a function ----
@@ -232,18 +268,29 @@ class ArchitectureTest {
 
   // ---- Configuration ----
 
+  /** Goes by the list of directives, so a new group cannot escape. */
   @ArchTest
-  static void everySettableDirectiveIsRead(JavaClasses classes) throws Exception {
-    for (JavaField field : classes.get(Directives.class).getFields()) {
-      if (!field.getRawType().isEquivalentTo(Directive.class)) {
-        continue;
+  static void everySettableDirectiveIsRead(JavaClasses classes) throws IllegalAccessException {
+    Set<Directive<?>> unread = new HashSet<>(Directives.all());
+    unread.removeIf(directive -> directive.change() == Directive.Change.FIXED);
+    for (JavaClass type : classes.that(resideInAPackage("heartwood.server.config"))) {
+      for (JavaField field : type.getFields()) {
+        if (field.getRawType().isEquivalentTo(Directive.class)
+            && field.getModifiers().contains(JavaModifier.STATIC)
+            && field.getAccessesToSelf().stream().anyMatch(ArchitectureTest::isReadByTheNode)) {
+          Field constant = field.reflect();
+          constant.setAccessible(true);
+          unread.remove(constant.get(null));
+        }
       }
-      Directive<?> directive = (Directive<?>) field.reflect().get(null);
-      boolean isFixed = directive.change() == Directive.Change.FIXED;
-      assertThat(field.getAccessesToSelf())
-          .as("who reads %s", directive)
-          .anyMatch(access -> isFixed || !access.getOriginOwner().isEquivalentTo(Directives.class));
     }
+
+    assertThat(unread).isEmpty();
+  }
+
+  private static boolean isReadByTheNode(JavaFieldAccess access) {
+    return access.getAccessType() == JavaFieldAccess.AccessType.GET
+        && !access.getOriginOwner().getPackageName().startsWith("heartwood.tests");
   }
 
   // ---- Libraries ----
