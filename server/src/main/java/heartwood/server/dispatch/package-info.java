@@ -36,25 +36,15 @@
  *       newer: {@code ReturnedCommands}.
  * </ul>
  *
- * <p>This package knows Raft and commands, but not Netty. Begin with {@link
- * heartwood.server.dispatch.Admission}, which checks a command, {@link
- * heartwood.server.dispatch.LoopDispatcher}, which chooses the route, and {@link
- * heartwood.server.dispatch.client.InFlightCommands}, which keeps the order. Their helpers:
+ * <p>This package knows Raft and commands, but not Netty. {@code CommandEngine} runs on the raft
+ * loop. The classes that check and route a command are confined to an event loop. Begin with {@code
+ * Admission}, which checks a command, and {@code LoopDispatcher}, which chooses the route. The
+ * packages below it:
  *
  * <pre>
- *   LocalCommands  commands about the connection and the node
- *   SlotRules      which slot a command's keys have
- *   HistoryReadRouting    which node can answer for a moment of the past
- *   Gathering      the batches of one turn of the event loop
- *   LocalReplies    replies that the event loop makes itself
- *   HeldClients    clients whose next command has to wait
- *   ReplyBackpressure      how many large replies a client may have on their way
- *   RefusedMulti   keeps parts of a refused transaction from running
- *   ReplicationWaits clients in WAIT
- *   BlockingPath   the way of a blocking command to the leader, and to the next one
- *   BlockedClients clients in BLPOP and other commands that wait for elements
- *   SlicedPath     the way of REWIND, which may take many entries
- *   MembershipRequests requests for other members
+ *   client     what the dispatcher remembers of one client, and the order of its replies
+ *   consensus  writes, reads and changes of the members, on the raft loop
+ *   blocking   the clients in BLPOP, XREAD and WAIT
  * </pre>
  */
 @NullMarked
