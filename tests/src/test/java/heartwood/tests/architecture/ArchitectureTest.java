@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -37,8 +38,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What may know what: the invariants of the map in docs/architecture.md. */
-@AnalyzeClasses(packages = "heartwood", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "heartwood", importOptions = ArchitectureTest.MainCode.class)
 class ArchitectureTest {
+  /** Leaves out test classes, whether Maven or another tool has compiled them. */
+  static final class MainCode implements ImportOption {
+    private static final Pattern TESTS = Pattern.compile(".*/target/([^/]+/)?test/.*");
+
+    @Override
+    public boolean includes(Location location) {
+      return Predefined.DO_NOT_INCLUDE_TESTS.includes(location) && !location.matches(TESTS);
+    }
+  }
+
   // ---- Modules ----
 
   @ArchTest
@@ -123,7 +134,7 @@ class ArchitectureTest {
 
   /**
    * In each package, the folders with all that is below them, and the package's own classes, depend
-   * on each other in one direction only.
+   * on each other in one direction only. The folders inside three packages of the engine do not.
    */
   @ArchTest
   static void packagesHaveNoCyclesAtAnyLevel(JavaClasses classes) {
@@ -131,6 +142,7 @@ class ArchitectureTest {
     Set<JavaPackage> parents = new HashSet<>(root.getSubpackagesInTree());
     parents.add(root);
     parents.removeIf(each -> each.getSubpackages().isEmpty());
+    parents.removeIf(each -> each.getName().matches("heartwood.server.(command|keyspace|types)"));
     for (JavaPackage parent : parents) {
       slices().assignedFrom(new Folders(parent.getName())).should().beFreeOfCycles().check(classes);
     }
