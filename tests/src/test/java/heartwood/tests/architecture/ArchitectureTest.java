@@ -10,6 +10,8 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -269,6 +271,24 @@ class ArchitectureTest {
           .notDependOnEachOther()
           .ignoreDependency(
               resideInAPackage("heartwood.server.types.mixed"), resideInAPackage("heartwood.."));
+
+  /** The row API that the package-info of the types describes. History is kept below it. */
+  @ArchTest
+  static final ArchRule typesUseOnlyTheRowApi =
+      noClasses()
+          .that()
+          .resideInAPackage("heartwood.server.types..")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.<JavaAccess<?>>describe(
+                  "the target is below the row API",
+                  access ->
+                      access
+                          .getTarget()
+                          .getFullName()
+                          .matches(
+                              "heartwood\\.server\\.keyspace\\.(Keyspace\\.(writes|latest|past|at|history|floor|guard)\\("
+                                  + "|(MetadataRow|GarbageQueue|ExpiryIndex|Namespace\\w+|MomentGuard)\\.).*")));
 
   @ArchTest
   static void noFolderHasMoreThanFiftyClasses(JavaClasses classes) {

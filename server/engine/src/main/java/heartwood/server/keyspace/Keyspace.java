@@ -3,7 +3,6 @@ package heartwood.server.keyspace;
 import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.KeyspaceChanges;
-import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.ReadBudget;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *       index of field expiries has exactly one for each directory row of a hash with fields that
  *       expire. Neither has other rows.
  *   <li>Each object id is in exactly one directory row, one row of the dead queue or one part of a
- *       {@link Job}, or it has no elements.
+ *       {@code Job}, or it has no elements.
  *   <li>The counts of a namespace are those of its directory rows, expired ones included.
  *   <li>A command throws only before its first write, unless the server has a bug.
  * </ol>

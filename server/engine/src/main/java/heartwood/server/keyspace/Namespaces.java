@@ -1,6 +1,5 @@
 package heartwood.server.keyspace;
 
-import heartwood.server.keyspace.history.ChangeScan;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * row has its own number as its namespace.
  */
 public final class Namespaces {
+  /** The database of a key that was flushed in the revision that wrote it. */
+  public static final int NO_DATABASE = -1;
+
   private static final byte FORMAT = 1;
 
   /** Lower numbers are reserved: each database begins with its own number as its namespace. */
@@ -132,14 +134,14 @@ public final class Namespaces {
     return spans;
   }
 
-  /** The database that has a namespace, or {@link ChangeScan#NO_DATABASE}. */
+  /** The database that has a namespace, or {@link #NO_DATABASE}. */
   public int databaseOf(int namespace) {
     for (int database = 0; database < ofDatabases.length; database++) {
       if (ofDatabases[database] == namespace) {
         return database;
       }
     }
-    return ChangeScan.NO_DATABASE;
+    return NO_DATABASE;
   }
 
   int databaseCount() {

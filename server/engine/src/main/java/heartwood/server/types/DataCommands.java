@@ -37,7 +37,6 @@ public final class DataCommands {
   }
 
   public static void register(CommandTable table, List<DataType> types) {
-
     table.register("at", new ReadPast(table));
     table.register("timeline|wait", new ReadPast(table));
     KeyCommands.register(table);

@@ -1,6 +1,5 @@
 package heartwood.server.keyspace.event;
 
-import heartwood.server.keyspace.KeyspaceEvents;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * when the revision is committed, and never if it is discarded. Confined to the thread of its
  * keyspace.
  *
- * <p>Unlike {@link KeyspaceEvents}, this class also reports the entries that a node replays at
+ * <p>Unlike {@code KeyspaceEvents}, this class also reports the entries that a node replays at
  * startup. An unnecessary invalidation only costs the client another read.
  */
 public final class KeyspaceChanges {

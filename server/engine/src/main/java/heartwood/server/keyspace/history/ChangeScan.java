@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * #state}, and for names that the list holds in truncated form.
  */
 public final class ChangeScan implements AutoCloseable {
-  /** The database of a key that was flushed in the revision that wrote it. */
-  public static final int NO_DATABASE = -1;
-
   /** The least that is left of a truncated name. A zero byte takes the space of two. */
   public static final int MIN_TRUNCATED_BYTES = KeyLayout.MAX_WHOLE_BYTES / 2;
 
@@ -91,7 +88,7 @@ public final class ChangeScan implements AutoCloseable {
     return isReset;
   }
 
-  /** The database of the change at the end of its revision, or {@link #NO_DATABASE}. */
+  /** The database of the change at the end of its revision, or {@link Namespaces#NO_DATABASE}. */
   public int database() {
     return database;
   }

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * field. The conversion to rows writes all fields, and marks those that have no event there.
  */
 public final class FieldHistory {
-
   private final Keyspace keyspace;
   private final Past past;
   private final KeyHistory keyHistory;

@@ -1,9 +1,7 @@
 package heartwood.server.keyspace.limit;
 
-import heartwood.server.keyspace.job.Job;
-
 /**
- * The work that one revision may do for a {@link Job}, in bytes of the rows that it reads or
+ * The work that one revision may do for a {@code Job}, in bytes of the rows that it reads or
  * copies. The first row is always allowed, so a row that is larger than a slice gets a slice of its
  * own. Confined to the thread of its keyspace, valid within one revision.
  */
