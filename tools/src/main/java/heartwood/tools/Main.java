@@ -20,6 +20,7 @@ import heartwood.tools.export.ExportCommand;
 import heartwood.tools.history.ChangesCommand;
 import heartwood.tools.history.RewindCommand;
 import heartwood.tools.importing.ImportCommand;
+import heartwood.tools.init.InitCommand;
 import heartwood.tools.node.DemoCommand;
 import heartwood.tools.node.LogSettings;
 import heartwood.tools.node.ServerCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = Main.Version.class,
     subcommands = {
       DemoCommand.class,
+      InitCommand.class,
       ClusterCommand.class,
       StatusCommand.class,
       WatchCommand.class,

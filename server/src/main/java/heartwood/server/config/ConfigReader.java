@@ -21,10 +21,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a configuration from files in the syntax of redis.conf, from environment variables, and
  * from {@code --flags}. It continues after a mistake, and reports all mistakes together. A relative
- * {@code include} is relative to the file that contains it. Not thread-safe.
+ * {@code include} is relative to the file that contains it. Other paths are relative to the working
+ * directory, unless they begin with {@code $CONFIG_DIR}. Not thread-safe.
  */
 public final class ConfigReader {
   private static final int MAX_SHOWN_MISTAKES = 100;
+
+  /** At the start of a path in a file, this stands for the directory of that file. */
+  private static final String CONFIG_DIR = "$CONFIG_DIR";
+
+  /** The placeholders of the directives whose value is a path. */
+  private static final Set<String> PATHS = Set.of("FILE", "DIR", "PATH");
 
   /** Directives whose values are secret and must not appear in messages. */
   private static final Set<String> SECRETS =
@@ -63,18 +70,21 @@ public final class ConfigReader {
   /** The names that were given, but not with a valid value. */
   private final Set<String> wrong = new HashSet<>();
 
+  /** If this is not null, the lines of files are only collected here. */
+  private @Nullable List<Given> scanned;
+
   private boolean lacksFile;
   private ServerConfig config = ServerConfig.defaults();
 
   /** A line of a file, a variable, or a flag. */
-  private record Place(@Nullable Path file, int line, String text) {
+  record Place(@Nullable Path file, int line, String text) {
     @Override
     public String toString() {
       return file == null ? text : file + ", line " + line + ": '" + text + "'";
     }
   }
 
-  private record Given(Place place, String name, List<String> words) {}
+  record Given(Place place, String name, List<String> words) {}
 
   private ConfigReader() {}
 
@@ -134,6 +144,19 @@ public final class ConfigReader {
   }
 
   record Found(ServerConfig config, Set<Directive<?>> included) {}
+
+  /** The lines of a file and of those that it includes. Names and values are not checked. */
+  static List<Given> scan(Path file, Consumer<String> onRemark) throws ConfigException {
+    ConfigReader reader = new ConfigReader();
+    List<Given> lines = new ArrayList<>();
+    reader.scanned = lines;
+    reader.file(file, null);
+    if (!reader.mistakes.isEmpty()) {
+      throw new ConfigException(reader.allMistakes());
+    }
+    reader.remarks.forEach(onRemark);
+    return lines;
+  }
 
   /** The file that the arguments name, or null. */
   public static @Nullable Path fileOf(List<String> arguments) {
@@ -209,7 +232,12 @@ public final class ConfigReader {
       return;
     }
     int mistakesBefore = mistakes.size();
-    apply(place, words.get(0), words.subList(1, words.size()));
+    List<String> values = words.subList(1, words.size());
+    if (scanned != null) {
+      scanned.add(new Given(place, words.get(0).toLowerCase(Locale.ROOT), values));
+    } else {
+      apply(place, words.get(0), withConfigDir(file, name, values));
+    }
     Matcher lookalike = LOOKALIKE.matcher(line);
     if (lookalike.find() && line.indexOf('"') < 0 && line.indexOf('\'') < 0) {
       String told =
@@ -222,6 +250,18 @@ public final class ConfigReader {
         mistakes.set(mistakesBefore, mistakes.get(mistakesBefore) + "; " + told);
       }
     }
+  }
+
+  private static List<String> withConfigDir(Path file, String name, List<String> values) {
+    Directive<?> directive = Directives.named(name);
+    if (directive == null
+        || !PATHS.contains(directive.placeholder())
+        || values.size() != 1
+        || !(values.get(0) + "/").startsWith(CONFIG_DIR + "/")) {
+      return values;
+    }
+    return List.of(
+        file.toAbsolutePath().getParent() + values.get(0).substring(CONFIG_DIR.length()));
   }
 
   private void include(Path file, Place place, List<String> words) {

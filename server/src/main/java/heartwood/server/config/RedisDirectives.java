@@ -166,10 +166,19 @@ final class RedisDirectives {
     List<String> shown = new ArrayList<>();
     ignored.forEach(
         (name, words) -> {
-          String remark = words.equals(List.of("no")) ? null : REMARKS.get(name);
+          String remark = remark(name, words);
           shown.add(remark == null ? name : name + " (" + remark + ")");
         });
     return "ignored Redis directives that have no effect here: " + String.join(", ", shown);
+  }
+
+  static String whyIgnored(String name, List<String> words) {
+    String remark = remark(name, words);
+    return remark == null ? "no effect here" : remark;
+  }
+
+  private static @Nullable String remark(String name, List<String> words) {
+    return words.equals(List.of("no")) ? null : REMARKS.get(name);
   }
 
   private static Set<String> names(String text) {

@@ -6,15 +6,15 @@ import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.types.DataCommands;
 import java.util.Comparator;
 
-/** The command table for a replay outside a node. Stateless. */
-final class ReplayCommands {
+/** The command table outside a node: for a replay, or to check ACL rules. Stateless. */
+public final class ReplayCommands {
   private ReplayCommands() {}
 
   /**
    * Commands about connections and the node never run here. They are in the table all the same: a
    * script that calls one must get the error that it got on the node, because it may store it.
    */
-  static CommandTable table() {
+  public static CommandTable table() {
     CommandTable table = new CommandTable();
     DataCommands.register(table);
     PubSubCommands.register(table, new SubscriberRegistry());

@@ -85,6 +85,18 @@ class ConfigReaderTest {
   }
 
   @Test
+  void pathMayBeginWithTheDirectoryOfItsFile() throws Exception {
+    Path file = dir.resolve("portable.conf");
+    Files.writeString(file, "dir $CONFIG_DIR/data\nlogfile log\ncluster-id $CONFIG_DIR\n");
+
+    ServerConfig config = ConfigReader.read(file);
+
+    assertThat(config.get(Directives.DIR)).isEqualTo(dir.resolve("data").toString());
+    assertThat(config.get(Directives.LOGFILE)).isEqualTo("log");
+    assertThat(config.get(Directives.CLUSTER_ID)).isEqualTo("$CONFIG_DIR");
+  }
+
+  @Test
   void flagsOverrideTheFile() throws Exception {
     Path file = file("port 7001", "timeout 3");
 

@@ -73,7 +73,14 @@ final class OciImage {
                     "layers",
                     layers)));
     String tag = "heartwood:" + checkout.version();
-    manifest.put("annotations", Map.of("org.opencontainers.image.ref.name", tag));
+    // containerd ignores manifest.json, and Docker looks an image up there by its full name.
+    manifest.put(
+        "annotations",
+        Map.of(
+            "org.opencontainers.image.ref.name",
+            tag,
+            "io.containerd.image.name",
+            "docker.io/library/" + tag));
     addJson("oci-layout", Map.of("imageLayoutVersion", "1.0.0"));
     addJson("index.json", Map.of("schemaVersion", 2, "manifests", List.of(manifest)));
     addJson(

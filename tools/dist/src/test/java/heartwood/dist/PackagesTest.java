@@ -165,6 +165,8 @@ class PackagesTest {
     JsonNode config = json.readTree(blob(layout, manifest.at("/config")));
     byte[] layer = gunzip(blob(layout, manifest.at("/layers/1")));
 
+    assertThat(index.at("/manifests/0/annotations/io.containerd.image.name").asText())
+        .isEqualTo("docker.io/library/heartwood:" + checkout.version());
     assertThat(config.at("/config/User").asText()).isEqualTo("10001:10001");
     assertThat(config.at("/rootfs/diff_ids/1").asText())
         .isEqualTo("sha256:" + DigestUtils.sha256Hex(layer));

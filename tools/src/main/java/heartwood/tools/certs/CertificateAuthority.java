@@ -44,8 +44,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * A CA in a directory, as {@code ca.crt} and {@code ca.key}. It writes each certificate there as
- * {@code NAME.crt}, with a new P-256 key in {@code NAME.key}. Confined to one thread.
+ * A CA in a directory, as {@code ca.crt} and {@code ca.key}. It writes each certificate as {@code
+ * NAME.crt}, with a new P-256 key in {@code NAME.key}. Confined to one thread.
  */
 public final class CertificateAuthority {
   public static final String NAME = "ca";
@@ -55,33 +55,53 @@ public final class CertificateAuthority {
   private static final Duration CLOCK_MARGIN = Duration.ofHours(1);
 
   private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
+  private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Path directory;
   private final Identity own;
 
-  private CertificateAuthority(Path directory, Identity own) {
+  /** Where new certificates go. */
+  private final Path target;
+
+  private CertificateAuthority(Path directory, Identity own, Path target) {
     this.directory = directory;
     this.own = own;
+    this.target = target;
   }
 
   /** Opens the CA of a directory. Creates one if there is none, and never replaces one. */
   public static CertificateAuthority openOrCreate(Path directory) throws IOException {
-    Path certificate = certificateFile(directory, NAME);
-    Path key = keyFile(directory, NAME);
-    if (!Files.exists(certificate) && !Files.exists(key)) {
+    if (!Files.exists(certificateFile(directory, NAME))
+        && !Files.exists(keyFile(directory, NAME))) {
       PrivateFiles.createDirectories(directory);
       create(directory);
     }
+    return open(directory);
+  }
+
+  /** Opens the CA of a directory. New certificates go there too. */
+  public static CertificateAuthority open(Path directory) {
+    Path certificate = certificateFile(directory, NAME);
+    Path key = keyFile(directory, NAME);
     try {
       Identity own = Identity.read(certificate.toString(), key.toString(), "");
       if (own.certificate().getBasicConstraints() < 0) {
         throw Failure.failed(certificate + " is not the certificate of a CA");
       }
-      return new CertificateAuthority(directory, own);
+      return new CertificateAuthority(directory, own, directory);
     } catch (UnusableTlsException e) {
       throw Failure.failed(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** This CA, with another directory for new certificates. */
+  public CertificateAuthority writingTo(Path other) {
+    return new CertificateAuthority(directory, own, other);
+  }
+
+  public Path certificateFile() {
+    return certificateFile(directory, NAME);
   }
 
   public static Path certificateFile(Path directory, String name) {
@@ -142,13 +162,20 @@ public final class CertificateAuthority {
             hosts.stream().map(CertificateAuthority::nameOf).toArray(GeneralName[]::new);
         certificate.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
       }
-      write(directory, name, sign(certificate, own.key()), keys);
+      PrivateFiles.createDirectories(target);
+      write(target, name, sign(certificate, own.key()), keys);
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  static boolean isAddress(String host) {
+  /** Whether a text is a host name or an IP address. */
+  public static boolean isHost(String host) {
+    boolean isName = host.length() <= 253 && host.matches("(%s\\.)*%s".formatted(LABEL, LABEL));
+    return isAddress(host) || (isName && !host.matches("[\\d.]+"));
+  }
+
+  private static boolean isAddress(String host) {
     return NetUtil.isValidIpV4Address(host)
         || (host.matches("[0-9a-fA-F:.]+") && NetUtil.isValidIpV6Address(host));
   }

@@ -34,12 +34,17 @@ import picocli.CommandLine.Spec;
     })
 public final class CertsCommand implements Callable<Integer> {
   private static final String FIRST_CLIENT = "client";
-  private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 
   @Spec private @Nullable CommandSpec spec;
 
   @Option(names = "--out", paramLabel = "DIR", required = true, description = "Where the files go.")
   private Path directory = Path.of("");
+
+  @Option(
+      names = "--ca",
+      paramLabel = "DIR",
+      description = "The directory of an existing CA, if it is not the one in --out.")
+  private @Nullable Path authorityDirectory;
 
   @Option(
       names = "--name",
@@ -64,11 +69,15 @@ public final class CertsCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     requireValidArguments();
     PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-    boolean isNew = !Files.exists(certificate(CertificateAuthority.NAME));
-    CertificateAuthority authority = CertificateAuthority.openOrCreate(directory);
+    Path other = authorityDirectory;
+    boolean isNew = other == null && !Files.exists(certificate(CertificateAuthority.NAME));
+    CertificateAuthority authority =
+        other == null
+            ? CertificateAuthority.openOrCreate(directory)
+            : CertificateAuthority.open(other).writingTo(directory);
     out.printf(
         "%s: %s%n",
-        certificate(CertificateAuthority.NAME),
+        authority.certificateFile(),
         isNew ? "a new CA. Nodes do not need ca.key: keep it elsewhere." : "the existing CA.");
     Instant until = Instant.now().plus(Duration.ofDays(days));
     LocalDate lastDay = LocalDate.ofInstant(until, ZoneOffset.UTC);
@@ -79,7 +88,9 @@ public final class CertsCommand implements Callable<Integer> {
     if (!hosts.isEmpty()) {
       authority.issueForNode(name, hosts, until);
       out.printf("%s: for %s, until %s.%n", certificate(name), String.join(" ", hosts), lastDay);
-      printDirectives(out);
+      if (other == null) {
+        printDirectives(out);
+      }
     }
     out.flush();
     return ExitCode.OK;
@@ -109,9 +120,7 @@ public final class CertsCommand implements Callable<Integer> {
       throw Failure.usage("--days " + days + " (expected: 1.." + maxDays + ")");
     }
     for (String host : hosts) {
-      boolean isName =
-          host.length() <= 253 && host.matches("(\\*\\.)?(%s\\.)*%s".formatted(LABEL, LABEL));
-      if (!CertificateAuthority.isAddress(host) && (!isName || host.matches("[\\d.]+"))) {
+      if (!CertificateAuthority.isHost(host.replaceFirst("^\\*\\.(?=.*[A-Za-z])", "any."))) {
         throw Failure.usage("'" + host + "' is not a host name or an IP address");
       }
     }

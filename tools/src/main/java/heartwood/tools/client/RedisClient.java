@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,11 @@ public final class RedisClient implements AutoCloseable {
 
   /** A connection that was used within this time is assumed to be open. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** How long a login is repeated. A new cluster refuses logins until it has logged its users. */
+  private static final long LOGIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long LOGIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Consumer<String> onNotice;
   private final Consumer<Reply.Push> onPush;
@@ -214,7 +220,16 @@ public final class RedisClient implements AutoCloseable {
    * fail, too.
    */
   private void require(RespConnection fresh, String notice, List<String> words) throws IOException {
-    Reply reply = exchange(fresh, words.stream().map(word -> word.getBytes(UTF_8)).toList());
+    List<byte[]> request = words.stream().map(word -> word.getBytes(UTF_8)).toList();
+    long beginNanos = System.nanoTime();
+    Reply reply = exchange(fresh, request);
+    while (words.get(0).equals("AUTH")
+        && reply instanceof Reply.SimpleError refusal
+        && RetryingClient.isPassing(refusal.message())
+        && System.nanoTime() - beginNanos < LOGIN_NANOS) {
+      LockSupport.parkNanos(LOGIN_PAUSE_NANOS);
+      reply = exchange(fresh, request);
+    }
     if (reply instanceof Reply.SimpleError error) {
       onNotice.accept(notice + error.message());
     }

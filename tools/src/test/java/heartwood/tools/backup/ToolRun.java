@@ -9,8 +9,8 @@ import java.io.StringWriter;
 import java.util.stream.Stream;
 
 /** A run of {@code heartwood} in this JVM, and all that it printed. */
-record ToolRun(int exitCode, String text) {
-  static ToolRun of(Object... words) {
+public record ToolRun(int exitCode, String text) {
+  public static ToolRun of(Object... words) {
     StringWriter text = new StringWriter();
     PrintWriter writer = new PrintWriter(text, true);
     String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
@@ -18,15 +18,15 @@ record ToolRun(int exitCode, String text) {
     return new ToolRun(exitCode, text.toString());
   }
 
-  static String succeeding(Object... words) {
+  public static String succeeding(Object... words) {
     return of(words).requireExit(ExitCode.OK);
   }
 
-  static String failing(Object... words) {
+  public static String failing(Object... words) {
     return of(words).requireExit(ExitCode.FAILED);
   }
 
-  String requireExit(int expected) {
+  public String requireExit(int expected) {
     assertThat(exitCode).as(text).isEqualTo(expected);
     assertThat(text).doesNotContain("internal error");
     return text;

@@ -1,0 +1,9 @@
+/**
+ * {@code heartwood init}: writes the files of a secured cluster. It reads and checks them with the
+ * server's own parsers, and uses no network. Confined to the main thread. Begin with {@code
+ * InitCommand}.
+ */
+@NullMarked
+package heartwood.tools.init;
+
+import org.jspecify.annotations.NullMarked;

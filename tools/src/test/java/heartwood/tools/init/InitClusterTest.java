@@ -1,0 +1,86 @@
+package heartwood.tools.init;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import heartwood.server.ServerNode;
+import heartwood.server.net.tls.Authorities;
+import heartwood.tools.backup.ToolRun;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.ClientTls;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.RetryingClient;
+import heartwood.tools.client.Words;
+import heartwood.tools.cluster.FreeBasePort;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts nodes from the folders of {@code heartwood init}. */
+@Tag("slow")
+class InitClusterTest {
+  private final int port = FreeBasePort.find(4) + 1;
+
+  @Test
+  @SuppressWarnings("try") // The nodes are reached through their ports.
+  void movedFolderServesOnlyItsUsersAndALaterNodeJoins(@TempDir Path parent) throws Exception {
+    Path out = parent.resolve("out");
+    ToolRun.succeeding("init", "--out", out, "--port", port, "127.0.0.1");
+    ToolRun.succeeding("init", "--out", out, "--add", "127.0.0.2");
+    String oldKey = Files.readString(out.resolve("127.0.0.2/node.key"));
+    ToolRun.succeeding("certs", "--ca", out, "--out", out.resolve("127.0.0.2"), "127.0.0.2");
+    assertThat(out.resolve("127.0.0.2/node.key")).content().isNotEqualTo(oldKey);
+    assertThat(out.resolve("127.0.0.2/ca.key")).doesNotExist();
+    Path moved = Files.move(out.resolve("127.0.0.1"), parent.resolve("a \"new\" place"));
+    String settings = Files.readString(moved.resolve("heartwood.conf"));
+    ClientTls tls = new ClientTls(Authorities.read("" + out.resolve("ca.crt"), ""), null, "");
+    ClientOptions stranger = ClientOptions.of("127.0.0.1", port).withTls(tls);
+    ClientOptions admin = stranger.withLogin("admin", secret(out, "admin-password"));
+
+    try (ServerNode first = start(moved);
+        RedisClient anyone = new RedisClient(stranger)) {
+      assertThat(Words.error(anyone.call("GET", "k"))).startsWith("NOAUTH");
+      assertThat(call(admin, "SET", "k", "v")).isEqualTo("OK");
+      assertThat(call(admin, "CONFIG", "REWRITE")).isEqualTo("OK");
+      assertThatThrownBy(() -> RedisClient.logIn(admin.withTls(null)))
+          .isInstanceOf(IOException.class);
+      assertThat(statusCode(tls, "wrong")).isEqualTo(401);
+      assertThat(statusCode(tls, secret(out, "admin-token"))).isEqualTo(200);
+      try (ServerNode second = start(out.resolve("127.0.0.2"))) {
+        assertThat(call(admin.at("127.0.0.2", port), "GET", "k")).isEqualTo("v");
+      }
+    }
+    assertThat(moved.resolve("data")).isNotEmptyDirectory();
+    assertThat(moved.resolve("heartwood.conf")).hasContent(settings);
+  }
+
+  private static ServerNode start(Path folder) {
+    return ServerNode.start(NodeFolder.config(folder), folder.resolve("heartwood.conf"));
+  }
+
+  private static String call(ClientOptions options, Object... words) {
+    try (RetryingClient client = RetryingClient.connect(List.of(options))) {
+      return Words.text(client.call(words));
+    }
+  }
+
+  private static String secret(Path out, String name) throws IOException {
+    return Files.readString(out.resolve(name)).strip();
+  }
+
+  private int statusCode(ClientTls tls, String token) throws Exception {
+    URI uri = URI.create("https://127.0.0.1:" + (port + NodeFolder.ADMIN_OFFSET) + "/v1/status");
+    HttpRequest request =
+        HttpRequest.newBuilder(uri).header("Authorization", "Bearer " + token).build();
+    HttpClient client = HttpClient.newBuilder().sslContext(tls.context()).build();
+    return client.send(request, BodyHandlers.discarding()).statusCode();
+  }
+}
