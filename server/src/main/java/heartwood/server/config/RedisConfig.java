@@ -54,7 +54,8 @@ public final class RedisConfig {
         try {
           // Redis also takes several words in one pair of quotes.
           boolean isQuoted = words.size() == 1 && words.get(0).contains(" ");
-          config = isQuoted ? config.replaced(directive, words.get(0)) : config.plus(directive, words);
+          config =
+              isQuoted ? config.replaced(directive, words.get(0)) : config.plus(directive, words);
         } catch (ConfigException e) {
           leftOut.put(name, e.reason());
         }

@@ -1,7 +1,6 @@
 package heartwood.tools.init;
 
 import heartwood.server.command.acl.RuleException;
-import heartwood.server.command.node.AclFile;
 import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.ConfigReader;
@@ -9,6 +8,7 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.config.PeerAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TextFile;
+import heartwood.server.local.AclFile;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.recovery.ReplayCommands;
 import heartwood.server.users.PasswordHash;

@@ -5,8 +5,10 @@ import heartwood.server.config.ConfigException;
 import heartwood.server.config.ConfigHelp;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.Directives;
+import heartwood.server.config.ListenAddress;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
+import heartwood.server.directory.NodeData;
 import heartwood.server.start.StartCheck;
 import heartwood.tools.cluster.ProcessFaults;
 import heartwood.tools.console.ExitCode;
@@ -62,12 +64,18 @@ public final class ServerCommand implements Callable<Integer> {
     remarks.forEach(remark -> logger.warn("configuration warning text=\"{}\"", remark));
     Sizing.of(config).log();
     WarmUp.before(config, Path.of(System.getProperty("java.io.tmpdir")));
+    SystemdNotifier systemd =
+        SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
+    if (systemd.isOn() && ListenAddress.hasPeers(config)) {
+      ServerNode.requireStartable(config); // A wrong setting must still fail systemctl start.
+      if (!NodeData.exists(config)) {
+        systemd.waitingForPeers();
+      }
+    }
     ServerNode node = start(config, ConfigReader.fileOf(arguments));
     ProcessFaults.offerOn(node);
     Runnable endTracing = maybeTrace(node, config);
     PidFile pidFile = new PidFile(config.get(Directives.PIDFILE));
-    SystemdNotifier systemd =
-        SystemdNotifier.of(config.get(Directives.SUPERVISED), System.getenv("NOTIFY_SOCKET"));
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> stop(node, pidFile, systemd, endTracing), "shutdown"));
     pidFile.write(); // Only now: a second start that fails must not replace the first one's id.

@@ -49,12 +49,24 @@ final class SystemdNotifier {
     return new SystemdNotifier(isWanted && hasSocket ? socket : null);
   }
 
+  boolean isOn() {
+    return socket != null;
+  }
+
   /**
    * Reports that the ports are open. It does not wait for a leader, or the first node of a cluster
    * could not start before the others.
    */
   void ready() {
     send("READY=1\nSTATUS=Ready to accept connections\n");
+  }
+
+  /**
+   * Reports that an empty node waits for its peers. This counts as started, or a script that starts
+   * one machine after another would hang at the first.
+   */
+  void waitingForPeers() {
+    send("READY=1\nSTATUS=Waiting for the cluster-peers, to found or join a cluster\n");
   }
 
   void stopping() {

@@ -3,6 +3,8 @@ package heartwood.tools.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.tools.Main;
+import heartwood.tools.cluster.FreeBasePort;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
@@ -12,11 +14,15 @@ import io.netty.channel.epoll.EpollDomainDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainDatagramPacket;
 import io.netty.channel.unix.DomainSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -60,6 +66,31 @@ class SystemdNotifierTest {
 
     assertThat(received.poll(2, TimeUnit.MINUTES)).startsWith("READY=1\n");
     assertThat(received.poll(2, TimeUnit.MINUTES)).startsWith("STOPPING=1\n");
+  }
+
+  @Test
+  @Tag("slow")
+  void nodeThatWaitsForItsPeersCountsAsStarted(@TempDir Path directory) throws Exception {
+    int port = FreeBasePort.find(2);
+    String flags =
+        "--supervised systemd --port 0 --cluster-id c --cluster-self 127.0.0.1:%1$s --cluster-peers 127.0.0.1:%1$s 127.0.0.1:%2$s"
+            .formatted(port + 1, port + 2);
+    List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(Main.class.getName(), "server", "--dir", directory + "/data"));
+    command.addAll(List.of(flags.split(" ", -1)));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("NOTIFY_SOCKET", socket);
+    Path log = directory.resolve("log");
+    Process node = builder.redirectOutput(log.toFile()).start();
+    try {
+      String message = received.poll(2, TimeUnit.MINUTES);
+
+      assertThat(message).as(Files.readString(log)).startsWith("READY=1\nSTATUS=Waiting");
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
   }
 
   @Test
