@@ -79,14 +79,16 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   private static Env<ByteBuffer> map(Path directory, LmdbOptions options) {
-    long wantedBytes = MapSize.wanted(directory, options);
-    try {
-      return map(directory, options, wantedBytes);
-    } catch (LmdbNativeException e) {
-      if (e.getResultCode() != ENOMEM || wantedBytes == options.mapSizeBytes()) {
-        throw e;
+    long bytes = MapSize.wanted(directory, options);
+    while (true) {
+      try {
+        return map(directory, options, bytes);
+      } catch (LmdbNativeException e) {
+        bytes = e.getResultCode() == ENOMEM ? MapSize.afterRefusal(bytes, options) : 0;
+        if (bytes == 0) {
+          throw e;
+        }
       }
-      return map(directory, options, options.mapSizeBytes());
     }
   }
 

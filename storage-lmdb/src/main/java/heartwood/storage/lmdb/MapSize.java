@@ -15,7 +15,8 @@ import java.nio.file.Path;
  * takes neither memory nor disk space before it is written.
  *
  * <p>If the system does not grant that much (a limit on the address space of the process), the map
- * has the configured size, and {@code FileRoom.growableBytes} shows in time when it will be full.
+ * has the configured size, or else what it can get. {@code FileRoom.growableBytes} shows in time
+ * when it will be full.
  */
 final class MapSize {
   /**
@@ -26,9 +27,11 @@ final class MapSize {
   /** LMDB needs whole pages, which have 64 KB at most. */
   private static final long PAGE_BYTES = 64 << 10;
 
+  private static final long MIN_BYTES = 1L << 30;
+
   private MapSize() {}
 
-  /** The size to try first. If the system refuses it, use {@link LmdbOptions#mapSizeBytes()}. */
+  /** The size to try first. */
   static long wanted(Path directory, LmdbOptions options) {
     if (!options.growsWithDisk()) {
       return options.mapSizeBytes();
@@ -39,5 +42,14 @@ final class MapSize {
     } catch (IOException e) {
       return Math.max(options.mapSizeBytes(), SPARE_BYTES);
     }
+  }
+
+  /** The size to try after the system has refused one; 0 if there is none. */
+  static long afterRefusal(long refusedBytes, LmdbOptions options) {
+    if (refusedBytes > options.mapSizeBytes()) {
+      return options.mapSizeBytes();
+    }
+    long half = refusedBytes / 2 / PAGE_BYTES * PAGE_BYTES;
+    return options.growsWithDisk() && half >= MIN_BYTES ? half : 0;
   }
 }
