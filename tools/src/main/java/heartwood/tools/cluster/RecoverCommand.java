@@ -121,7 +121,7 @@ public final class RecoverCommand implements Callable<Integer> {
           name);
     } else {
       System.out.printf(
-          "Now change %s: set cluster-id to %s, and list only this node in cluster-members.%n",
+          "Now change %s: set cluster-id to %s, remove any cluster-expect-id, and list only this node in cluster-members.%n",
           file == null ? "the environment" : file, name);
     }
   }
