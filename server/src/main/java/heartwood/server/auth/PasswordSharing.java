@@ -1,5 +1,6 @@
 package heartwood.server.auth;
 
+import heartwood.server.local.HeldWork;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -75,11 +75,6 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
 
   /** What each peer has last {@link #told}. */
   private final Map<NodeId, PasswordChange> told = new ConcurrentHashMap<>();
-
-  /**
-   * The connections whose CONFIG SET waits for other members. Guarded by the monitor of the config.
-   */
-  private final Map<Connection, Awaited> awaited = new WeakHashMap<>();
 
   /**
    * The password that this node uses now. With number 0, its time is that of an edit of the line
@@ -376,25 +371,17 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
 
   @Override
   public boolean isAwaited(Connection connection) {
-    synchronized (config) {
-      return awaited.containsKey(connection);
-    }
+    return HeldWork.of(connection).hasBegun(Awaited.class);
   }
 
   @Override
   public void requireEverywhere(Connection connection) {
     synchronized (config) {
-      if (!awaited.containsKey(connection)) {
-        // Even the password that this node had is a change: the others may have another.
-        use(next(present.requirepass()));
-      }
-      Awaited asked =
-          awaited.computeIfAbsent(connection, added -> new Awaited(present, System.nanoTime()));
+      Awaited asked = HeldWork.of(connection).beginOnce(this::beginChange);
       List<String> lacking = lacking(asked.change());
       if (!lacking.isEmpty() && System.nanoTime() - asked.sinceNanos() < CONFIRMATION_NANOS) {
         throw new HeldException();
       }
-      awaited.remove(connection);
       if (!lacking.isEmpty()) {
         String names = String.join(", ", lacking);
         logger.warn("requirepass change not confirmed node={} missing=\"{}\"", self, names);
@@ -405,6 +392,12 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
                 + " its own CONFIG SET");
       }
     }
+  }
+
+  /** Even the password that this node had is a change: the others may have another. */
+  private Awaited beginChange() {
+    use(next(present.requirepass()));
+    return new Awaited(present, System.nanoTime());
   }
 
   private List<String> lacking(PasswordChange change) {

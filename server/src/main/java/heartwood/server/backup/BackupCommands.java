@@ -1,17 +1,15 @@
 package heartwood.server.backup;
 
+import heartwood.server.local.HeldWork;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
-import heartwood.server.command.HeldException;
 import heartwood.server.command.Numbers;
 import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -26,8 +24,6 @@ public final class BackupCommands {
   public static final int MAX_CHUNK_BYTES = 4 << 20;
 
   private final Backups backups;
-  private final Awaited<Backups.Point> points = new Awaited<>();
-  private final Awaited<byte[]> chunks = new Awaited<>();
 
   private BackupCommands(Backups backups) {
     this.backups = backups;
@@ -52,7 +48,7 @@ public final class BackupCommands {
     if (args.count() > 2 && !mayBeStale) {
       throw Errors.syntax();
     }
-    Backups.Point point = points.result(connection, () -> backups.point(mayBeStale));
+    Backups.Point point = await(connection, () -> backups.point(mayBeStale));
     reply.array(7);
     reply.bulk(point.origin());
     reply.integer(point.index());
@@ -79,7 +75,7 @@ public final class BackupCommands {
   /** RAFT READCOPY bytes: replies with the next bytes and their CRC-32C. */
   private void readCopy(Arguments args, Connection connection, ReplySink reply) {
     int maxBytes = requireChunkBytes(args, 2);
-    chunk(chunks.result(connection, () -> backups.readCopy(connection.id(), maxBytes)), reply);
+    chunk(await(connection, () -> backups.readCopy(connection.id(), maxBytes)), reply);
   }
 
   /** RAFT READLOG origin from to bytes: replies with encoded entries and their CRC-32C. */
@@ -92,7 +88,7 @@ public final class BackupCommands {
       throw new CommandException(
           "ERR indexes: " + from + " to " + to + " (expected: 1 <= from <= to)");
     }
-    chunk(chunks.result(connection, () -> backups.readLog(origin, from, to, maxBytes)), reply);
+    chunk(await(connection, () -> backups.readLog(origin, from, to, maxBytes)), reply);
   }
 
   /** RAFT BACKEDUP. */
@@ -127,26 +123,11 @@ public final class BackupCommands {
     reply.integer(crc.getValue());
   }
 
-  /** The result that each held connection waits for. */
-  private static final class Awaited<T> {
-    private final Map<Connection, CompletableFuture<T>> results = new WeakHashMap<>();
-
-    /**
-     * Begins the work at the first call, and returns its result at the last.
-     *
-     * @throws HeldException until the work has ended
-     */
-    synchronized T result(Connection connection, Supplier<CompletableFuture<T>> work) {
-      CompletableFuture<T> result = results.computeIfAbsent(connection, added -> work.get());
-      if (!result.isDone()) {
-        throw new HeldException();
-      }
-      results.remove(connection);
-      try {
-        return result.join();
-      } catch (CompletionException e) {
-        throw refusal(e);
-      }
+  private static <T> T await(Connection connection, Supplier<CompletableFuture<T>> work) {
+    try {
+      return HeldWork.of(connection).await(work);
+    } catch (CompletionException e) {
+      throw refusal(e);
     }
   }
 

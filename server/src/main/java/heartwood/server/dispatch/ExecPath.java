@@ -193,6 +193,7 @@ final class ExecPath {
       } else if (!local.tryRunQueued(client, command.spec(), command.arguments())) {
         return false;
       }
+      client.heldWork().drop();
       command.reply(answers.takeBegun());
     }
     return true;

@@ -136,6 +136,7 @@ public final class LoopDispatcher implements Dispatcher {
       client.inFlight().onTaken();
     }
     client.scriptLookup = null;
+    client.heldWork().drop();
     client.onCommandEnded();
     return Outcome.TAKEN;
   }

@@ -21,10 +21,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -52,10 +50,6 @@ public final class AclFile {
             thread.setDaemon(true);
             return thread;
           });
-
-  /** Guarded by this. */
-  private final Map<Connection, CompletableFuture<Map<String, List<String>>>> awaited =
-      new WeakHashMap<>();
 
   AclFile(LiveConfig config, CommandTable table) {
     this.config = config;
@@ -93,7 +87,7 @@ public final class AclFile {
             texts.add(UTF_8.newDecoder().decode(ByteBuffer.wrap(Rules.bytes(line))).toString());
           }
           ConfigFile.replace(file, texts);
-          return Map.of();
+          return file;
         });
   }
 
@@ -107,23 +101,12 @@ public final class AclFile {
     return Path.of(name);
   }
 
-  private synchronized Map<String, List<String>> await(
-      Connection connection, Callable<Map<String, List<String>>> work) {
-    CompletableFuture<Map<String, List<String>>> result =
-        awaited.computeIfAbsent(
-            connection, added -> CompletableFuture.supplyAsync(() -> run(work), worker));
-    if (!result.isDone()) {
-      throw new HeldException();
-    }
-    awaited.remove(connection, result);
-    try {
-      return result.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof CommandException refusal ? refusal : e;
-    }
+  private <T> T await(Connection connection, Callable<T> work) {
+    return HeldWork.of(connection)
+        .await(() -> CompletableFuture.supplyAsync(() -> run(work), worker));
   }
 
-  private static Map<String, List<String>> run(Callable<Map<String, List<String>>> work) {
+  private static <T> T run(Callable<T> work) {
     try {
       return work.call();
     } catch (RuleException e) {

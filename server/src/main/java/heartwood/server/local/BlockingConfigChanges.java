@@ -5,7 +5,6 @@ import heartwood.server.command.HeldException;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.LiveConfig;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -16,9 +15,6 @@ import java.util.concurrent.CompletionException;
 final class BlockingConfigChanges {
   private final LiveConfig config;
 
-  /** The change that each held connection waits for. Guarded by this. */
-  private final Map<Connection, CompletableFuture<Boolean>> awaited = new WeakHashMap<>();
-
   BlockingConfigChanges(LiveConfig config) {
     this.config = config;
   }
@@ -28,15 +24,9 @@ final class BlockingConfigChanges {
    *
    * @throws HeldException until the change has ended
    */
-  synchronized void set(Connection connection, Map<String, String> values)
-      throws ConfigChangeException {
-    CompletableFuture<Boolean> change = awaited.computeIfAbsent(connection, added -> begin(values));
-    if (!change.isDone()) {
-      throw new HeldException();
-    }
-    awaited.remove(connection);
+  void set(Connection connection, Map<String, String> values) throws ConfigChangeException {
     try {
-      change.join();
+      HeldWork.of(connection).await(() -> begin(values));
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConfigChangeException refusal) {
         throw refusal;

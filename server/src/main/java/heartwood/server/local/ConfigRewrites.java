@@ -5,8 +5,6 @@ import heartwood.server.command.HeldException;
 import heartwood.server.config.LiveConfig;
 import heartwood.storage.FileFault;
 import java.io.IOException;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigRewrites {
   private final LiveConfig config;
 
-  /** The rewrite that each held connection waits for. Guarded by this, like the other fields. */
-  private final Map<Connection, CompletableFuture<String>> awaited = new WeakHashMap<>();
-
-  /** The rewrite that has been requested but has not begun. */
+  /** The rewrite that has been requested but has not begun. Guarded by this, like the flag. */
   private @Nullable CompletableFuture<String> next;
 
   private boolean isThreadRunning;
@@ -35,16 +30,11 @@ final class ConfigRewrites {
    * @return why the rewrite failed, or an empty string if the file is durable
    * @throws HeldException until the rewrite has ended
    */
-  synchronized String failureFor(Connection connection) {
-    String failure = awaited.computeIfAbsent(connection, added -> request()).getNow(null);
-    if (failure == null) {
-      throw new HeldException();
-    }
-    awaited.remove(connection);
-    return failure;
+  String failureFor(Connection connection) {
+    return HeldWork.of(connection).await(this::request);
   }
 
-  private CompletableFuture<String> request() {
+  private synchronized CompletableFuture<String> request() {
     if (!isThreadRunning) {
       Thread thread = new Thread(this::work, "config-rewrite");
       thread.setDaemon(true);

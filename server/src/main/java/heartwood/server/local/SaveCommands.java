@@ -9,14 +9,12 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
-import heartwood.server.command.HeldException;
 import heartwood.server.command.Moment;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +26,6 @@ final class SaveCommands {
 
   private final Exports exports;
 
-  /** The SAVE that a connection waits for. */
-  private final Map<Connection, CompletableFuture<Void>> waiting =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
   /** The connections that have asked for a snapshot only, and whether it has keys. */
   private final Map<Connection, Boolean> snapshotReaders =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -41,8 +35,7 @@ final class SaveCommands {
   }
 
   void register(CommandTable table) {
-    table.connection(
-        "save", (args, client) -> waiting.containsKey(client) ? null : NOW, this::save);
+    table.connection("save", (args, client) -> isSaving(client) ? null : NOW, this::save);
     table.connection("bgsave", (args, client) -> NOW, this::saveInBackground);
     table.connection("replconf", this::configure);
     table.connection("sync", (args, client) -> NOW, this::sync);
@@ -51,21 +44,16 @@ final class SaveCommands {
 
   /** SAVE: replies when the file is durable. Only this client waits. */
   private void save(Arguments args, Connection connection, ReplySink reply) {
-    CompletableFuture<Void> save = waiting.get(connection);
-    if (save == null) {
-      save = exports.save(Exports.Request.ofCurrent(resolved(connection), true));
-      waiting.put(connection, save);
-    }
-    if (!save.isDone()) {
-      throw new HeldException();
-    }
-    waiting.remove(connection);
-    try {
-      save.join();
-    } catch (CompletionException e) {
-      throw (CommandException) requireNonNull(e.getCause());
-    }
+    HeldWork.of(connection).await(() -> beginSave(connection));
     reply.ok();
+  }
+
+  private static boolean isSaving(Connection connection) {
+    return HeldWork.of(connection).hasBegun(CompletableFuture.class);
+  }
+
+  private CompletableFuture<Void> beginSave(Connection connection) {
+    return exports.save(Exports.Request.ofCurrent(resolved(connection), true));
   }
 
   /** BGSAVE [SCHEDULE]. Nothing here makes a save wait, so SCHEDULE changes nothing. */
@@ -73,7 +61,7 @@ final class SaveCommands {
     if (args.count() > 2 || (args.count() == 2 && !args.is(1, "schedule"))) {
       throw Errors.syntax();
     }
-    var unused = exports.save(Exports.Request.ofCurrent(resolved(connection), true));
+    var unused = beginSave(connection);
     reply.simpleString("Background saving started");
   }
 

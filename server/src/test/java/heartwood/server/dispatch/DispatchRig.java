@@ -156,11 +156,16 @@ final class DispatchRig implements NodeListener {
     return forwarder;
   }
 
+  /** The flags configure the commands about the connection. */
+  static DispatchRig withFlags(String... flags) {
+    return new DispatchRig(1_000_000, 1 << 30, flags);
+  }
+
   static DispatchRig withBacklog(long bytes) {
     return new DispatchRig(1_000_000, bytes);
   }
 
-  private DispatchRig(long leaderWaitMillis, long backlogBytes) {
+  private DispatchRig(long leaderWaitMillis, long backlogBytes, String... flags) {
     this.leaderWaitMillis = leaderWaitMillis;
     backlog = new PendingBytes(backlogBytes);
     for (int number = 1; number <= 3; number++) {
@@ -203,7 +208,7 @@ final class DispatchRig implements NodeListener {
             failure -> {
               throw new AssertionError("the state has failed", failure);
             });
-    ConnectionFamilies.register(table, engine.logins());
+    ConnectionFamilies.register(table, engine.logins(), flags);
     state = engine.state();
     node =
         new RaftNode(

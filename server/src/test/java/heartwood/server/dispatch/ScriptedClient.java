@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.local.HeldWork;
 import heartwood.resp.EncodedReplies;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.RespVersion;
@@ -145,6 +146,11 @@ final class ScriptedClient extends DispatchedClient implements ReplyReceiver {
   @Override
   public Connection connection() {
     return connection;
+  }
+
+  @Override
+  public HeldWork heldWork() {
+    return connection.heldWork();
   }
 
   @Override

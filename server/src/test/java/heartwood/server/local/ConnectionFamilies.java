@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import java.util.ArrayList;
+import java.util.List;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
@@ -12,9 +14,11 @@ public final class ConnectionFamilies {
 
   private ConnectionFamilies() {}
 
-  public static void register(CommandTable table, Logins logins) {
+  public static void register(CommandTable table, Logins logins, String... flags) {
+    List<String> all = new ArrayList<>(List.of("--requirepass", PASSWORD));
+    all.addAll(List.of(flags));
     try {
-      NodeServices ports = new FakeNode(logins, new String[] {"--requirepass", PASSWORD}).ports;
+      NodeServices ports = new FakeNode(logins, all.toArray(String[]::new)).ports;
       new ConnectionCommands(ports).register(table);
       new ClientCommands(ports).register(table);
       new AclCommands(table, ports).register();

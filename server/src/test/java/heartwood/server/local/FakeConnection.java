@@ -7,7 +7,8 @@ import heartwood.server.command.PortKind;
 import org.jspecify.annotations.Nullable;
 
 /** A connection without a socket. */
-public final class FakeConnection implements Connection {
+public final class FakeConnection implements Connection, HeldWork.Owner {
+  private final HeldWork heldWork = new HeldWork();
   private final long id;
   private final PortKind portKind;
   private final ClientState state;
@@ -24,6 +25,11 @@ public final class FakeConnection implements Connection {
     this.id = id;
     this.portKind = portKind;
     this.state = new ClientState(isAuthenticated);
+  }
+
+  @Override
+  public HeldWork heldWork() {
+    return heldWork;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch.client;
 
+import heartwood.server.local.HeldWork;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
@@ -19,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  * {@link InternalQuery} and its {@link Transaction}. The transport extends it. Confined to the
  * client's event loop.
  */
-public abstract class DispatchedClient implements Client {
+public abstract class DispatchedClient implements Client, HeldWork.Owner {
   private final InFlightCommands inFlight = new InFlightCommands(this);
   private final BlockedState blocked = new BlockedState();
   private final InternalQuery query = new InternalQuery();
   private final RefusedMulti refusedMulti = new RefusedMulti();
   private final Transaction transaction = new Transaction();
   private final UserState userState = new UserState();
+  private final HeldWork heldWork = new HeldWork();
 
   /** The flags of the script that the held command calls; null if they were not needed. */
   public @Nullable ScriptLookup scriptLookup;
@@ -274,5 +276,10 @@ public abstract class DispatchedClient implements Client {
 
   public final UserState userState() {
     return userState;
+  }
+
+  @Override
+  public HeldWork heldWork() {
+    return heldWork;
   }
 }

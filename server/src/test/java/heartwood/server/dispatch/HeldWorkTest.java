@@ -1,0 +1,64 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import heartwood.server.local.HeldWork;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A held command that is refused when it runs again leaves nothing to the next command. */
+@Timeout(60)
+class HeldWorkTest {
+  private DispatchRig rig;
+  private ScriptedClient admin;
+  private ScriptedClient operator;
+
+  @BeforeEach
+  void lead(@TempDir Path directory) {
+    rig = DispatchRig.withFlags("--aclfile", directory.resolve("users.acl").toString());
+    rig.lead().upgrade();
+    admin = rig.proxiedClient();
+    rig.ask(admin, "ACL SETUSER operator on nopass +@all");
+    operator = rig.loggedIn("operator");
+    operator.heard.clear();
+  }
+
+  @Test
+  void aclLoadAfterARefusedAclSaveKeepsTheUsersOfTheFile() {
+    operator.send("ACL SAVE");
+    rig.ask(admin, "ACL SETUSER operator -acl|save");
+
+    operator.send("ACL LOAD");
+    while (operator.isHeld() && !Thread.interrupted()) {
+      rig.dispatcher.onTick();
+      rig.settle();
+    }
+
+    assertThat(operator.heard).hasSize(2).endsWith("+OK");
+    assertThat(rig.ask(admin, "ACL USERS")).contains("operator");
+  }
+
+  @Test
+  void queuedCommandDoesNotWaitForTheWorkOfARefusedOne() {
+    register("config|rewrite", new CompletableFuture<>());
+    register("config|resetstat", CompletableFuture.completedFuture("done"));
+    operator.send("MULTI", "CONFIG REWRITE", "CONFIG RESETSTAT", "EXEC");
+    rig.ask(admin, "ACL SETUSER operator -config|rewrite");
+
+    rig.dispatcher.onTick();
+    rig.settle();
+
+    assertThat(operator.heard).hasSize(4).last().asString().contains("NOPERM", "+done");
+  }
+
+  private void register(String name, CompletableFuture<String> work) {
+    rig.engine
+        .table()
+        .connection(
+            name, (args, client, reply) -> reply.simpleString(HeldWork.of(client).await(() -> work)));
+  }
+}
