@@ -17,7 +17,6 @@ import heartwood.server.command.acl.Users;
 import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.leadership.LeaderWait;
@@ -77,7 +76,7 @@ public final class AccessCheck {
     if (!isInitializing && ((!isLogin && !isUnconfirmed) || client.hasBegunCommand())) {
       return null;
     }
-    if (isLogin && client.lane() != Lane.NONE) {
+    if (isLogin && client.awaitsReplies()) {
       return Outcome.HELD; // Earlier commands may be sent again, and must keep their user.
     }
     if (isInitializing || canInitialize()) {

@@ -59,7 +59,7 @@ final class BlockingPath {
    * @param isLeader whether it waits on this node; if not, it is forwarded
    */
   Outcome take(DispatchedClient client, CommandSpec spec, Request request, boolean isLeader) {
-    if (client.lane() != Lane.NONE || held.tryHoldForFirstEntry(client, leadership.present())) {
+    if (client.awaitsReplies() || held.tryHoldForFirstEntry(client, leadership.present())) {
       return Outcome.HELD;
     }
     Ticket ticket = client.ticket();

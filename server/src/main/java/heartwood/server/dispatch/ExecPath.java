@@ -14,7 +14,6 @@ import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.dispatch.client.DispatchedClient;
-import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.Transaction;
 import heartwood.server.keyspace.OnceToken;
@@ -158,7 +157,7 @@ final class ExecPath {
       }
       transaction.result(result);
     }
-    if (client.lane() != Lane.NONE) {
+    if (client.awaitsReplies()) {
       return Outcome.HELD; // SUBSCRIBE and HELLO change what the client gets from then on.
     }
     ByteArrayOutputStream reply = new ByteArrayOutputStream();

@@ -47,7 +47,7 @@ final class FeedPath {
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.lane() != Lane.NONE
+    if (client.awaitsReplies()
         || held.tryHoldForFirstEntry(client, engine.leadership().present())) {
       return Outcome.HELD;
     }

@@ -102,16 +102,14 @@ final class HistoryReadPath {
    * command is held, and finds the answer when it is dispatched again.
    */
   Outcome ask(DispatchedClient client, Moment moment) {
-    if (client.lane() != Lane.NONE) {
+    if (client.awaitsReplies()) {
       return Outcome.HELD;
     }
     isAsking = true;
     Outcome outcome = read(client, HistoryRead.ofMoment(moment, table.at()));
     isAsking = false;
-    boolean isOnItsWay = client.lane() != Lane.NONE;
-    return isOnItsWay
-        ? Outcome.HELD
-        : outcome; // Otherwise the question was refused, or waits for a leader.
+    // If the question is not on its way, it was refused, or waits for a leader.
+    return client.awaitsReplies() ? Outcome.HELD : outcome;
   }
 
   /** Takes a read of the past, which may have been sent before and have come back. */

@@ -14,7 +14,6 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.replication.AppliedView;
@@ -147,7 +146,7 @@ final class LocalCommands {
    * replies: none may come before the reply to SUBSCRIBE, or in the wrong protocol after HELLO.
    */
   private static boolean mustComeAlone(DispatchedClient client, CommandSpec spec) {
-    return client.lane() != Lane.NONE
+    return client.awaitsReplies()
         && (spec.has(CommandFlag.PUBSUB)
             || spec.has(CommandTrait.STARTS_PUSHES)
             || client.state().subscriptions().isAny());

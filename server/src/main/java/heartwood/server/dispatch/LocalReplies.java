@@ -109,7 +109,7 @@ public final class LocalReplies {
 
   /** Returns a forwarded command to its node, once the client's earlier commands are answered. */
   Outcome giveBack(DispatchedClient forwarded, CommandSpec spec) {
-    if (forwarded.lane() != Lane.NONE) {
+    if (forwarded.awaitsReplies()) {
       return Outcome.HELD;
     }
     observer.rejected(spec, ErrorReplies.NOT_EXECUTED);

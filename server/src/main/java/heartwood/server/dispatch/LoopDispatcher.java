@@ -301,6 +301,8 @@ public final class LoopDispatcher implements Dispatcher {
       return blocking.take(client, spec, request, true);
     } else if (action instanceof Read || action instanceof AskNodes) {
       return read(client, spec, request);
+    } else if (client.awaitsReplies()) {
+      return Outcome.HELD; // The rest comes alone. WAIT, for one, is about the earlier writes.
     } else if (action instanceof AwaitNodes wait) {
       return waitForNodes(client, spec, wait.command(), request);
     } else if (action instanceof MembershipRequest.Reader reader) {
@@ -372,12 +374,8 @@ public final class LoopDispatcher implements Dispatcher {
     return Outcome.TAKEN;
   }
 
-  /** The wait begins when every earlier command is answered, since it is about their writes. */
   private Outcome waitForNodes(
       DispatchedClient client, CommandSpec spec, WaitCommand command, Request request) {
-    if (client.lane() != Lane.NONE) {
-      return Outcome.HELD;
-    }
     Arguments arguments = Arguments.copyOf(request);
     ReplicationWait wait;
     try {
@@ -397,15 +395,9 @@ public final class LoopDispatcher implements Dispatcher {
     return Outcome.TAKEN;
   }
 
-  /**
-   * The change begins when every earlier command is answered. Its own answer comes when it is
-   * committed.
-   */
+  /** The answer comes when the change is committed. */
   private Outcome changeMembers(
       DispatchedClient client, CommandSpec spec, MembershipRequest.Reader reader, Request request) {
-    if (client.lane() != Lane.NONE) {
-      return Outcome.HELD;
-    }
     Arguments arguments = Arguments.copyOf(request);
     MembershipRequest asked;
     try {

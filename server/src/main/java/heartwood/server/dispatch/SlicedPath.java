@@ -33,7 +33,7 @@ final class SlicedPath {
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.lane() != Lane.NONE) {
+    if (client.awaitsReplies()) {
       return Outcome.HELD;
     }
     client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));

@@ -16,7 +16,6 @@ import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.WatchedKey;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.Transaction;
@@ -43,12 +42,12 @@ final class TransactionPath {
      * dispatched again.
      */
     default Outcome ask(DispatchedClient client, CommandSpec spec, Request request) {
-      if (client.lane() != Lane.NONE) {
+      if (client.awaitsReplies()) {
         return Outcome.HELD;
       }
       client.query().begin();
       Outcome outcome = take(client, spec, request);
-      if (client.lane() != Lane.NONE) {
+      if (client.awaitsReplies()) {
         return Outcome.HELD; // The answer is on its way.
       }
       client.query().end();

@@ -14,7 +14,6 @@ import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserWrites;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.UserState;
 import heartwood.server.leadership.LeaderWait;
@@ -57,7 +56,7 @@ final class UserChangePath {
 
   /** Called again while the command is held. */
   Outcome take(DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
-    if (client.lane() != Lane.NONE) {
+    if (client.awaitsReplies()) {
       return Outcome.HELD;
     }
     UserState state = client.userState();
@@ -102,7 +101,7 @@ final class UserChangePath {
    * that, also a follower. Returns null when they are applied.
    */
   @Nullable Outcome initialize(DispatchedClient client, CommandSpec spec) {
-    if (client.lane() != Lane.NONE) {
+    if (client.awaitsReplies()) {
       return Outcome.HELD;
     }
     EncodedReply result = client.query().end();

@@ -250,6 +250,14 @@ public abstract class DispatchedClient implements Client, HeldWork.Owner {
     return blocked.number() != 0;
   }
 
+  /**
+   * Whether commands of the client are on their way. A command that must come alone is held until
+   * they are answered; the last reply resumes the client.
+   */
+  public final boolean awaitsReplies() {
+    return inFlight.lane() != Lane.NONE;
+  }
+
   public final Lane lane() {
     return inFlight.lane();
   }
