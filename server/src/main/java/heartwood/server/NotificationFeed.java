@@ -1,11 +1,12 @@
 package heartwood.server;
 
+import heartwood.server.pubsub.MessageExchange;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
-import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -20,27 +21,27 @@ import java.util.Map;
  * nodes. That value is part of the state, and this class copies it into the configuration.
  */
 final class NotificationFeed {
-  private final CommandEngine engine;
+  private final ReplicatedKeyspace state;
+  private final LeadershipView leadership;
   private final RaftNode node;
   private final LiveConfig config;
   private final NotificationPublisher events;
 
   private boolean isAsked;
 
-  NotificationFeed(CommandEngine engine, RaftNode node, LiveConfig config) {
-    this.engine = engine;
+  NotificationFeed(ReplicatedKeyspace state, LeadershipView leadership, MessageExchange exchange, RaftNode node, LiveConfig config) {
+    this.state = state;
+    this.leadership = leadership;
     this.node = node;
     this.config = config;
-    ReplicatedKeyspace state = engine.state();
     events =
         new NotificationPublisher(
-            engine.exchange(), state::revision, config.get(Directives.NOTIFY_KEYSPACE_EVENTS));
+            exchange, state::revision, config.get(Directives.NOTIFY_KEYSPACE_EVENTS));
   }
 
   /** Called on the apply thread, before the node applies any entry. */
   void open() {
-    engine
-        .state()
+    state
         .listeners()
         .onNotificationFlags(config.get(Directives.NOTIFY_KEYSPACE_EVENTS), this::take);
   }
@@ -57,7 +58,7 @@ final class NotificationFeed {
 
   /** To be called once a tick. */
   void tick() {
-    if (isAsked || !engine.leadership().present().isKnown()) {
+    if (isAsked || !leadership.present().isKnown()) {
       return;
     }
     isAsked = true;
@@ -65,7 +66,7 @@ final class NotificationFeed {
         new ReadRequest() {
           @Override
           public void ready() {
-            engine.state().listeners().onEvents(events);
+            state.listeners().onEvents(events);
           }
 
           @Override

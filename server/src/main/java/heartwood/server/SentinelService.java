@@ -60,7 +60,7 @@ final class SentinelService {
     isolation =
         new IsolationDetector(
             core.self.id(),
-            () -> (core.engine.leaderWaitMillis() + choiceMillis) / NodeSettings.TICK_MILLIS);
+            () -> (core.engine.leaderWait().maxMillis() + choiceMillis) / NodeSettings.TICK_MILLIS);
   }
 
   /** The master that this node names in its gossip. */

@@ -170,7 +170,9 @@ public final class ServerNode implements AutoCloseable {
     observability = new Observability(core);
     users =
         new UserSharing(
-            core.engine,
+            core.engine.state(),
+            core.engine.leadership(),
+            core.engine.logins(),
             this::otherMembers,
             List.of(core.network.clients(), core.network.sentinelClients()),
             this::sendGossip,

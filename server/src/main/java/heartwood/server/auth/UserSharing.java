@@ -1,11 +1,12 @@
 package heartwood.server.auth;
 
+import heartwood.server.leadership.LeadershipView;
+import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.Connection;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserSpread;
 import heartwood.server.dispatch.AccessCheck;
-import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.local.ClientRegistry;
 import heartwood.server.report.UserProgress;
@@ -33,7 +34,8 @@ public final class UserSharing implements UserSpread {
 
   private record Report(UserProgress progress, long atNanos) {}
 
-  private final CommandEngine engine;
+  private final ReplicatedKeyspace state;
+  private final LeadershipView leadership;
   private final Logins logins;
   private final Supplier<Set<NodeId>> members;
   private final List<ClientRegistry> clients;
@@ -55,14 +57,15 @@ public final class UserSharing implements UserSpread {
    * @param onChange is told whether the users are current, when they change or become so
    */
   public UserSharing(
-      CommandEngine engine,
+      ReplicatedKeyspace state, LeadershipView leadership, Logins logins,
       Supplier<Set<NodeId>> members,
       List<ClientRegistry> clients,
       Runnable tellPeers,
       Consumer<Boolean> onChange) {
     this.onChange = onChange;
-    this.engine = engine;
-    this.logins = engine.logins();
+    this.state = state;
+    this.leadership = leadership;
+    this.logins = logins;
     this.members = members;
     this.clients = clients;
     this.tellPeers = tellPeers;
@@ -79,7 +82,7 @@ public final class UserSharing implements UserSpread {
   }
 
   public UserProgress progress() {
-    return new UserProgress(revision(), engine.state().store().durable().revision());
+    return new UserProgress(revision(), state.store().durable().revision());
   }
 
   private long revision() {
@@ -123,7 +126,7 @@ public final class UserSharing implements UserSpread {
     if (revision == 0 && !configuredUsers.isEmpty()) {
       return Standing.UNINITIALIZED;
     }
-    if (!engine.leadership().present().isKnown()) {
+    if (!leadership.present().isKnown()) {
       return Standing.UNKNOWN;
     }
     return latestRevision > revision ? Standing.BEHIND : Standing.CURRENT;
@@ -131,7 +134,7 @@ public final class UserSharing implements UserSpread {
 
   @Override
   public boolean lacksUsers() {
-    boolean isBlank = engine.state().appliedIndex() == 0 && reports.isEmpty();
+    boolean isBlank = state.appliedIndex() == 0 && reports.isEmpty();
     return isBlank || latestRevision > revision();
   }
 

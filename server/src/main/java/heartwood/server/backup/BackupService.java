@@ -11,7 +11,6 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
-import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.ClientRegistry;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -69,7 +68,7 @@ public final class BackupService implements Backups, LogHold {
       RaftNode node,
       Executor raftLoop,
       Executor apply,
-      CommandEngine engine,
+      ReplicatedKeyspace state, Logins logins,
       DiskSpace diskSpace,
       LiveConfig config,
       Clock clock) {
@@ -77,8 +76,8 @@ public final class BackupService implements Backups, LogHold {
     this.node = node;
     this.raftLoop = raftLoop;
     this.apply = apply;
-    this.state = engine.state();
-    this.logins = engine.logins();
+    this.state = state;
+    this.logins = logins;
     this.diskSpace = diskSpace;
     this.config = config;
     this.clock = clock;

@@ -25,7 +25,6 @@ import heartwood.server.replication.AppliedView;
 import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link Admission} that concerns the client's user. Confined to an event loop. */
@@ -39,24 +38,22 @@ public final class AccessCheck {
   private final Users users;
   private final AppliedView applied;
   private final LeaderWait clock;
-  private final LongSupplier leaderWaitMillis;
   private final HeldClients held;
   private final LocalReplies answers;
   private final TransactionPath transactions;
   private final UserChangePath changes;
 
   AccessCheck(
-      CommandEngine engine,
+      Logins logins, AppliedView applied, LeaderWait clock,
       HeldClients held,
       LocalReplies answers,
       TransactionPath transactions,
       UserChangePath changes) {
     this.changes = changes;
-    this.logins = engine.logins();
+    this.logins = logins;
     this.users = logins.users();
-    this.applied = engine.routes().applied();
-    this.clock = engine.leaderWait();
-    this.leaderWaitMillis = engine::leaderWaitMillis;
+    this.applied = applied;
+    this.clock = clock;
     this.held = held;
     this.answers = answers;
     this.transactions = transactions;
@@ -88,10 +85,10 @@ public final class AccessCheck {
     Standing standing = logins.spread().standing();
     boolean isAboutNode = spec.action() instanceof OnConnection && !isLogin;
     if (standing == Standing.UNINITIALIZED || (standing == Standing.BEHIND && !isAboutNode)) {
-      long waitMillis = Math.max(MIN_WAIT_MILLIS, leaderWaitMillis.getAsLong());
+      long waitMillis = Math.max(MIN_WAIT_MILLIS, clock.maxMillis());
       if (client.userState().waitNanos(clock.nowNanos())
           < TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
-        held.holdForMoment(client, applied.present());
+        held.holdBriefly(client);
         return Outcome.HELD;
       }
       if (!spec.has(CommandFlag.NO_AUTH)) {

@@ -53,18 +53,18 @@ public final class Admission {
   private volatile boolean isStopping;
 
   Admission(
-      CommandEngine engine,
+      CommandTable table, AppliedView applied, ClientPause pause, LeadershipView leadership,
       PendingBytes backlog,
       AccessCheck access,
       LocalReplies answers,
       TransactionPath transactions) {
-    this.table = engine.table();
-    this.applied = engine.routes().applied();
+    this.table = table;
+    this.applied = applied;
     this.backlog = backlog;
     this.answers = answers;
     this.transactions = transactions;
-    this.pause = engine.pause();
-    this.leadership = engine.leadership();
+    this.pause = pause;
+    this.leadership = leadership;
     this.access = access;
   }
 

@@ -15,7 +15,6 @@ import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.leadership.LeaderWait;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Ticket;
 import heartwood.server.report.CommandObserver;
@@ -31,23 +30,21 @@ final class BlockingPath {
   private final LoopThreads threads;
   private final Routes routes;
   private final CommandObserver observer;
-  private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LocalReplies answers;
   private final HeldClients held;
   private final Forwarding forwarding;
 
   BlockingPath(
-      CommandEngine engine,
+      Routes routes, CommandObserver observer, LeaderWait leaderWait,
       LoopThreads threads,
       LocalReplies answers,
       HeldClients held,
       Forwarding forwarding) {
     this.threads = threads;
-    this.routes = engine.routes();
-    this.observer = engine.observer();
-    this.leadership = engine.leadership();
-    this.leaderWait = engine.leaderWait();
+    this.routes = routes;
+    this.observer = observer;
+    this.leaderWait = leaderWait;
     this.answers = answers;
     this.held = held;
     this.forwarding = forwarding;
@@ -59,7 +56,7 @@ final class BlockingPath {
    * @param isLeader whether it waits on this node; if not, it is forwarded
    */
   Outcome take(DispatchedClient client, CommandSpec spec, Request request, boolean isLeader) {
-    if (client.awaitsReplies() || held.tryHoldForFirstEntry(client, leadership.present())) {
+    if (client.awaitsReplies() || held.tryHoldForFirstEntry(client)) {
       return Outcome.HELD;
     }
     Ticket ticket = client.ticket();

@@ -415,11 +415,6 @@ public final class CommandEngine {
     return leadership;
   }
 
-  /** How long a request may wait for a leader now. */
-  public long leaderWaitMillis() {
-    return settings.leaderWaitMillis().getAsLong();
-  }
-
   public LogClock logClock() {
     return logClock;
   }

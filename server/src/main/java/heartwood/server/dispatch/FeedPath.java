@@ -1,5 +1,8 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.tracking.TrackingTable;
+import heartwood.server.leadership.LeaderWait;
+import heartwood.server.report.CommandObserver;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
@@ -29,13 +32,19 @@ final class FeedPath {
   /** A longer timeout counts as none, so that its deadline cannot overflow. */
   private static final long MAX_TIMEOUT_MILLIS = TimeUnit.DAYS.toMillis(36_500);
 
-  private final CommandEngine engine;
+  private final Routes routes;
+  private final CommandObserver observer;
+  private final LeaderWait clock;
+  private final TrackingTable copies;
   private final LoopThreads threads;
   private final LocalReplies answers;
   private final HeldClients held;
 
-  FeedPath(CommandEngine engine, LoopThreads threads, LocalReplies answers, HeldClients held) {
-    this.engine = engine;
+  FeedPath(Routes routes, CommandObserver observer, LeaderWait clock, TrackingTable copies, LoopThreads threads, LocalReplies answers, HeldClients held) {
+    this.routes = routes;
+    this.observer = observer;
+    this.clock = clock;
+    this.copies = copies;
     this.threads = threads;
     this.answers = answers;
     this.held = held;
@@ -48,7 +57,7 @@ final class FeedPath {
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.awaitsReplies()
-        || held.tryHoldForFirstEntry(client, engine.leadership().present())) {
+        || held.tryHoldForFirstEntry(client)) {
       return Outcome.HELD;
     }
     Arguments arguments = Arguments.from(request);
@@ -59,15 +68,14 @@ final class FeedPath {
     } catch (CommandException e) {
       return answers.reject(client, spec, e.reply());
     }
-    long now = engine.leaderWait().nowNanos();
+    long now = clock.nowNanos();
     client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
     if (wait != null) {
       client.blocked().beginForElements(now, wait.timeoutMillis());
-      engine.observer().blocked(spec, arguments, client, client.database());
+      observer.blocked(spec, arguments, client, client.database());
     }
     CommandBatch batch = new CommandBatch();
     batch.addRead(client, spec, arguments);
-    Routes routes = engine.routes();
     FeedReader reader =
         new FeedReader(
             batch,
@@ -91,6 +99,6 @@ final class FeedPath {
       return () -> {};
     }
     ByteBuffer name = ByteBuffer.wrap(arguments.bytes(FeedName.positionIn(spec, arguments)));
-    return () -> engine.copies().onChanged(Set.of(name), KeyspaceChanges.NO_AUTHOR);
+    return () -> copies.onChanged(Set.of(name), KeyspaceChanges.NO_AUTHOR);
   }
 }

@@ -62,9 +62,9 @@ final class HeldClients {
    * was not held. The first leader sends the first entry at once, so the time limit is the same as
    * for waiting for a leader.
    */
-  boolean tryHoldForFirstEntry(DispatchedClient client, Leadership present) {
+  boolean tryHoldForFirstEntry(DispatchedClient client) {
     AppliedView.Point reached = applied.present();
-    if (applied.isBorn() || leaderWait.isOver(present.sinceNanos())) {
+    if (applied.isBorn() || leaderWait.isOver(leadership.present().sinceNanos())) {
       return false;
     }
     holdForMoment(client, reached);
@@ -74,6 +74,11 @@ final class HeldClients {
   /** Holds a client until another node leads, or until the next {@link #onTick}. */
   void holdForRetry(DispatchedClient client) {
     retrying.add(client);
+  }
+
+  /** Holds a client until this node has applied more, or until the next {@link #onTick}. */
+  void holdBriefly(DispatchedClient client) {
+    holdForMoment(client, applied.present());
   }
 
   /**

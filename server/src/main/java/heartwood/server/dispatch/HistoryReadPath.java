@@ -16,7 +16,6 @@ import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Sends reads of the past to a node that can answer them: AT, TIMELINE WAIT, and all reads of
@@ -26,8 +25,6 @@ import java.util.function.LongSupplier;
 final class HistoryReadPath {
   private final CommandTable table;
   private final LeadershipView leadership;
-  private final AppliedView applied;
-  private final LongSupplier momentWaitMillis;
   private final LeaderWait clock;
   private final SlotRules slots;
   private final LocalReplies answers;
@@ -43,23 +40,21 @@ final class HistoryReadPath {
   private boolean isAsking;
 
   HistoryReadPath(
-      CommandEngine engine,
+      CommandTable table, LeadershipView leadership, LeaderWait clock, HistoryReadRouting routing,
       SlotRules slots,
       LocalReplies answers,
       BatchAccumulator accumulator,
       HeldClients held,
       Forwarding forwarding) {
-    table = engine.table();
-    leadership = engine.leadership();
-    applied = engine.state().applied();
-    momentWaitMillis = engine.settings().momentWaitMillis();
-    clock = engine.leaderWait();
+    this.table = table;
+    this.leadership = leadership;
+    this.clock = clock;
     this.slots = slots;
     this.answers = answers;
     this.accumulator = accumulator;
     this.held = held;
     this.forwarding = forwarding;
-    routing = new HistoryReadRouting(applied, engine.logClock()::millis, momentWaitMillis);
+    this.routing = routing;
   }
 
   /** Takes AT or TIMELINE WAIT. */
@@ -114,7 +109,7 @@ final class HistoryReadPath {
 
   /** Takes a read of the past, which may have been sent before and have come back. */
   Outcome read(DispatchedClient client, HistoryRead asked) {
-    AppliedView.Point reached = applied.present();
+    AppliedView.Point reached = routing.reached();
     HistoryReadRouting.Way way = routing.wayOf(asked.moment(), reached);
     return switch (way.place()) {
       case HERE -> readHere(client, asked, way.moment());
@@ -137,7 +132,7 @@ final class HistoryReadPath {
   private Outcome readAtLeader(DispatchedClient client, HistoryRead asked, Moment moment) {
     Leadership present = leadership.present();
     if (present.isSelf()) {
-      if (held.tryHoldForFirstEntry(client, present)) {
+      if (held.tryHoldForFirstEntry(client)) {
         return Outcome.HELD;
       }
       boolean rides = moment instanceof Moment.Now && client.lane() == Lane.LOG;
@@ -187,10 +182,8 @@ final class HistoryReadPath {
 
   private Outcome await(
       DispatchedClient client, HistoryRead asked, String error, AppliedView.Point reached) {
-    boolean isUsual = asked.waitMillis() == HistoryRead.USUAL_WAIT;
-    long waitMillis = isUsual ? momentWaitMillis.getAsLong() : asked.waitMillis();
     if (client.blocked().momentWaitNanos(clock.nowNanos())
-        >= TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
+        >= TimeUnit.MILLISECONDS.toNanos(routing.waitMillis(asked))) {
       return reject(client, asked, error);
     }
     held.holdForMoment(client, reached);

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.replication.AppliedView;
@@ -35,6 +36,16 @@ final class HistoryReadRouting {
     this.applied = applied;
     this.clockMillis = clockMillis;
     this.momentWaitMillis = momentWaitMillis;
+  }
+
+  AppliedView.Point reached() {
+    return applied.present();
+  }
+
+  /** How long a read may wait for its moment. */
+  long waitMillis(HistoryRead asked) {
+    boolean isUsual = asked.waitMillis() == HistoryRead.USUAL_WAIT;
+    return isUsual ? momentWaitMillis.getAsLong() : asked.waitMillis();
   }
 
   /**

@@ -16,7 +16,6 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.Rights;
-import heartwood.server.replication.AppliedView;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +26,6 @@ import org.slf4j.LoggerFactory;
 final class LocalCommands {
   private static final Logger logger = LoggerFactory.getLogger(LocalCommands.class);
 
-  private final AppliedView applied;
   private final Users users;
   private final SlotRules slots;
   private final LocalReplies answers;
@@ -35,13 +33,12 @@ final class LocalCommands {
   private final HistoryReadPath past;
 
   LocalCommands(
-      CommandEngine engine,
+      Users users,
       SlotRules slots,
       LocalReplies answers,
       HeldClients held,
       HistoryReadPath past) {
-    this.applied = engine.routes().applied();
-    this.users = engine.logins().users();
+    this.users = users;
     this.slots = slots;
     this.answers = answers;
     this.held = held;
@@ -130,7 +127,7 @@ final class LocalCommands {
     try {
       spec.run(args, client.connection(), answers.begin(client));
     } catch (HeldException later) {
-      held.holdForMoment(client, applied.present());
+      held.holdBriefly(client);
       return false;
     } catch (RuntimeException e) {
       logger.error("command failed command={}", spec, e);

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.replication.AppliedView;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
@@ -80,6 +81,7 @@ public final class LoopDispatcher implements Dispatcher {
   /** How many clients have commands that came back and must be sent again. */
   private int returningCount;
 
+  /** Wires the parts of one event loop. Each gets what it needs, and none gets the engine. */
   LoopDispatcher(
       CommandEngine engine,
       LoopThreads threads,
@@ -95,23 +97,26 @@ public final class LoopDispatcher implements Dispatcher {
     this.space = engine.freeSpace();
     this.forwarding = forwarding;
     this.backlog = backlog;
+    this.logins = engine.logins();
+    AppliedView applied = routes.applied();
+    DispatchSettings settings = engine.settings();
     accumulator = new BatchAccumulator(threads, routes);
-    held = new HeldClients(threads.loop(), leadership, routes.applied(), leaderWait);
-    slots = new SlotRules(engine.settings().allowsCrossSlot());
+    held = new HeldClients(threads.loop(), leadership, applied, leaderWait);
+    slots = new SlotRules(settings.allowsCrossSlot());
     answers = new LocalReplies(scratch, accumulator, observer);
-    past = new HistoryReadPath(engine, slots, answers, accumulator, held, forwarding);
+    HistoryReadRouting routing = new HistoryReadRouting(applied, engine.logClock()::millis, settings.momentWaitMillis());
+    past = new HistoryReadPath(table, leadership, leaderWait, routing, slots, answers, accumulator, held, forwarding);
     tracking = new TrackingPath(table, engine.copies(), leadership);
-    blocking = new BlockingPath(engine, threads, answers, held, forwarding);
-    feeds = new FeedPath(engine, threads, answers, held);
-    sliced = new SlicedPath(engine, threads);
-    local = new LocalCommands(engine, slots, answers, held, past);
-    transactions =
-        new TransactionPath(engine, slots, answers, local, tracking, backlog, this::route);
+    blocking = new BlockingPath(routes, observer, leaderWait, threads, answers, held, forwarding);
+    feeds = new FeedPath(routes, observer, leaderWait, engine.copies(), threads, answers, held);
+    sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
+    local = new LocalCommands(logins.users(), slots, answers, held, past);
+    ExecPath exec = new ExecPath(table, answers, local, tracking, this::route);
+    transactions = new TransactionPath(table, space, applied, leadership, slots, answers, exec, backlog, this::route);
     exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
-    userChanges = new UserChangePath(engine, answers, held, this::route);
-    logins = engine.logins();
-    AccessCheck access = new AccessCheck(engine, held, answers, transactions, userChanges);
-    admission = new Admission(engine, backlog, access, answers, transactions);
+    userChanges = new UserChangePath(table, logins, leaderWait, answers, held, this::route);
+    AccessCheck access = new AccessCheck(logins, applied, leaderWait, held, answers, transactions, userChanges);
+    admission = new Admission(table, applied, engine.pause(), leadership, backlog, access, answers, transactions);
   }
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
@@ -346,7 +351,7 @@ public final class LoopDispatcher implements Dispatcher {
 
   /** A read after unanswered writes goes through the log with them. Any other read needs no log. */
   private Outcome read(DispatchedClient client, CommandSpec spec, Request request) {
-    if (held.tryHoldForFirstEntry(client, leadership.present())) {
+    if (held.tryHoldForFirstEntry(client)) {
       return Outcome.HELD;
     }
     if (client.lane() == Lane.LOG) {

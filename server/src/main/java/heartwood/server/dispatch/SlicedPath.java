@@ -1,5 +1,8 @@
 package heartwood.server.dispatch;
 
+import java.util.function.Supplier;
+import heartwood.server.keyspace.job.JobLimits;
+import heartwood.server.command.CommandTable;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.SlicedRewind;
@@ -18,13 +21,15 @@ import heartwood.server.version.Feature;
  * later ones wait for its reply. Otherwise they would run before its last slice.
  */
 final class SlicedPath {
-  private final CommandEngine engine;
+  private final CommandTable table;
+  private final Supplier<JobLimits> limits;
   private final Routes routes;
   private final LoopThreads threads;
 
-  SlicedPath(CommandEngine engine, LoopThreads threads) {
-    this.engine = engine;
-    this.routes = engine.routes();
+  SlicedPath(CommandTable table, Supplier<JobLimits> limits, Routes routes, LoopThreads threads) {
+    this.table = table;
+    this.limits = limits;
+    this.routes = routes;
     this.threads = threads;
   }
 
@@ -43,8 +48,8 @@ final class SlicedPath {
     CommandBatch first =
         new SlicedWrite(asked, routes.slices())
             .step(
-                engine.table().requireId(SlicedRewind.BEGIN),
-                SlicedRewind.begin(request, engine.jobLimits()));
+                table.requireId(SlicedRewind.BEGIN),
+                SlicedRewind.begin(request, limits.get()));
     threads.raftLoop().execute(() -> routes.writes().submit(first));
     return Outcome.TAKEN;
   }

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.command.CommandTable;
 import heartwood.raft.message.Member;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
@@ -68,22 +69,21 @@ final class TransactionPath {
   private final ExecPath exec;
 
   TransactionPath(
-      CommandEngine engine,
+      CommandTable table, FreeSpace space, AppliedView applied, LeadershipView leadership,
       SlotRules slots,
       LocalReplies answers,
-      LocalCommands local,
-      TrackingPath tracking,
+      ExecPath exec,
       PendingBytes backlog,
       Route route) {
-    this.versions = TransactionCommands.of(engine.table()).versions();
-    this.space = engine.freeSpace();
-    this.applied = engine.routes().applied();
-    this.leadership = engine.leadership();
+    this.versions = TransactionCommands.of(table).versions();
+    this.space = space;
+    this.applied = applied;
+    this.leadership = leadership;
     this.slots = slots;
     this.answers = answers;
     this.backlog = backlog;
     this.route = route;
-    this.exec = new ExecPath(engine.table(), answers, local, tracking, route);
+    this.exec = exec;
   }
 
   /** Takes MULTI, EXEC, DISCARD, WATCH or UNWATCH, and what comes between MULTI and EXEC. */

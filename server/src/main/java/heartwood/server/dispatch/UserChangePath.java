@@ -17,7 +17,6 @@ import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.UserState;
 import heartwood.server.leadership.LeaderWait;
-import heartwood.server.replication.AppliedView;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -37,18 +36,16 @@ final class UserChangePath {
 
   private final CommandTable table;
   private final Logins logins;
-  private final AppliedView applied;
   private final LeaderWait clock;
   private final LocalReplies answers;
   private final HeldClients held;
   private final TransactionPath.Route route;
 
   UserChangePath(
-      CommandEngine engine, LocalReplies answers, HeldClients held, TransactionPath.Route route) {
-    this.table = engine.table();
-    this.logins = engine.logins();
-    this.applied = engine.routes().applied();
-    this.clock = engine.leaderWait();
+      CommandTable table, Logins logins, LeaderWait clock, LocalReplies answers, HeldClients held, TransactionPath.Route route) {
+    this.table = table;
+    this.logins = logins;
+    this.clock = clock;
     this.answers = answers;
     this.held = held;
     this.route = route;
@@ -90,7 +87,7 @@ final class UserChangePath {
     } catch (CommandException e) {
       return answers.reject(client, spec, e.reply());
     } catch (HeldException later) {
-      held.holdForMoment(client, applied.present());
+      held.holdBriefly(client);
       return Outcome.HELD;
     }
     return route.ask(client, table.get(action.logged()), change);
@@ -126,7 +123,7 @@ final class UserChangePath {
       reply = parts.get(1);
       if (!logins.spread().isConfirmed(parts.get(0).integer())) {
         if (client.userState().waitNanos(clock.nowNanos()) < CONFIRMATION_NANOS) {
-          held.holdForMoment(client, applied.present());
+          held.holdBriefly(client);
           return Outcome.HELD;
         }
         logger.warn("change of users not confirmed by all nodes in time command={}", spec);

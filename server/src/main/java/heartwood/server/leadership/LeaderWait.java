@@ -14,6 +14,10 @@ public final class LeaderWait {
     this.maxMillis = maxMillis;
   }
 
+  public long maxMillis() {
+    return maxMillis.getAsLong();
+  }
+
   /** The present time, for {@link #isOver} later. */
   public long nowNanos() {
     return clock.monotonicNanos();

@@ -209,7 +209,7 @@ public final class ClusterState implements ClusterView {
     }
     Member last = present.lastLeader();
     Member leader = last != null && configuration.isMember(last.id()) ? last : null;
-    long leaderWaitNanos = TimeUnit.MILLISECONDS.toNanos(parts.engine().leaderWaitMillis());
+    long leaderWaitNanos = TimeUnit.MILLISECONDS.toNanos(parts.engine().leaderWait().maxMillis());
     boolean isServing =
         present.isKnown() || System.nanoTime() - present.sinceNanos() < leaderWaitNanos;
     return new Topology(
