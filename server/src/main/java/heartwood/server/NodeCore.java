@@ -158,11 +158,21 @@ final class NodeCore {
             () -> config.get(Directives.DISK_MIN_FREE),
             this::onStateFailure);
     backups =
-        new BackupService(data, node, raftLoop, threads.apply(), engine.state(), engine.logins(), diskSpace, config, clock);
+        new BackupService(
+            data,
+            node,
+            raftLoop,
+            threads.apply(),
+            engine.state(),
+            engine.logins(),
+            diskSpace,
+            config,
+            clock);
     node.setLogHold(backups);
     transfer = new LeadershipTransfer(self.id(), node, engine.leadership(), raftLoop);
     exports = newExports();
-    notifications = new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
+    notifications =
+        new NotificationFeed(engine.state(), engine.leadership(), engine.exchange(), node, config);
   }
 
   private DiskSpace newDiskSpace(String name) {

@@ -1,13 +1,13 @@
 package heartwood.server;
 
-import heartwood.server.pubsub.MessageExchange;
-import heartwood.server.leadership.LeadershipView;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.leadership.LeadershipView;
+import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.pubsub.NotificationPublisher;
 import heartwood.server.replication.ReplicatedKeyspace;
 import java.util.Map;
@@ -29,7 +29,12 @@ final class NotificationFeed {
 
   private boolean isAsked;
 
-  NotificationFeed(ReplicatedKeyspace state, LeadershipView leadership, MessageExchange exchange, RaftNode node, LiveConfig config) {
+  NotificationFeed(
+      ReplicatedKeyspace state,
+      LeadershipView leadership,
+      MessageExchange exchange,
+      RaftNode node,
+      LiveConfig config) {
     this.state = state;
     this.leadership = leadership;
     this.node = node;

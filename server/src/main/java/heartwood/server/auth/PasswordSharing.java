@@ -1,6 +1,5 @@
 package heartwood.server.auth;
 
-import heartwood.server.local.HeldWork;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Connection;
@@ -9,6 +8,7 @@ import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.local.HeldWork;
 import heartwood.server.local.SharedPassword;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;

@@ -1,14 +1,14 @@
 package heartwood.server.auth;
 
-import heartwood.server.leadership.LeadershipView;
-import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.raft.message.NodeId;
 import heartwood.server.command.Connection;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.command.acl.UserSpread;
 import heartwood.server.dispatch.AccessCheck;
 import heartwood.server.dispatch.client.DispatchedClient;
+import heartwood.server.leadership.LeadershipView;
 import heartwood.server.local.ClientRegistry;
+import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.UserProgress;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,9 @@ public final class UserSharing implements UserSpread {
    * @param onChange is told whether the users are current, when they change or become so
    */
   public UserSharing(
-      ReplicatedKeyspace state, LeadershipView leadership, Logins logins,
+      ReplicatedKeyspace state,
+      LeadershipView leadership,
+      Logins logins,
       Supplier<Set<NodeId>> members,
       List<ClientRegistry> clients,
       Runnable tellPeers,

@@ -1,6 +1,5 @@
 package heartwood.server.backup;
 
-import heartwood.server.local.HeldWork;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -8,6 +7,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.local.HeldWork;
 import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
 import java.util.concurrent.CompletableFuture;

@@ -68,7 +68,8 @@ public final class BackupService implements Backups, LogHold {
       RaftNode node,
       Executor raftLoop,
       Executor apply,
-      ReplicatedKeyspace state, Logins logins,
+      ReplicatedKeyspace state,
+      Logins logins,
       DiskSpace diskSpace,
       LiveConfig config,
       Clock clock) {

@@ -44,7 +44,9 @@ public final class AccessCheck {
   private final UserChangePath changes;
 
   AccessCheck(
-      Logins logins, AppliedView applied, LeaderWait clock,
+      Logins logins,
+      AppliedView applied,
+      LeaderWait clock,
       HeldClients held,
       LocalReplies answers,
       TransactionPath transactions,

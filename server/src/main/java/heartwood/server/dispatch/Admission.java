@@ -53,7 +53,10 @@ public final class Admission {
   private volatile boolean isStopping;
 
   Admission(
-      CommandTable table, AppliedView applied, ClientPause pause, LeadershipView leadership,
+      CommandTable table,
+      AppliedView applied,
+      ClientPause pause,
+      LeadershipView leadership,
       PendingBytes backlog,
       AccessCheck access,
       LocalReplies answers,

@@ -36,7 +36,9 @@ final class BlockingPath {
   private final Forwarding forwarding;
 
   BlockingPath(
-      Routes routes, CommandObserver observer, LeaderWait leaderWait,
+      Routes routes,
+      CommandObserver observer,
+      LeaderWait leaderWait,
       LoopThreads threads,
       LocalReplies answers,
       HeldClients held,

@@ -1,8 +1,5 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.tracking.TrackingTable;
-import heartwood.server.leadership.LeaderWait;
-import heartwood.server.report.CommandObserver;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
@@ -13,8 +10,11 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.leadership.LeaderWait;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.FeedReader;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.tracking.TrackingTable;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +40,14 @@ final class FeedPath {
   private final LocalReplies answers;
   private final HeldClients held;
 
-  FeedPath(Routes routes, CommandObserver observer, LeaderWait clock, TrackingTable copies, LoopThreads threads, LocalReplies answers, HeldClients held) {
+  FeedPath(
+      Routes routes,
+      CommandObserver observer,
+      LeaderWait clock,
+      TrackingTable copies,
+      LoopThreads threads,
+      LocalReplies answers,
+      HeldClients held) {
     this.routes = routes;
     this.observer = observer;
     this.clock = clock;
@@ -56,8 +63,7 @@ final class FeedPath {
   }
 
   Outcome take(DispatchedClient client, CommandSpec spec, Request request) {
-    if (client.awaitsReplies()
-        || held.tryHoldForFirstEntry(client)) {
+    if (client.awaitsReplies() || held.tryHoldForFirstEntry(client)) {
       return Outcome.HELD;
     }
     Arguments arguments = Arguments.from(request);

@@ -40,7 +40,10 @@ final class HistoryReadPath {
   private boolean isAsking;
 
   HistoryReadPath(
-      CommandTable table, LeadershipView leadership, LeaderWait clock, HistoryReadRouting routing,
+      CommandTable table,
+      LeadershipView leadership,
+      LeaderWait clock,
+      HistoryReadRouting routing,
       SlotRules slots,
       LocalReplies answers,
       BatchAccumulator accumulator,

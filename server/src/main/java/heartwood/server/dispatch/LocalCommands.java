@@ -33,11 +33,7 @@ final class LocalCommands {
   private final HistoryReadPath past;
 
   LocalCommands(
-      Users users,
-      SlotRules slots,
-      LocalReplies answers,
-      HeldClients held,
-      HistoryReadPath past) {
+      Users users, SlotRules slots, LocalReplies answers, HeldClients held, HistoryReadPath past) {
     this.users = users;
     this.slots = slots;
     this.answers = answers;

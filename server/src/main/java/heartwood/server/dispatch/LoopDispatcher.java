@@ -2,7 +2,6 @@ package heartwood.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
-import heartwood.server.replication.AppliedView;
 import heartwood.raft.message.Member;
 import heartwood.resp.Request;
 import heartwood.server.command.Arguments;
@@ -39,6 +38,7 @@ import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.local.MembershipRequest;
+import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.report.CommandObserver;
 import java.util.List;
@@ -104,19 +104,27 @@ public final class LoopDispatcher implements Dispatcher {
     held = new HeldClients(threads.loop(), leadership, applied, leaderWait);
     slots = new SlotRules(settings.allowsCrossSlot());
     answers = new LocalReplies(scratch, accumulator, observer);
-    HistoryReadRouting routing = new HistoryReadRouting(applied, engine.logClock()::millis, settings.momentWaitMillis());
-    past = new HistoryReadPath(table, leadership, leaderWait, routing, slots, answers, accumulator, held, forwarding);
+    HistoryReadRouting routing =
+        new HistoryReadRouting(applied, engine.logClock()::millis, settings.momentWaitMillis());
+    past =
+        new HistoryReadPath(
+            table, leadership, leaderWait, routing, slots, answers, accumulator, held, forwarding);
     tracking = new TrackingPath(table, engine.copies(), leadership);
     blocking = new BlockingPath(routes, observer, leaderWait, threads, answers, held, forwarding);
     feeds = new FeedPath(routes, observer, leaderWait, engine.copies(), threads, answers, held);
     sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
     local = new LocalCommands(logins.users(), slots, answers, held, past);
     ExecPath exec = new ExecPath(table, answers, local, tracking, this::route);
-    transactions = new TransactionPath(table, space, applied, leadership, slots, answers, exec, backlog, this::route);
+    transactions =
+        new TransactionPath(
+            table, space, applied, leadership, slots, answers, exec, backlog, this::route);
     exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
     userChanges = new UserChangePath(table, logins, leaderWait, answers, held, this::route);
-    AccessCheck access = new AccessCheck(logins, applied, leaderWait, held, answers, transactions, userChanges);
-    admission = new Admission(table, applied, engine.pause(), leadership, backlog, access, answers, transactions);
+    AccessCheck access =
+        new AccessCheck(logins, applied, leaderWait, held, answers, transactions, userChanges);
+    admission =
+        new Admission(
+            table, applied, engine.pause(), leadership, backlog, access, answers, transactions);
   }
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */

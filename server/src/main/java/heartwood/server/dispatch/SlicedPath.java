@@ -1,18 +1,18 @@
 package heartwood.server.dispatch;
 
-import java.util.function.Supplier;
-import heartwood.server.keyspace.job.JobLimits;
-import heartwood.server.command.CommandTable;
 import heartwood.resp.Request;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.SlicedWrite;
 import heartwood.server.version.Feature;
+import java.util.function.Supplier;
 
 /**
  * Sends REWIND into this leader's log as a {@link SlicedWrite}. Confined to an event loop.
@@ -47,9 +47,7 @@ final class SlicedPath {
     asked.addWrite(client, spec, request);
     CommandBatch first =
         new SlicedWrite(asked, routes.slices())
-            .step(
-                table.requireId(SlicedRewind.BEGIN),
-                SlicedRewind.begin(request, limits.get()));
+            .step(table.requireId(SlicedRewind.BEGIN), SlicedRewind.begin(request, limits.get()));
     threads.raftLoop().execute(() -> routes.writes().submit(first));
     return Outcome.TAKEN;
   }

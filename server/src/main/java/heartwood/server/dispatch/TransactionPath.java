@@ -1,6 +1,5 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.command.CommandTable;
 import heartwood.raft.message.Member;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
@@ -10,6 +9,7 @@ import heartwood.server.command.CommandAction.AskNodes;
 import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.InTransaction.Step;
 import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandFlag;
@@ -69,7 +69,10 @@ final class TransactionPath {
   private final ExecPath exec;
 
   TransactionPath(
-      CommandTable table, FreeSpace space, AppliedView applied, LeadershipView leadership,
+      CommandTable table,
+      FreeSpace space,
+      AppliedView applied,
+      LeadershipView leadership,
       SlotRules slots,
       LocalReplies answers,
       ExecPath exec,

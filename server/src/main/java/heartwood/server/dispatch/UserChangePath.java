@@ -42,7 +42,12 @@ final class UserChangePath {
   private final TransactionPath.Route route;
 
   UserChangePath(
-      CommandTable table, Logins logins, LeaderWait clock, LocalReplies answers, HeldClients held, TransactionPath.Route route) {
+      CommandTable table,
+      Logins logins,
+      LeaderWait clock,
+      LocalReplies answers,
+      HeldClients held,
+      TransactionPath.Route route) {
     this.table = table;
     this.logins = logins;
     this.clock = clock;

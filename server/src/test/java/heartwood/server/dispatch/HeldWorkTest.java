@@ -2,9 +2,9 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
 import heartwood.server.local.HeldWork;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +59,7 @@ class HeldWorkTest {
     rig.engine
         .table()
         .connection(
-            name, (args, client, reply) -> reply.simpleString(HeldWork.of(client).await(() -> work)));
+            name,
+            (args, client, reply) -> reply.simpleString(HeldWork.of(client).await(() -> work)));
   }
 }

@@ -1,6 +1,5 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.local.HeldWork;
 import heartwood.resp.EncodedReplies;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.RespVersion;
@@ -11,6 +10,7 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.HeldPushes;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.local.FakeConnection;
+import heartwood.server.local.HeldWork;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.replication.RecordedReplies;
 import heartwood.server.replication.Ticket;

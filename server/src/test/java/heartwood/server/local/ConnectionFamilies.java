@@ -1,11 +1,11 @@
 package heartwood.server.local;
 
-import java.util.ArrayList;
-import java.util.List;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.WaitCommand;
 import heartwood.server.command.acl.Logins;
 import heartwood.server.config.ConfigException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What clients say about their connections, for a rig that has a dispatcher and no node. */
 public final class ConnectionFamilies {

@@ -1,6 +1,5 @@
 package heartwood.server.dispatch.client;
 
-import heartwood.server.local.HeldWork;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
 import heartwood.resp.RespVersion;
@@ -10,6 +9,7 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
+import heartwood.server.local.HeldWork;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.NoResult;
 import java.util.concurrent.Executor;
