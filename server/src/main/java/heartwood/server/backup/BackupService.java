@@ -13,6 +13,7 @@ import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.ClientRegistry;
+import heartwood.server.local.HeldWork;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.storage.Applied;
@@ -23,8 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -82,26 +81,12 @@ public final class BackupService implements Backups, LogHold {
     this.diskSpace = diskSpace;
     this.config = config;
     this.clock = clock;
-    copier = threadOnDemand(data.identity().nodeId() + "-backup-copy");
-    reader = threadOnDemand(data.identity().nodeId() + "-backup-read");
+    copier = HeldWork.thread(data.identity().nodeId() + "-backup-copy", IDLE_SECONDS);
+    reader = HeldWork.thread(data.identity().nodeId() + "-backup-read", IDLE_SECONDS);
     copies = new StateCopies(data.files()::copy, state::durableIndex, copier, reader);
     file = new BackupStatusFile(data.directory(), data.identity().clusterId());
     saved = file.read();
     status = new AtomicReference<>(saved);
-  }
-
-  private static ExecutorService threadOnDemand(String name) {
-    return new ThreadPoolExecutor(
-        0,
-        1,
-        IDLE_SECONDS,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(),
-        task -> {
-          Thread thread = new Thread(task, name);
-          thread.setDaemon(true);
-          return thread;
-        });
   }
 
   @Override

@@ -23,10 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -36,20 +33,7 @@ import java.util.function.Supplier;
 public final class AclFile {
   private final LiveConfig config;
   private final CommandTable table;
-
-  /** Its thread exists only while there is work. */
-  private final ExecutorService worker =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> {
-            Thread thread = new Thread(task, "acl-file");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final Executor worker = HeldWork.thread("acl-file", 0);
 
   AclFile(LiveConfig config, CommandTable table) {
     this.config = config;

@@ -28,6 +28,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -39,7 +42,7 @@ final class ConfigCommands {
   private final SharedPassword password;
   private final Logins logins;
   private final ConfigRewrites rewrites;
-  private final BlockingConfigChanges blockingChanges;
+  private final Executor fileReader = HeldWork.thread("config-set", 0);
 
   ConfigCommands(NodeServices node) {
     this.config = node.config();
@@ -47,7 +50,6 @@ final class ConfigCommands {
     this.password = node.password();
     this.logins = node.logins();
     this.rewrites = new ConfigRewrites(config);
-    this.blockingChanges = new BlockingConfigChanges(config);
   }
 
   void register(CommandTable table) {
@@ -183,10 +185,25 @@ final class ConfigCommands {
 
   private void change(Connection connection, Map<String, String> values)
       throws ConfigChangeException {
-    if (values.keySet().stream().anyMatch(TlsDirectives::isLive)) {
-      blockingChanges.set(connection, values);
-    } else {
+    if (values.keySet().stream().noneMatch(TlsDirectives::isLive)) {
       config.set(values);
+      return;
+    }
+    Optional<ConfigChangeException> refusal =
+        HeldWork.of(connection)
+            .await(() -> CompletableFuture.supplyAsync(() -> setFromFiles(values), fileReader));
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  /** Blocks, so an event loop must not call it. */
+  private Optional<ConfigChangeException> setFromFiles(Map<String, String> values) {
+    try {
+      config.prepareAndSet(values);
+      return Optional.empty();
+    } catch (ConfigChangeException e) {
+      return Optional.of(e);
     }
   }
 

@@ -6,6 +6,7 @@ import heartwood.server.config.LiveConfig;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigRewrites {
   private final LiveConfig config;
+  private final Executor worker = HeldWork.thread("config-rewrite", 0);
 
-  /** The rewrite that has been requested but has not begun. Guarded by this, like the flag. */
+  /** The rewrite that has been requested but has not begun. Guarded by this. */
   private @Nullable CompletableFuture<String> next;
-
-  private boolean isThreadRunning;
 
   ConfigRewrites(LiveConfig config) {
     this.config = config;
@@ -35,33 +35,21 @@ final class ConfigRewrites {
   }
 
   private synchronized CompletableFuture<String> request() {
-    if (!isThreadRunning) {
-      Thread thread = new Thread(this::work, "config-rewrite");
-      thread.setDaemon(true);
-      thread.start();
-      isThreadRunning = true;
-    }
     if (next == null) {
-      next = new CompletableFuture<>();
+      next = CompletableFuture.supplyAsync(this::rewrite, worker);
     }
     return next;
   }
 
-  private void work() {
-    for (CompletableFuture<String> result = take(); result != null; result = take()) {
-      try {
-        config.rewrite();
-        result.complete("");
-      } catch (IOException | RuntimeException e) {
-        result.complete(FileFault.told(e));
-      }
+  private String rewrite() {
+    synchronized (this) {
+      next = null;
     }
-  }
-
-  private synchronized @Nullable CompletableFuture<String> take() {
-    CompletableFuture<String> taken = next;
-    next = null;
-    isThreadRunning = taken != null;
-    return taken;
+    try {
+      config.rewrite();
+      return "";
+    } catch (IOException | RuntimeException e) {
+      return FileFault.told(e);
+    }
   }
 }

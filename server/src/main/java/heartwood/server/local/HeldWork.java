@@ -5,6 +5,11 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.HeldException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,18 @@ public final class HeldWork {
 
   public static HeldWork of(Connection connection) {
     return ((Owner) connection).heldWork();
+  }
+
+  /** A thread for work that waits for the disk. It ends when it has been idle for so long. */
+  public static ExecutorService thread(String name, int idleSeconds) {
+    ThreadFactory daemon =
+        task -> {
+          Thread thread = new Thread(task, name);
+          thread.setDaemon(true);
+          return thread;
+        };
+    return new ThreadPoolExecutor(
+        0, 1, idleSeconds, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemon);
   }
 
   /**
