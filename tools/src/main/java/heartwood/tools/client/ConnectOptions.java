@@ -36,7 +36,7 @@ public final class ConnectOptions {
     if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > ClientOptions.MAX_PORT) {
       throw Failure.usage("-p '" + address + "' (expected: PORT or HOST:PORT)");
     }
-    return to(host, Integer.parseInt(port));
+    return to(host.replaceFirst("^\\[(.*)]$", "$1"), Integer.parseInt(port));
   }
 
   /** Empty for the default user. */
