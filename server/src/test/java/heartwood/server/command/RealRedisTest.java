@@ -73,6 +73,8 @@ class RealRedisTest {
           "zrank",
           "zrevrank");
 
+  private static final List<String> TAKES_ONLY_NO_ONE = List.of("replicaof", "slaveof");
+
   private static final List<String> NEWER_THAN_REDIS_7_0 =
       List.of(
           "client|setinfo",
@@ -176,7 +178,7 @@ class RealRedisTest {
       for (String field : List.of("group", "since", "deprecated_since", "doc_flags")) {
         softly.assertThat(ours.get(field)).as(name).isEqualTo(theirs.get(field));
       }
-      if (!HAS_MORE_ARGUMENTS.contains(name)) {
+      if (!HAS_MORE_ARGUMENTS.contains(name) && !TAKES_ONLY_NO_ONE.contains(name)) {
         softly
             .assertThat(arguments(ours.get("arguments")))
             .as(name)
