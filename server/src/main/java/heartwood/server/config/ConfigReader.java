@@ -4,6 +4,7 @@ import heartwood.server.command.settings.SharedSetting;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -271,7 +272,7 @@ public final class ConfigReader {
     }
     List<Path> files;
     try {
-      files = IncludePattern.files(file.resolveSibling(""), words.get(1));
+      files = includedFiles(file, words.get(1));
     } catch (IOException | IllegalArgumentException e) {
       mistakes.add(place + ": " + FileFault.told(e));
       return;
@@ -280,6 +281,26 @@ public final class ConfigReader {
       remarks.add(place + ": no file matches");
     }
     files.forEach(each -> file(each, place));
+  }
+
+  /**
+   * Redis takes a relative name from its working directory, which each {@code dir} changes. So a
+   * scan looks there first. Files from another machine lie together.
+   */
+  private List<Path> includedFiles(Path file, String name) throws IOException {
+    if (scanned != null) {
+      Path directory = open.get(0).resolveSibling("");
+      for (Given line : scanned) {
+        if (line.name().equals("dir")) {
+          directory = directory.resolve(String.join(" ", line.words()));
+        }
+      }
+      List<Path> files = IncludePattern.files(directory, name);
+      if (files.stream().anyMatch(Files::exists)) {
+        return files;
+      }
+    }
+    return IncludePattern.files(file.resolveSibling(""), name);
   }
 
   // ---- Variables

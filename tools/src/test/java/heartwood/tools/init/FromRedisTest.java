@@ -81,6 +81,21 @@ class FromRedisTest {
 
   @ParameterizedTest
   @CsvSource({
+    "dir data, data/conf.d/a.conf",
+    "dir missing, conf.d/a.conf",
+    "include nested/first.conf, conf.d/a.conf"
+  })
+  void relativeIncludeIsFoundWhereRedisFindsIt(String line, String included) throws IOException {
+    write(included, "rename-command FLUSHALL \"\"");
+    write("nested/first.conf", "include conf.d/*.conf");
+
+    init(line + (line.startsWith("dir") ? "\ninclude conf.d/*.conf" : ""));
+
+    assertThat(users()).contains("user default off " + ALL + " -flushall");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "port 6379, off",
     "requirepass pw, on HASH",
     "requirepass pw|user default on nopass ~* &* +@all, on HASH",
