@@ -62,6 +62,8 @@ final class ImageSystem {
       for (Path library : librariesFor(scratch)) {
         system.addCopy(inImage(library), library);
       }
+      // Otherwise a name has only its first address in /etc/hosts, and so only one family.
+      system.addText("etc/host.conf", "multi on\n");
       addNotices(system);
       return Files.isDirectory(LOCALE) ? system.addCopy(inImage(LOCALE), LOCALE) : system;
     } finally {
