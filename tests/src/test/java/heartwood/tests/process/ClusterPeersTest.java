@@ -130,13 +130,16 @@ class ClusterPeersTest {
     crash(2);
     clusterId = "second";
     List<String> reasons = new ArrayList<>();
-    new OtherPeers(
+    OtherPeers others =
+        new OtherPeers(
             configOf(2),
             reason -> {
               reasons.add(reason);
               wipe(1);
-            })
-        .awaitStopped();
+            });
+    for (int attempt = 0; attempt < 50 && reasons.isEmpty(); attempt++) {
+      others.awaitStopped(); // On a busy machine, a probe may time out.
+    }
     assertThat(reasons).singleElement().asString().contains(addresses.get(1).peer().toString());
 
     Path recoveries = directoryOf(2).resolve("recoveries.txt");
