@@ -278,7 +278,13 @@ public final class ConfigReader {
       return;
     }
     if (files.isEmpty()) {
-      remarks.add(place + ": no file matches");
+      // A copy of a Redis' file without its folders would lose the restrictions in them.
+      Path folder = file.toAbsolutePath().resolveSibling(words.get(1)).resolveSibling("");
+      if (scanned != null && !Files.isDirectory(folder)) {
+        mistakes.add(place + ": the folder is missing. Copy its files here, or remove the line");
+      } else {
+        remarks.add(place + ": no file matches");
+      }
     }
     files.forEach(each -> file(each, place));
   }

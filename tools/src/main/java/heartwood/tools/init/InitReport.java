@@ -27,7 +27,7 @@ final class InitReport {
       Or, as the Debian service, whose user must own the keys:
         sudo install -b -o heartwood -g heartwood -m 600 FOLDER/* /etc/heartwood/
         sudo sed -i 's|^dir .*|dir /var/lib/heartwood|' /etc/heartwood/heartwood.conf
-        sudo systemctl enable --now heartwood
+        sudo systemctl enable heartwood && sudo systemctl restart heartwood
 
       """;
 

@@ -94,6 +94,12 @@ class FromRedisTest {
     assertThat(users()).contains("user default off " + ALL + " -flushall");
   }
 
+  @Test
+  void includeOfAFolderThatWasNotCopiedIsRefused() throws IOException {
+    assertThat(ToolRun.failing(arguments("port 6379\ninclude /no/such/conf.d/*.conf")))
+        .contains("the folder is missing");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "port 6379, off",
