@@ -1,5 +1,6 @@
 // Each node's own reports, unchanged. picture.js combines them.
 
+import { isServedDirectlyBy, mayConnectTo, originOf } from './addresses.js';
 import { History } from './history.js';
 import { Stream } from './stream.js';
 
@@ -18,11 +19,15 @@ const MAX_RELAYS = 4;
  *
  * report: the latest NodeReport; null until the node has answered once.
  * isLive: whether its stream runs. lostAt: since when it does not, by the browser's clock.
+ * isDirect: whether its last events came from its own admin port, and not through the home node.
+ * refusesToken: whether it has refused the token since then.
  * pace: entries a second that its log grows by.
  */
 class View {
   report = null;
   isLive = false;
+  isDirect = false;
+  refusesToken = false;
   liveSince = 0;
   lostAt = Date.now();
   receivedAt = 0;
@@ -33,6 +38,7 @@ class View {
   take(report) {
     this.report = report;
     this.receivedAt = Date.now();
+    this.refusesToken = false;
     if (!this.isLive) {
       this.isLive = true;
       this.liveSince = this.receivedAt;
@@ -51,34 +57,25 @@ class View {
   }
 }
 
-/** The address of a member's admin port. */
-export function originOf({ host, adminPort }) {
-  return `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${adminPort}`;
-}
-
 /** The address at which the node that sent the page relays a member's events. */
 const relayOf = name => `${HOME_EVENTS}?node=${name}`;
-
-const isLoopback = host => /^(localhost|127(\.\d+){3}|\[?::1\]?)$/.test(host);
-
-/** Whether the page came straight from this member's admin port, not through a proxy or a tunnel. */
-export function isServedDirectlyBy({ host, adminPort }) {
-  return location.protocol === 'http:' && Number(location.port || 80) === adminPort
-    && new URL('.', location.href).pathname === '/' && (isLoopback(host) || !isLoopback(location.hostname));
-}
 
 /** Listens to every member, and keeps its reports. */
 export class Cluster {
   /** The node that sent the page; null until it has answered. */
   home = null;
+  /** Whether that node refuses the token. */
+  needsToken = false;
+  /** Whether that node has neither answered nor failed since the page began to listen. */
+  isConnecting = false;
   views = new Map();
   history = new History();
   /** Traces of entries that a leader has reported, by index. */
   followed = new Map();
 
-  #streams = new Map();
-  /** Whether the page connects to the other members itself; null until it knows the members. */
-  #isDirect = null;
+  #homeStream = null;
+  /** For each other member: its stream, and the addresses that the stream tries in turn. */
+  #others = new Map();
   #listener;
   #token;
 
@@ -92,41 +89,32 @@ export class Cluster {
   }
 
   open() {
-    this.#listen(HOME_EVENTS, null);
+    this.close();
+    this.isConnecting = true;
+    this.#homeStream = new Stream([HOME_EVENTS], {
+      onEvent: (type, data) => {
+        // Behind a load balancer, another node may answer when the page connects again.
+        this.home = data.node ?? this.home;
+        this.needsToken = this.isConnecting = false;
+        this.#take(this.home, type, data);
+      },
+      onLost: isTokenRefused => {
+        this.needsToken = isTokenRefused;
+        this.isConnecting = false;
+        this.#lose(this.home);
+        if (isTokenRefused) {
+          this.#listener.onTokenNeeded();
+        }
+      }
+    }, this.#token);
+    this.#listenToMembers(); // The home node may have died while the page was hidden.
   }
 
   /** Closes all connections. The last reports stay, marked as stale. */
   close() {
-    this.#streams.forEach(stream => stream.close());
-    this.#streams.clear();
-    this.views.forEach(view => this.#lose(view));
-  }
-
-  #listen(url, expectedName) {
-    let name = expectedName;
-    this.#streams.set(url, new Stream(url, {
-      onEvent: (type, data) => {
-        name = data.node ?? name;
-        if (url === HOME_EVENTS && this.home !== name) {
-          this.#changeHome(name);
-        }
-        this.#take(name, type, data);
-      },
-      onLost: () => {
-        if (name) {
-          this.#lose(this.view(name));
-        }
-        this.#listener.onChange();
-      },
-      onTokenNeeded: this.#listener.onTokenNeeded
-    }, this.#token));
-  }
-
-  /** Behind a load balancer, another node may answer when the page connects again. */
-  #changeHome(name) {
-    this.home = name;
-    this.#streams.get(relayOf(name))?.close();
-    this.#streams.delete(relayOf(name));
+    this.#homeStream?.close();
+    this.#lose(this.home);
+    [...this.#others.keys()].forEach(name => this.#leave(name));
   }
 
   view(name) {
@@ -151,7 +139,7 @@ export class Cluster {
         this.#listener.onMessages(name, messages);
       }
       this.#follow(view.report.entries);
-      this.#listenToMembers(view.report);
+      this.#listenToMembers();
     }
     this.#listener.onChange();
   }
@@ -172,30 +160,65 @@ export class Cluster {
     }
   }
 
-  #listenToMembers(report) {
-    const home = report.members.find(member => member.node === this.home);
-    for (const member of report.members) {
-      this.view(member.node);
-      if (member.host && member.adminPort && member.node !== this.home && this.home) {
-        this.#listenTo(member, home);
+  /** Keeps one stream for each other member. A removed member's address must not get the token any more. */
+  #listenToMembers() {
+    const wanted = this.#routes();
+    for (const [name, { urls }] of this.#others) {
+      if (String(wanted.get(name)) !== String(urls)) {
+        this.#leave(name);
+      }
+    }
+    for (const [name, urls] of wanted) {
+      if (!this.#others.has(name)) {
+        this.#others.set(name, { urls, stream: this.#listenTo(name, urls) });
       }
     }
   }
 
-  /** The content policy cannot name an IPv6 address, so such a member is relayed too. */
-  #listenTo(member, home) {
-    this.#isDirect ??= home && isServedDirectlyBy(home);
-    const isRelayed = !this.#isDirect || member.host.includes(':');
-    const url = isRelayed ? relayOf(member.node) : `${originOf(member)}/v1/events`;
-    if (!this.#streams.has(url) && !(isRelayed && this.#streams.size > MAX_RELAYS)) {
-      this.#listen(url, member.node);
-    }
+  /**
+   * The addresses of the other members' events. A member's own address outlives the home node. The
+   * relay works where the browser cannot reach that address, or does not trust its certificate.
+   */
+  #routes() {
+    const views = [...this.views.values()].filter(view => view.report);
+    const [newest] = views.sort((a, b) => b.isLive - a.isLive || b.report.log.committed - a.report.log.committed);
+    const own = this.views.get(this.home)?.report?.members.find(member => member.node === this.home);
+    const isDirect = own !== undefined && isServedDirectlyBy(own);
+    const others = (newest?.report.members ?? []).filter(({ node, host, adminPort }) => host && adminPort && node !== this.home);
+    return new Map(others.map((member, position) => [member.node, [
+      ...(isDirect && mayConnectTo(member) ? [`${originOf(member)}/v1/events`] : []),
+      ...(position < MAX_RELAYS ? [relayOf(member.node)] : [])
+    ]]).filter(([, urls]) => urls.length > 0));
   }
 
-  #lose(view) {
-    if (view.isLive) {
+  #listenTo(name, urls) {
+    return new Stream(urls, {
+      onEvent: (type, data, url) => {
+        if ((data.node ?? name) !== name) {
+          throw new Error(`${data.node} answers at the address of ${name}`); // The stream tries the next one.
+        }
+        this.view(name).isDirect = url !== relayOf(name);
+        this.#take(name, type, data);
+      },
+      onLost: isTokenRefused => {
+        this.view(name).refusesToken = isTokenRefused;
+        this.#lose(name);
+      }
+    }, this.#token);
+  }
+
+  #leave(name) {
+    this.#others.get(name).stream.close();
+    this.#others.delete(name);
+    this.#lose(name);
+  }
+
+  #lose(name) {
+    const view = this.views.get(name);
+    if (view?.isLive) {
       view.isLive = false;
       view.lostAt = Date.now();
     }
+    this.#listener.onChange();
   }
 }

@@ -33,13 +33,19 @@ export const selectedDatabase = () => Number(sessionStorage.getItem(DATABASE));
 /** @param {number} database */
 export const selectDatabase = database => sessionStorage.setItem(DATABASE, String(database));
 
-/** Empty for the default user. */
-export const keptUser = () => sessionStorage.getItem(USER) ?? '';
+/** The node refuses the user or the password, or needs one. */
+export class LoginRefused extends Error {}
+
+/** Fires `change` when the tab keeps another login, and when a node refuses the kept one. */
+export const loginChanges = new EventTarget();
 
 /** Empty strings stand for the default user without a password. */
+export const keptLogin = () => ({ user: sessionStorage.getItem(USER) ?? '', password: sessionStorage.getItem(PASSWORD) ?? '' });
+
 export function keepLogin(user, password) {
   sessionStorage.setItem(USER, user);
   sessionStorage.setItem(PASSWORD, password);
+  loginChanges.dispatchEvent(new Event('change'));
 }
 
 /**
@@ -51,18 +57,21 @@ export function keepLogin(user, password) {
  */
 export async function send(commands, options = {}) {
   const { database = 0, timeoutSeconds = TIMEOUT_SECONDS } = options;
-  const login = options.login ?? { user: sessionStorage.getItem(USER), password: sessionStorage.getItem(PASSWORD) };
+  const login = options.login ?? keptLogin();
   const fields = Object.entries({ ...login, database, timeout: timeoutSeconds, reply: 'exact' })
     .filter(([, value]) => value).map(([name, value]) => `${name}=${encoded(value)}`);
   const form = [...commands.map(formOf), ...fields].join('&');
   const answer = await request('v1/commands', form, timeoutSeconds + 10);
   const error = answer.error ?? answer.results[0].error;
-  if (login.password && !login.user && answer.error?.startsWith('ERR ')) {
+  if (!options.login && login.password && !login.user && answer.error?.startsWith('ERR ')) {
     keepLogin('', ''); // The password was removed. The commands have not run.
     return send(commands, options);
   }
   if (error?.startsWith('NOAUTH') || answer.error?.startsWith('WRONGPASS')) {
-    throw new Error('The data needs a login: type AUTH and the password, or a user and its password, into the command bar.');
+    if (!options.login && login.password) {
+      loginChanges.dispatchEvent(new Event('change'));
+    }
+    throw new LoginRefused('The data needs a login: choose Log in, or type AUTH with a user and its password into the command bar.');
   }
   if (answer.error) {
     throw new Error(answer.error);

@@ -10,26 +10,19 @@ const FEW = 8;
 /** Slow commands are counted apart, so that they cannot push out an election. */
 const FEW_SLOW = 2;
 
-/** How long the top of the page points to a flush. */
-const NOTICE_MILLIS = 3600e3;
-
 export class Events {
   #list;
   #button;
-  #notice;
   #onTime;
   #showsAll = false;
   #text = '';
-  #noticeText = '';
 
   /**
-   * @param notice shows a recent flush
    * @param onTime gets the second since 1970 of an event that is chosen
    */
-  constructor(list, button, notice, onTime) {
+  constructor(list, button, onTime) {
     this.#list = list;
     this.#button = button;
-    this.#notice = notice;
     this.#onTime = onTime;
     button.addEventListener('click', () => {
       this.#showsAll = !this.#showsAll;
@@ -42,7 +35,7 @@ export class Events {
    * @param report of the node that leads the picture; undefined if no node answers
    */
   draw(all, report) {
-    const canUndo = event => event.kind === 'flush' && event.change.revision > report?.history.horizonRevision;
+    const canUndo = event => event.kind === 'flush' && !event.change.isUndone && event.change.revision > report?.history.horizonRevision;
     const newest = few(all);
     const shown = this.#showsAll ? all : newest;
     this.#button.hidden = all.length === newest.length;
@@ -51,16 +44,6 @@ export class Events {
     if (text !== this.#text) {
       this.#text = text;
       this.#list.replaceChildren(...shown.map(event => this.#make(event, canUndo(event))));
-    }
-    const last = all.find(event => event.kind === 'flush' || event.kind === 'rewind');
-    this.#drawNotice(last && canUndo(last) && report.atMillis - last.atMillis < NOTICE_MILLIS ? last : null);
-  }
-
-  #drawNotice(flush) {
-    const text = flush ? `${flush.text} at ${clock(flush.atMillis)}. ` : '';
-    if (text !== this.#noticeText) {
-      this.#noticeText = text;
-      this.#notice.replaceChildren(...(flush ? [text, undoLink(flush)] : []));
     }
   }
 
@@ -94,7 +77,7 @@ export function eventsOf(cluster) {
     const same = kept.findIndex(other => isSame(other, event));
     if (same < 0) {
       kept.push(event);
-    } else if (event.change?.keys > kept[same].change?.keys) {
+    } else if (event.change?.keys > kept[same].change?.keys || event.change?.isUndone) {
       kept.splice(same, 1);
       kept.push(event);
     }

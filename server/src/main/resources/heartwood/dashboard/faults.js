@@ -1,6 +1,6 @@
 // Fault injection, to see what the cluster does. Nodes offer it only with --dev.
 
-import { originOf } from './cluster.js';
+import { originOf } from './addresses.js';
 import { html, say, set } from './svg.js';
 import { call } from './commands.js';
 import { list } from './words.js';

@@ -190,14 +190,14 @@ function stepOf(node, picture) {
     return 'leads';
   }
   if (!node.isRunning) {
-    return 'no answer';
+    return node.role === 'stopped' ? 'no answer' : 'unknown';
   }
   if (picture.cutOff.includes(node.name)) {
     return 'cut off';
   }
   const behind = behindOf(node, picture);
   const secondOfWrites = Math.max(FEW_ENTRIES, picture.teller?.pace ?? 0);
-  return behind < 0 ? 'no leader' : behind > secondOfWrites ? 'catching up' : 'in sync';
+  return behind < 0 ? (picture.leader ? 'unknown' : 'no leader') : behind > secondOfWrites ? 'catching up' : 'in sync';
 }
 
 /** How many entries a node lacks; -1: it leads, or the lag is unknown. */
@@ -207,7 +207,7 @@ function behindOf({ isLeader, isRunning, member, log }, { teller, leader }) {
   }
   // A new leader does not know the log of an unreachable node; the page does.
   const isReached = isRunning && member.health === 'online';
-  return isReached || !log ? member.behind : Math.max(0, teller.report.log.last - log.last);
+  return isReached || !log || teller.report.node !== leader ? member.behind : Math.max(0, teller.report.log.last - log.last);
 }
 
 function detail({ view, member, isRunning }) {

@@ -1,14 +1,19 @@
 // The dashboard. It listens to every node (cluster.js), combines their reports
-// (picture.js), and has each part of the page draw its share of it.
+// (picture.js), and has each part of the page draw its share of it. Its two screens, the overview
+// and Raft, are one document, so that both outlive the node that served it.
 
+import { originOf } from './addresses.js';
 import { Charts } from './charts.js';
 import { Cluster } from './cluster.js';
 import { CommandBar } from './commandbar.js';
 import { Events, eventsOf } from './events.js';
 import { Faults } from './faults.js';
+import { FlushNotice } from './flushes.js';
 import { Lanes } from './lanes.js';
+import { Login } from './login.js';
 import { Messages, TRAVEL_MILLIS } from './messages.js';
-import { TOKEN, askForToken } from './nodes.js';
+import { TOKEN } from './nodes.js';
+import { Overview } from './overview.js';
 import { pictureOf } from './picture.js';
 import { Ring } from './ring.js';
 import { State } from './state.js';
@@ -22,12 +27,17 @@ const PICTURE_MILLIS = 100;
 
 const $ = id => document.getElementById(id);
 
+const showsRaft = () => ['#raft', '#cluster'].includes(location.hash);
+
 const cluster = new Cluster({
   onChange: () => { isChanged = true; },
-  onMessages: (node, sent) => messages.show(node, sent),
-  onTokenNeeded: () => askForToken($('token'))
+  onMessages: (node, sent) => showsRaft() && messages.show(node, sent),
+  onTokenNeeded: () => login.onTokenRefused()
 }, () => sessionStorage.getItem(TOKEN));
 
+const login = new Login(false, () => cluster.needsToken && cluster.open());
+const overview = new Overview();
+const flushNotice = new FlushNotice();
 const state = new State($('title'), $('why'), $('todo'), $('figures'));
 const lanes = new Lanes($('lanes'), $('axis'), $('scale'), (first, last) => way.choose(first, last));
 const ring = new Ring($('ring'), name => {
@@ -41,7 +51,7 @@ const faults = new Faults({
 const messages = new Messages(ring);
 const way = new Way($('way-name'), $('way'));
 const charts = new Charts($('charts'), $('span'), $('at'), cluster.history);
-const events = new Events($('events'), $('moreevents'), $('flushed'), second => {
+const events = new Events($('events'), $('moreevents'), second => {
   charts.choose(second);
 });
 
@@ -62,14 +72,28 @@ function draw(now) {
 function drawPicture(picture) {
   const name = picture.teller?.report.cluster ?? '';
   say($('cluster-name'), name ? `cluster ${name}, ` : '');
-  say($('home'), cluster.home ? `seen from ${cluster.home}` : '');
+  say($('home'), cluster.home ? `served by ${cluster.home}` : '');
   say($('version'), versions(picture));
   say($('slowness'), slowness(picture));
   state.draw(picture, name);
-  ring.draw(picture);
-  faults.draw(picture);
-  lanes.draw(picture);
-  way.draw(cluster);
+  const live = picture.nodes.filter(({ view }) => view.isLive);
+  const standIn = cluster.views.get(cluster.home)?.isLive ? undefined : live.find(({ view }) => view.isDirect);
+  const dataPage = `${standIn ? `${originOf(standIn.member)}/` : ''}data.html`;
+  set($('to-data'), { href: dataPage });
+  flushNotice.draw(live.map(({ view }) => view.report), dataPage);
+  $('overview').hidden = showsRaft() || picture.nodes.length === 0;
+  $('cluster').hidden = !showsRaft() || picture.nodes.length === 0;
+  $('time').hidden = $('figures').hidden = picture.nodes.length === 0;
+  set($('to-overview'), { 'aria-current': showsRaft() ? null : 'page' });
+  set($('to-raft'), { 'aria-current': showsRaft() ? 'page' : null });
+  if (showsRaft()) {
+    ring.draw(picture);
+    faults.draw(picture);
+    lanes.draw(picture);
+    way.draw(cluster);
+  } else {
+    overview.draw(picture);
+  }
   const told = eventsOf(cluster);
   charts.draw(told);
   events.draw(told, picture.teller?.report);
@@ -100,11 +124,7 @@ $('morecharts').addEventListener('click', () => {
   say($('morecharts'), showsAll ? 'Show fewer' : 'Show commands, apply queue, memory, disk, history size');
 });
 
-$('token').addEventListener('submit', event => {
-  event.preventDefault();
-  sessionStorage.setItem(TOKEN, $('token-text').value);
-  location.reload();
-});
+addEventListener('hashchange', () => { isChanged = true; });
 
 // A browser allows six connections to a node, all tabs together: hidden ones let go.
 document.addEventListener('visibilitychange', () => (document.hidden ? cluster.close() : cluster.open()));

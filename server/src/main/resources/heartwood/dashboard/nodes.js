@@ -1,7 +1,7 @@
 // Chooses the node that gets the page's requests: the one that sent the page, and another member
 // once that one fails. Behind a proxy there is only one address, and the proxy chooses.
 
-import { isServedDirectlyBy, originOf } from './cluster.js';
+import { isServedDirectlyBy, mayConnectTo, originOf } from './addresses.js';
 
 export const TOKEN = 'heartwood-admin-token';
 
@@ -9,8 +9,8 @@ export const TOKEN = 'heartwood-admin-token';
 const HOME = '';
 const STATUS_SECONDS = 20;
 
-/** A proxy's answers for a lost node, and that of an older node without the route. */
-const TRY_ANOTHER = [405, 502, 504];
+/** The answers of a member with another token, of an older node without the route, and of a proxy for a lost node. */
+const TRY_ANOTHER = [401, 405, 502, 504];
 
 /** The addresses of the admin ports. The first one is in use. */
 let addresses = [HOME];
@@ -27,14 +27,6 @@ export class TooLarge extends Error {}
 
 export class TokenNeeded extends Error {}
 
-/** Shows the form for the admin-token, and says if the last one was wrong. */
-export function askForToken(form) {
-  if (sessionStorage.getItem(TOKEN)) {
-    form.querySelector('label').textContent = 'Wrong token. Enter the admin-token:';
-  }
-  form.hidden = false;
-}
-
 /** The name of the node that last reported its status; empty before the first report. */
 export let nodeName = '';
 
@@ -49,14 +41,16 @@ export let nodeName = '';
 export async function request(path, form, timeoutSeconds) {
   const [address] = addresses;
   const headers = new Headers(form === null ? {} : { 'Content-Type': 'application/x-www-form-urlencoded' });
-  if (sessionStorage.getItem(TOKEN)) {
-    headers.set('Authorization', `Bearer ${sessionStorage.getItem(TOKEN)}`);
+  const token = sessionStorage.getItem(TOKEN);
+  // With this header, the browser sends nothing to another address until that has accepted the page's origin.
+  if (token || address !== HOME) {
+    headers.set('Authorization', `Bearer ${token ?? ''}`);
   }
   let response;
   let text;
   try {
     response = await fetch(address + path, {
-      method: form === null ? 'GET' : 'POST', body: form, headers, signal: AbortSignal.timeout(timeoutSeconds * 1000)
+      method: form === null ? 'GET' : 'POST', body: form, headers, redirect: 'error', signal: AbortSignal.timeout(timeoutSeconds * 1000)
     });
     text = await response.text();
   } catch (cause) {
@@ -66,7 +60,7 @@ export async function request(path, form, timeoutSeconds) {
   if (response.ok) {
     return JSON.parse(text);
   }
-  if (response.status === 401) {
+  if (response.status === 401 && address === HOME) {
     throw new TokenNeeded(text.trim());
   }
   const noReply = response.headers.get('heartwood-no-reply');
@@ -108,15 +102,13 @@ export async function status() {
   }
 }
 
-/** The content policy cannot name an IPv6 address, so such members are left out. */
 function learn({ node, members }, address) {
   nodeName = node;
-  const reachable = members.filter(({ host, adminPort }) => host && adminPort && !host.includes(':'));
   if (address === HOME) {
-    isDirect = reachable.some(member => member.node === node && isServedDirectlyBy(member));
+    isDirect = members.some(member => member.node === node && isServedDirectlyBy(member));
   }
   if (isDirect) {
-    const others = reachable.filter(member => member.node !== node).map(member => `${originOf(member)}/`);
+    const others = members.filter(member => member.node !== node && mayConnectTo(member)).map(member => `${originOf(member)}/`);
     const kept = addresses.filter(each => each === HOME || each === address || others.includes(each));
     addresses = [...new Set([...kept, ...others])];
   }

@@ -8,12 +8,14 @@ import { clock, list } from './words.js';
 /** After so long a lost or new connection is no matter of a moment. */
 const SETTLED_MILLIS = 1500;
 
+const SEVERITIES = ['critical', 'warning', 'notice'];
+
 /**
  * What is drawn.
  *
  * health: as NodeReport.Health. teller: the view whose report leads the picture; null: no node
  * answers. leader: its name, or null. nodes: see nodeOf, in the order of their numbers.
- * cutOff: names of nodes that run, but that the leader cannot reach.
+ * cutOff: names of nodes that run, but that the leader cannot reach. warnings: those of all nodes, the most urgent first.
  */
 export function pictureOf(cluster, now) {
   const live = [...cluster.views].filter(([, view]) => view.isLive);
@@ -21,12 +23,29 @@ export function pictureOf(cluster, now) {
     .filter(([, view]) => view.report.raft.role === 'leader')
     .sort(([, a], [, b]) => b.report.raft.term - a.report.raft.term);
   const home = live.find(([name]) => name === cluster.home);
-  const [tellerName, teller] = leading[0] ?? home ?? live[0] ?? [null, null];
-  const leader = leading.length ? tellerName : null;
+  const led = live.find(([, view]) => view.report.raft.leader && reachesMajority(view));
+  const [tellerName, teller] = leading[0] ?? (home && reachesMajority(home[1]) ? home : led) ?? home ?? live[0] ?? [null, null];
+  const leader = leading.length ? tellerName : teller && unheardLeader(teller, cluster);
   const members = (teller ?? lastHeard(cluster))?.report.members ?? [];
   const nodes = members.map(member => nodeOf(member, cluster.view(member.node), teller, leader, now));
   const cutOff = leader ? nodes.filter(node => isCutOff(node, leader, now)).map(node => node.name) : [];
-  return { health: health(nodes, teller, leader, cutOff, cluster), teller, leader, nodes, cutOff };
+  const warnings = teller ? warningsOf(nodes, teller) : [];
+  const told = teller ? health(nodes, teller, leader, cutOff) : silence(cluster);
+  return { health: withWarnings(told, warnings, leader), teller, leader, nodes, cutOff, warnings };
+}
+
+/** Whether the reporting node is in contact with a member. */
+const isReached = member => member.health === 'online' || member.health === 'loading';
+
+function reachesMajority({ report }) {
+  const voters = report.members.filter(({ vote }) => vote === 'voter' || vote === 'leaving');
+  return 2 * voters.filter(isReached).length > voters.length;
+}
+
+/** The leader that a follower hears, although the page does not; null if there is none. */
+function unheardLeader({ report }, cluster) {
+  const member = report.members.find(({ node }) => node === report.raft.leader);
+  return member && isReached(member) && !cluster.view(member.node).isLive ? member.node : null;
 }
 
 function lastHeard(cluster) {
@@ -38,16 +57,18 @@ function lastHeard(cluster) {
 /**
  * A node as it is drawn.
  *
- * role: leader, candidate, follower or stopped. term: null if unknown. label: both in
+ * role: leader, candidate, follower, stopped or unknown. term: null if unknown. label: both in
  * words. more: a few words about it. log: as it said last;
  * null: it never did. heardMillis: how long ago the leader heard it; -1: unknown.
  */
 function nodeOf(member, view, teller, leader, now) {
   const { report } = view;
   const isLeader = member.node === leader;
-  const isRunning = view.isLive || wasHeardSince(member, view, teller);
-  const role = !isRunning ? 'stopped' : view.isLive ? roleWord(report.raft.role) : 'follower';
-  const term = report?.raft.term ?? (isRunning ? teller.report.raft.term : null);
+  const isRunning = view.isLive || (teller !== null && isReached(member));
+  // Silence towards this page proves nothing, and neither does the word of a node that may be cut off itself.
+  const silentRole = teller && reachesMajority(teller) ? 'stopped' : 'unknown';
+  const role = !isRunning ? silentRole : view.isLive ? roleWord(report.raft.role) : isLeader ? 'leader' : 'follower';
+  const term = role === 'unknown' ? null : (isRunning && !view.isLive ? teller.report : report)?.raft.term ?? null;
   return {
     name: member.node,
     member,
@@ -63,17 +84,11 @@ function nodeOf(member, view, teller, leader, now) {
   };
 }
 
-/** Another node heard it after this page had lost it, so it runs: only the page cannot reach it. */
-function wasHeardSince(member, view, teller) {
-  return teller !== null && member.heardMillis >= 0 && member.health === 'online'
-    && teller.receivedAt - member.heardMillis > view.lostAt + SETTLED_MILLIS;
-}
-
 const roleWord = role => (role === 'pre-candidate' ? 'candidate' : role);
 
 function more(member, view, isRunning, isLeader, leader, now) {
   if (!isRunning) {
-    return view.report ? `since ${clock(view.lostAt)}` : 'never heard';
+    return view.report ? `silent since ${clock(view.lostAt)}` : 'never heard';
   }
   if (!view.isLive) {
     return 'no answer to this page';
@@ -102,18 +117,59 @@ function isCutOff(node, leader, now) {
     && node.member.health === 'failed' && node.view.report.raft.leader !== leader;
 }
 
-/** The leader's health summary, unless the other nodes' reports contradict it. */
-function health(nodes, teller, leader, cutOff, cluster) {
-  if (!teller) {
-    const last = lastHeard(cluster);
-    return {
-      state: 'waiting',
-      title: last ? 'No node answers this page.' : 'Waiting for the node’s first answer.',
-      cause: last ? `${last.report.node} was heard last, at ${clock(last.receivedAt)}. What you see is from then.` : '',
-      advice: last ? 'Check that the nodes run, and that this browser can reach their admin ports.' : '',
-      mayFail: 0
-    };
+/** The nodes' warnings, each once, and a notice for each node whose warnings are unknown. */
+function warningsOf(nodes, teller) {
+  const reports = [teller, ...nodes.map(node => node.view).filter(view => view.isLive)].map(view => view.report);
+  const told = reports.flatMap(report => report.warnings ?? []);
+  const distinct = told.filter((one, position) => position === told.findIndex(other => other.name === one.name && other.node === one.node));
+  return [...distinct, ...nodes.filter(node => node.isRunning).flatMap(gapOf)]
+    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+}
+
+function gapOf({ name, member, view }) {
+  const gap = (why, remedy) => [{ name: 'Unknown', severity: 'notice', node: name, text: `The warnings of ${name} are unknown: ${why}.`, remedy }];
+  if (view.isLive) {
+    return view.report.warnings ? [] : view.report.upkeep ? gap('it has just started', 'Wait a second.')
+      : gap(`it runs version ${view.report.version}`, 'Upgrade it, or use the Prometheus alerts until then.');
   }
+  return !member.adminPort ? gap('no admin port of it is known', 'Give its address an admin port.')
+    : view.refusesToken ? gap('it refuses the token', 'Give all nodes the same admin-token.')
+      : gap('it runs, but does not answer this page', 'Let this browser or the other nodes reach its admin port.');
+}
+
+/** The page says "Healthy" only if every node reports, and none has a warning. */
+function withWarnings(health, warnings, leader) {
+  const urgentCount = warnings.filter(({ severity }) => severity !== 'notice').length;
+  if (health.state !== 'healthy' || (urgentCount === 0 && !warnings.some(({ name }) => name === 'Unknown'))) {
+    return health;
+  }
+  const but = urgentCount === 0 ? 'some figures are unknown' : urgentCount === 1 ? 'one thing needs attention' : `${urgentCount} things need attention`;
+  return { ...health, state: 'attention', title: `Working, but ${but}.${leader ? ` ${leader} leads.` : ''}` };
+}
+
+/** What the page can say while no node answers it. */
+function silence(cluster) {
+  const last = lastHeard(cluster);
+  const said = (title, cause = '', advice = '') => ({ state: 'waiting', title, cause, advice, mayFail: 0 });
+  if (cluster.needsToken) {
+    return said('Log in to see the cluster.', 'The nodes require their admin-token.');
+  }
+  if (!last || cluster.isConnecting) {
+    return said('Waiting for the node’s first answer.');
+  }
+  const others = last.report.members.filter(({ node }) => node !== cluster.home);
+  const unheard = others.filter(({ node }) => !cluster.view(node).isDirect).map(({ node }) => node);
+  if (unheard.length === 0) {
+    return said('No node answers this page.', `${last.report.node} was heard last, at ${clock(last.receivedAt)}.`,
+      'Check that the nodes run, and that this browser can reach their admin ports.');
+  }
+  return said(`${cluster.home}, which serves this page, is silent.`,
+    `The page hears ${list(unheard)} only through ${cluster.home}, and has had no news since ${clock(last.receivedAt)}. The cluster may be working.`,
+    'Open the page of another node, or run heartwood status.');
+}
+
+/** The leader's health summary, unless the other nodes' reports contradict it. */
+function health(nodes, teller, leader, cutOff) {
   const told = teller.report.health;
   if (cutOff.length > 0) {
     const others = nodes.filter(node => node.isRunning && !cutOff.includes(node.name));

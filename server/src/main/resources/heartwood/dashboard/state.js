@@ -4,19 +4,20 @@ import { html, say, set } from './svg.js';
 import { count, duration, size, tenths } from './words.js';
 
 const NONE = ['–'];
+const UNKNOWN = ['unknown'];
 
 /** Each function returns a value, its unit, and whether it needs attention. A node of release 0.1.0 reports no data. */
 const FIGURES = {
   'Fault tolerance': ({ health, nodes }) =>
     [count(health.mayFail), health.mayFail === 1 ? 'node' : 'nodes', health.mayFail === 0 && nodes.length > 1],
-  Keys: ({ teller: { report: { data } } }) => (data ? [count(data.keys)] : NONE),
+  Keys: ({ teller: { report: { data } } }) => (data ? [count(data.keys)] : UNKNOWN),
   'History reaches back': ({ teller: { report: { history, atMillis } } }) => {
     const oldest = history.oldestMillis ?? history.horizonMillis;
     return oldest ? [duration(Math.max(1000, atMillis - oldest)), `limit ${duration(history.retentionMillis)}`] : NONE;
   },
   'Free disk': ({ nodes }) => {
     const disks = nodes.filter(({ view }) => view.isLive && view.report.data).map(({ view }) => view.report.data);
-    return disks.length === 0 ? NONE
+    return disks.length === 0 ? UNKNOWN
       : [...size(Math.min(...disks.map(disk => disk.freeDiskBytes))), disks.some(disk => disk.isDiskLow)];
   },
   Writes: ({ teller }) => [count(teller.report.load.writes), '/s'],
@@ -52,10 +53,10 @@ export class State {
     const name = clusterName || 'Heartwood';
     document.title = `${name}: ${health.title.split('.')[0].toLowerCase()}${clusterName ? ' · Heartwood' : ''}`;
     for (const figure of this.#figures) {
-      const [value, unit = '', isAlarm = false] = teller ? figure.of(picture) : NONE;
+      const [value, unit = '', isAlarm = false] = teller ? figure.of(picture) : UNKNOWN;
       say(figure.value, value);
       say(figure.unit, unit);
-      set(figure.value, { class: isAlarm ? 'alarm' : '' });
+      set(figure.value, { class: isAlarm ? 'alarm' : value === UNKNOWN[0] ? 'unknown' : '' });
     }
   }
 }

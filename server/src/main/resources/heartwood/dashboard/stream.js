@@ -3,6 +3,8 @@
 /** A node sends several frames a second; one that is silent for so long has stopped or is cut off. */
 const SILENT_MILLIS = 2500;
 const CONNECT_MILLIS = 15000;
+/** A firewall may never answer, so an address with an alternative gets less time. */
+const FIRST_CHOICE_MILLIS = 5000;
 const FIRST_RETRY_MILLIS = 250;
 const LAST_RETRY_MILLIS = 2000;
 
@@ -13,7 +15,8 @@ const LAST_RETRY_MILLIS = 2000;
  * slow.
  */
 export class Stream {
-  #url;
+  #urls;
+  #failureCount = 0;
   #listener;
   #token;
   #abort = new AbortController();
@@ -23,12 +26,12 @@ export class Stream {
   #isClosed = false;
 
   /**
-   * @param url the address of the events; it may be relative to the page
-   * @param listener onEvent(type, data), onLost(), onTokenNeeded()
+   * @param urls the addresses of the events, which are tried in turn; they may be relative to the page
+   * @param listener onEvent(type, data, url), onLost(isTokenRefused)
    * @param token gives the admin-token, or null
    */
-  constructor(url, listener, token) {
-    this.#url = url;
+  constructor(urls, listener, token) {
+    this.#urls = urls;
     this.#listener = listener;
     this.#token = token;
     this.#run();
@@ -41,42 +44,39 @@ export class Stream {
   }
 
   async #run() {
-    try {
-      await this.#read();
-    } catch {
-      // The node refuses or breaks the connection, or was silent for too long.
-    }
+    // A failure means that the node refuses or breaks the connection, or was silent for too long.
+    const status = await this.#read(this.#urls[this.#failureCount % this.#urls.length]).catch(() => null);
+    this.#abort.abort();
     clearTimeout(this.#timer);
     if (!this.#isClosed) {
-      this.#listener.onLost();
+      this.#failureCount++;
+      this.#listener.onLost(status === 401);
       this.#timer = setTimeout(() => this.#run(), this.#retryMillis);
       this.#retryMillis = Math.min(2 * this.#retryMillis, LAST_RETRY_MILLIS);
     }
   }
 
-  async #read() {
+  /** Returns the response's status when the events end. */
+  async #read(url) {
     this.#abort = new AbortController();
-    this.#expectBytes(CONNECT_MILLIS);
-    const response = await fetch(this.#url, {
-      headers: this.#headers(), signal: this.#abort.signal, cache: 'no-store'
+    this.#expectBytes(url === this.#urls.at(-1) ? CONNECT_MILLIS : FIRST_CHOICE_MILLIS);
+    const response = await fetch(url, {
+      headers: this.#headers(), signal: this.#abort.signal, cache: 'no-store', redirect: 'error'
     });
-    if (response.status === 401) {
-      this.#listener.onTokenNeeded();
-    }
     if (!response.ok) {
-      return;
+      return response.status;
     }
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let text = '';
     for (;;) {
       const { done, value } = await reader.read();
-      if (done) {
-        return;
+      if (done || this.#isClosed) {
+        return response.status;
       }
       this.#expectBytes(SILENT_MILLIS);
       const frames = (text + value).split('\n\n');
       text = frames.pop();
-      frames.forEach(frame => this.#take(frame));
+      frames.forEach(frame => this.#take(frame, url));
     }
   }
 
@@ -96,15 +96,16 @@ export class Stream {
     this.#timer = setTimeout(() => this.#abort.abort(), withinMillis);
   }
 
-  #take(frame) {
+  #take(frame, url) {
     const fields = Object.fromEntries(frame.split('\n').map(line => {
       const colon = line.indexOf(':');
       return [line.slice(0, colon), line.slice(colon + 1).trimStart()];
     }));
     if (fields.data) {
+      this.#listener.onEvent(fields.event, JSON.parse(fields.data), url);
       this.#retryMillis = FIRST_RETRY_MILLIS;
       this.#lastId = fields.id ?? this.#lastId;
-      this.#listener.onEvent(fields.event, JSON.parse(fields.data));
+      this.#failureCount = -1; // After a loss, the first address comes first again.
     }
   }
 }

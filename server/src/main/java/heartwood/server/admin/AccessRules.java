@@ -145,12 +145,14 @@ final class AccessRules {
   /**
    * The content policy of this node's pages. They may only use this node and the other members'
    * admin ports. A policy cannot name an IPv6 address, so a page uses {@link EventRelay} for those.
+   *
+   * @param isTls whether the page is served over TLS
    */
-  String contentPolicy() {
+  String contentPolicy(boolean isTls) {
     StringBuilder policy = new StringBuilder("default-src 'self'; connect-src 'self'");
     for (Member member : members.get()) {
       if (member.adminPort() != 0 && !member.host().isEmpty() && !member.host().contains(":")) {
-        policy.append(" http://").append(member.host()).append(':').append(member.adminPort());
+        policy.append(isTls ? " https://" : " http://").append(member.host()).append(':').append(member.adminPort());
       }
     }
     return policy

@@ -1,6 +1,7 @@
 package heartwood.server.admin;
 
 import heartwood.resp.Reply;
+import heartwood.server.net.tls.NodeTls;
 import heartwood.server.report.HealthCheck;
 import heartwood.server.report.NodeReport.Member;
 import heartwood.server.report.NodeReporter;
@@ -338,7 +339,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream");
     response.headers().set("x-accel-buffering", "no"); // Otherwise nginx holds events back.
-    setCommonHeaders(request.headers(), response.headers());
+    setCommonHeaders(context, request.headers(), response.headers());
     HttpUtil.setKeepAlive(response, false); // Closing ends the stream, so no chunks are needed.
     context.write(response);
   }
@@ -395,7 +396,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private void answer(
       ChannelHandlerContext context, FullHttpRequest request, FullHttpResponse response) {
-    setCommonHeaders(request.headers(), response.headers());
+    setCommonHeaders(context, request.headers(), response.headers());
     HttpUtil.setContentLength(response, response.content().readableBytes());
     if (request.method().equals(HttpMethod.HEAD)) {
       response.content().clear();
@@ -410,7 +411,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
-  private void setCommonHeaders(HttpHeaders asked, HttpHeaders headers) {
+  private void setCommonHeaders(ChannelHandlerContext context, HttpHeaders asked, HttpHeaders headers) {
     String origin = asked.get(HttpHeaderNames.ORIGIN);
     if (origin != null && rules.isFromThisCluster(asked)) {
       headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
@@ -421,7 +422,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     headers
         .set(HttpHeaderNames.VARY, "Origin")
-        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, rules.contentPolicy())
+        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, rules.contentPolicy(NodeTls.isTls(context.channel())))
         .set("referrer-policy", "no-referrer")
         .set("x-content-type-options", "nosniff");
   }

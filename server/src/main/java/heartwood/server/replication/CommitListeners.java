@@ -21,6 +21,7 @@ public final class CommitListeners {
   private KeyspaceChanges.@Nullable Listener changes;
   private KeyEventFlags flags = KeyEventFlags.NONE;
   private Consumer<KeyEventFlags> onFlags = shared -> {};
+  private volatile Consumer<DestructiveWrites.Undo> undone = undo -> {};
   private volatile DestructiveListener destructive = (total, user, revision, stampMillis) -> {};
 
   /** Gets the flushes, rewinds and purges that this node applies. Called on the apply thread. */
@@ -77,12 +78,21 @@ public final class CommitListeners {
     destructive = listener;
   }
 
+  /** Sets the listener for completed rewinds of whole databases. Any thread. */
+  public void onUndo(Consumer<DestructiveWrites.Undo> listener) {
+    undone = listener;
+  }
+
   /** Called after each write, with the number of its user. */
   void reportDestructiveWrites(int user) {
     List<DestructiveWrites.Total> totals = state.keyspace().destructiveWrites().take();
     for (int i = 0; i < totals.size(); i++) {
       String name = state.users().numbered(user).name();
       destructive.onApplied(totals.get(i), name, state.revision(), state.stampMillis());
+    }
+    DestructiveWrites.Undo undo = state.keyspace().destructiveWrites().takeUndo();
+    if (undo != null) {
+      undone.accept(undo);
     }
   }
 

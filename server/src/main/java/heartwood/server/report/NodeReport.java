@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param node the node that reports
  * @param cluster the cluster's configured name; empty if it has none
  * @param members all members in the order of their numbers, including the node itself
+ * @param upkeep null from nodes before release 0.3.0
+ * @param warnings what an operator should do, the most urgent first. Null means unknown: in the
+ *     first second of a node, and from nodes before release 0.3.0
  * @param entries a sample of the newest entries of the log, the newest last
  * @param events the recent events, the newest last
  * @param faults the failures that the node can cause on request; null without the directive dev
@@ -30,6 +33,8 @@ public record NodeReport(
     Load load,
     History history,
     Data data,
+    @Nullable Upkeep upkeep,
+    @Nullable List<Warning> warnings,
     List<Entry> entries,
     List<Event> events,
     @Nullable Faults faults) {
@@ -213,6 +218,52 @@ public record NodeReport(
   public record Data(long keys, long freeDiskBytes, boolean isDiskLow) {}
 
   /**
+   * What runs out or gets old unless an operator takes care of it.
+   *
+   * @param diskHeadroomBytes how much can be written before disk-min-free is reached
+   * @param diskForecast null for 15 minutes after the start, and after the disk has got more room
+   * @param backupMillis when the cluster's last backup was completed; 0 if there was none
+   * @param archiveMillis when the cluster's archive was last up to date; 0 if there is none
+   * @param certificateExpiresMillis when the node's certificate expires; 0 while TLS is off
+   */
+  public record Upkeep(
+      long diskHeadroomBytes,
+      @Nullable DiskForecast diskForecast,
+      long backupMillis,
+      long archiveMillis,
+      long certificateExpiresMillis) {}
+
+  /**
+   * When the disk's headroom is used up, if its trend goes on.
+   *
+   * @param measuredMillis the length of the trend, which is a day at most
+   * @param fullInMillis -1 if the headroom does not shrink
+   */
+  public record DiskForecast(long measuredMillis, long fullInMillis) {
+    public boolean isFullWithin(long millis) {
+      return fullInMillis >= 0 && fullInMillis <= millis;
+    }
+  }
+
+  /**
+   * A problem and its remedy.
+   *
+   * @param name the kind of problem, such as BackupOld. A Prometheus alert for it has this name
+   *     after "Heartwood"
+   * @param node the member that has the problem; null if it is the whole cluster's
+   */
+  public record Warning(
+      String name, Severity severity, @Nullable String node, String text, String remedy) {
+    /** From the most urgent to the least. */
+    public enum Severity {
+      CRITICAL,
+      WARNING,
+      /** This may be intended. */
+      NOTICE
+    }
+  }
+
+  /**
    * The replication of one entry, as the leader saw it.
    *
    * @param kind commands, noop (the first entry of a leader) or configuration
@@ -247,9 +298,15 @@ public record NodeReport(
    *
    * @param keys the number of keys that were deleted, rewound or purged
    * @param revision the last revision of the series
+   * @param isUndone whether this is a flush, and all keys of its databases were rewound past it
    */
   public record Change(
-      String user, List<Integer> databases, long keys, long firstRevision, long revision) {}
+      String user,
+      List<Integer> databases,
+      long keys,
+      long firstRevision,
+      long revision,
+      boolean isUndone) {}
 
   /**
    * The state of fault injection on this node.

@@ -1,13 +1,16 @@
 package heartwood.server.status;
 
+import heartwood.server.keyspace.DestructiveWrites.Undo;
 import heartwood.server.keyspace.event.DestructiveWrites.Kind;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,21 +22,51 @@ final class DataEvents {
   private static final int MAX_EVENTS = 20;
   private static final long MAX_PAUSE_MILLIS = 60_000;
 
+  /**
+   * @param emptied the databases that a flush has emptied, and that were not rewound since
+   */
   private record Series(
-      long id, Total total, String user, long firstRevision, long revision, long stampMillis) {}
+      long id,
+      Total total,
+      String user,
+      long firstRevision,
+      long revision,
+      long stampMillis,
+      Set<Integer> emptied) {}
 
   /** The newest last. */
   private final ArrayDeque<Series> series = new ArrayDeque<>();
 
   void add(long id, Total total, String user, long revision, long stampMillis) {
     Series before = removeContinued(total.kind(), user, stampMillis);
+    Set<Integer> emptied =
+        new HashSet<>(total.kind() == Kind.FLUSH ? total.databases() : List.of());
+    // A flush that is not undone is the last to go, because the dashboard shows it until then.
+    if (series.size() == MAX_EVENTS) {
+      series.remove(
+          series.stream()
+              .filter(each -> each.emptied.isEmpty())
+              .findFirst()
+              .orElse(series.getFirst()));
+    }
     series.addLast(
         before == null
-            ? new Series(id, total, user, revision, revision, stampMillis)
+            ? new Series(id, total, user, revision, revision, stampMillis, emptied)
             : new Series(
-                id, before.total.plus(total), user, before.firstRevision, revision, stampMillis));
-    if (series.size() > MAX_EVENTS) {
-      series.removeFirst();
+                id,
+                before.total.plus(total),
+                user,
+                before.firstRevision,
+                revision,
+                stampMillis,
+                emptied));
+  }
+
+  void onUndo(Undo undo) {
+    for (Series each : series) {
+      if (undo.toRevision() < each.revision && each.revision <= undo.untilRevision()) {
+        each.emptied.remove(undo.database());
+      }
     }
   }
 
@@ -63,7 +96,12 @@ final class DataEvents {
         total.kind().name().toLowerCase(Locale.ROOT),
         textOf(each),
         new Change(
-            each.user, total.databases(), total.keyCount(), each.firstRevision, each.revision));
+            each.user,
+            total.databases(),
+            total.keyCount(),
+            each.firstRevision,
+            each.revision,
+            total.kind() == Kind.FLUSH && each.emptied.isEmpty()));
   }
 
   private static String textOf(Series each) {

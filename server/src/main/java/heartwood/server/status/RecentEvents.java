@@ -1,6 +1,7 @@
 package heartwood.server.status;
 
 import heartwood.raft.message.NodeId;
+import heartwood.server.keyspace.DestructiveWrites.Undo;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.SlowLog;
@@ -67,6 +68,10 @@ final class RecentEvents {
 
   synchronized void onDestructiveWrite(Total total, String user, long revision, long stampMillis) {
     dataEvents.add(++lastId, total, user, revision, stampMillis);
+  }
+
+  synchronized void onUndo(Undo undo) {
+    dataEvents.onUndo(undo);
   }
 
   /**

@@ -39,6 +39,22 @@ final class RecentLoad {
     led.addLast(new NodeReport.Led(leader, term, atMillis, 0));
   }
 
+  /** The number of terms with a leader, after the first. */
+  synchronized long leaderChanges() {
+    return Math.max(
+        0,
+        led.stream()
+                .filter(each -> each.leader() != null)
+                .map(NodeReport.Led::term)
+                .distinct()
+                .count()
+            - 1);
+  }
+
+  synchronized long secondsWithSyncOver(double millis) {
+    return loads.stream().filter(load -> load.syncMillis().p99() > millis).count();
+  }
+
   synchronized NodeReport.Past past() {
     return new NodeReport.Past(
         endMillis,

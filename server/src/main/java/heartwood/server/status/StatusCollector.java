@@ -14,6 +14,7 @@ import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.KeyspaceStatistics;
 import heartwood.server.replication.LogClock;
+import heartwood.server.report.BackupStatus;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.DurationMeter;
 import heartwood.server.report.HealthCheck;
@@ -26,6 +27,7 @@ import heartwood.server.report.RaftStatus;
 import heartwood.server.report.ReplicationProgress;
 import heartwood.server.report.ReplicationProgress.Position;
 import heartwood.server.report.SlowLog;
+import heartwood.server.report.TlsStatus;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +66,11 @@ public final class StatusCollector implements NodeReporter {
   private final long electionTimeoutMillis;
   private final Clock clock;
   private final RecentLoad recent = new RecentLoad();
+  private final DiskTrend diskTrend = new DiskTrend();
+  private final Warnings rules = new Warnings();
   private volatile Load load = NO_LOAD;
+  private volatile NodeReport.@Nullable DiskForecast diskForecast;
+  private volatile @Nullable List<NodeReport.Warning> warnings;
 
   /** The revision at the last sample. Confined to the sampling thread. */
   private long sampledRevision;
@@ -106,6 +112,7 @@ public final class StatusCollector implements NodeReporter {
     events = new RecentEvents(self, slowLog, clock);
     keyspace = parts.engine().state().statistics();
     parts.engine().state().listeners().onDestructiveWrites(events::onDestructiveWrite);
+    parts.engine().state().listeners().onUndo(events::onUndo);
     leadership.onChange(this::onLeadership);
     faults.onFault(events::onFault);
   }
@@ -142,6 +149,8 @@ public final class StatusCollector implements NodeReporter {
       sampledStatus = status;
       sampledNanos = System.nanoTime();
     }
+    diskForecast = diskTrend.add(statistics.disk().headroomBytes());
+    warnings = rules.check(report(), Warnings.Facts.of(view.raft(), statistics, recent));
   }
 
   /**
@@ -197,6 +206,8 @@ public final class StatusCollector implements NodeReporter {
         load,
         history(),
         data(),
+        upkeep(),
+        warnings,
         probe.entries(),
         events.events(),
         faults.present());
@@ -399,5 +410,16 @@ public final class StatusCollector implements NodeReporter {
     long keys =
         statistics.databases().stream().mapToLong(NodeStatistics.DatabaseStatistics::keys).sum();
     return new NodeReport.Data(keys, disk.freeBytes(), disk.isLow());
+  }
+
+  private NodeReport.Upkeep upkeep() {
+    BackupStatus backups = statistics.backups();
+    TlsStatus.Certificate certificate = statistics.tls().certificate();
+    return new NodeReport.Upkeep(
+        statistics.disk().headroomBytes(),
+        diskForecast,
+        backups.backupMillis(),
+        backups.archiveMillis(),
+        certificate == null ? 0 : certificate.expiresMillis());
   }
 }

@@ -5,13 +5,15 @@
 //                             ├─ versions.js  the history of the key
 //                             └─ restore.js   the preview and the run of rewind.js
 
+import { addressOf } from '../addresses.js';
 import { quoted } from '../bytes.js';
 import { CommandBar } from '../commandbar.js';
 import { DATABASE_COUNT, callAll, selectDatabase, selectedDatabase, send } from '../commands.js';
-import { TOKEN, TokenNeeded, askForToken, status } from '../nodes.js';
+import { FlushNotice } from '../flushes.js';
+import { Login } from '../login.js';
+import { TokenNeeded, status } from '../nodes.js';
 import { html, say, set } from '../svg.js';
 import { byId, counted } from './elements.js';
-import { FlushOffer } from './flushes.js';
 import { Moments, at } from './moments.js';
 import { RestoreDialog } from './restore.js';
 import { ChangeScan, KeyScan, searchOf, searchedBytes } from './scan.js';
@@ -37,7 +39,8 @@ const tree = new Tree(choose);
 const value = new ValuePane();
 const versions = new Versions(moments);
 const commandBar = new CommandBar(byId('command'), refresh);
-const flushOffer = new FlushOffer(moments, undoRevision);
+const flushNotice = new FlushNotice();
+const login = new Login(true, readAddress);
 const restore = new RestoreDialog({
   onPlan(plan) {
     openPlan = plan?.key === undefined ? plan : null;
@@ -45,7 +48,7 @@ const restore = new RestoreDialog({
   },
   onWritten(plan, isComplete) {
     if (isComplete) {
-      flushOffer.onUndone(plan);
+      flushNotice.onUndone(plan);
     }
     refresh();
   },
@@ -128,10 +131,6 @@ async function find() {
   }
 }
 
-function undoRevision(revision) {
-  restore.open({ to: revision - 1, until: revision, database: null, pattern: '*' });
-}
-
 /** Undoes only what the list shows. Keys that were written since are kept. */
 function restoreChanges() {
   const { first, second } = moments;
@@ -160,7 +159,7 @@ function readAddress() {
   isStale = true;
   moments.move({ first: fields.get('at'), second: fields.get('compare') });
   if (number('undo') > 0) {
-    undoRevision(number('undo'));
+    restore.open({ to: number('undo') - 1, until: number('undo'), database: null, pattern: '*' });
   } else if (number('to') !== null && number('until') !== null) {
     const pattern = searchedBytes(fields.get('match') ?? '*');
     restore.open({ to: number('to'), until: number('until'), database: number('in'), pattern, isOnlyRewound: fields.has('only') });
@@ -174,16 +173,15 @@ async function watchStatus() {
     say(byId('home'), `${report.cluster ? `cluster ${report.cluster}, ` : ''}read from ${report.node}`);
     set(byId('home'), { class: 'note' });
     clientAddresses = report.members.map(({ host, proxyPort, redirectPort }) =>
-      (host ? `${host.includes(':') ? `[${host}]` : host}:` : '') + (proxyPort || redirectPort)).join(',');
-    flushOffer.draw(report);
+      (host ? addressOf(host, proxyPort || redirectPort) : proxyPort || redirectPort)).join(',');
+    moments.mark('event', report.events.filter(({ change }) => change).map(({ atMillis }) => atMillis));
+    flushNotice.draw([report], '');
     commandBar.drawLabel();
   } catch (error) {
     if (error instanceof TokenNeeded) {
-      askForToken(byId('token'));
-    } else {
-      byId('token').hidden = true;
+      login.onTokenRefused();
     }
-    say(byId('home'), error instanceof TokenNeeded ? '' : 'No node answers. The page keeps trying.');
+    say(byId('home'), error instanceof TokenNeeded ? '' : 'This page reaches no node, and keeps trying. Other nodes may be working.');
     set(byId('home'), { class: 'note alarm' });
   }
   setTimeout(watchStatus, STATUS_MILLIS);
@@ -213,11 +211,6 @@ byId('refresh').addEventListener('click', refresh);
 byId('restore-changes').addEventListener('click', restoreChanges);
 byId('restore-key').addEventListener('click', () =>
   restore.open({ to: moments.first.revision, until: null, database: selectedDatabase(), key: openKey, needsKeys: !moments.isFirstTypedRevision }));
-byId('token').addEventListener('submit', event => {
-  event.preventDefault();
-  sessionStorage.setItem(TOKEN, byId('token-text').value);
-  location.reload();
-});
 addEventListener('hashchange', readAddress);
 
 watchStatus();

@@ -2,7 +2,7 @@
 // fixed, so every run finds the same keys, and a page may be sent twice.
 
 import { hexOf, quoted } from '../bytes.js';
-import { DATABASE_COUNT, PageSize, call, keptUser, replyOf, send } from '../commands.js';
+import { DATABASE_COUNT, PageSize, call, keptLogin, replyOf, send } from '../commands.js';
 
 const PAGE_KEYS = 10_000;
 const MAX_ATTEMPTS = 5;
@@ -147,7 +147,7 @@ const keyCommand = ({ key, to, until }) =>
 export const lastRevision = async () => (await call(['TIMELINE', 'NOW']))[0];
 
 /** Differs from the name that `heartwood rewind` uses, so that neither removes the other's pin. */
-const pinOf = ({ to, until }) => `page-rewind-${to}-${until}${suffixOf(keptUser())}`;
+const pinOf = ({ to, until }) => `page-rewind-${to}-${until}${suffixOf(keptLogin().user)}`;
 
 /** A pin belongs to its user, so each user needs a name of its own. A user's name may be too long. */
 const suffixOf = user =>

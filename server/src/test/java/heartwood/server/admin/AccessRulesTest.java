@@ -108,7 +108,7 @@ class AccessRulesTest {
     AccessRules rules =
         new AccessRules(ServerConfig.defaults(), () -> List.of(member("n1", "::1", 7301)));
 
-    assertThat(rules.contentPolicy()).contains("connect-src 'self';");
+    assertThat(rules.contentPolicy(false)).contains("connect-src 'self';");
   }
 
   private static HttpHeaders asked(String origin) {
@@ -136,9 +136,10 @@ class AccessRulesTest {
 
   @Test
   void contentSecurityPolicyAllowsOtherMembers() throws Exception {
-    assertThat(rules().contentPolicy())
+    assertThat(rules().contentPolicy(false))
         .startsWith("default-src 'self'; connect-src 'self' http://127.0.0.1:7301")
         .contains("http://db2.example.org:7302;");
+    assertThat(rules().contentPolicy(true)).contains("https://db2.example.org:7302;").doesNotContain("http:");
   }
 
   private static AccessRules rules(String... flags) throws ConfigException {

@@ -29,6 +29,8 @@ final class FakeReporter implements NodeReporter {
         new NodeReport.Load(0, 0, Percentiles.NONE, Percentiles.NONE, 0, 0, 0, 0, 0, 0),
         new NodeReport.History(1, 0, 0, 0, 0),
         new NodeReport.Data(0, 0, false),
+        null,
+        null,
         List.of(),
         List.of(),
         null);

@@ -2,6 +2,7 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.keyspace.DestructiveWrites.Undo;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +65,28 @@ class DestructiveWritesTest {
     call(rewind);
 
     assertThat(reported).containsExactly("REWIND [0] 2 default " + revision);
+  }
+
+  @Test
+  void onlyTheLastPageOfAWholeDatabaseIsReportedAsAnUndo() {
+    List<Undo> undone = new ArrayList<>();
+    rig.state.listeners().onUndo(undone::add);
+    call("SELECT 3|MSET a 1 b 2 c 3");
+    long before = rig.state.revision();
+    call("FLUSHALL");
+    long after = rig.state.revision();
+    String interval = " TO @" + before + " UNTIL @" + after;
+
+    call("SELECT 3|REWIND a" + interval);
+    call("SELECT 3|REWIND MATCH b*" + interval);
+    call("SELECT 3|REWIND MATCH *" + interval + " DRYRUN");
+    call("SELECT 3|REWIND MATCH *" + interval + " ONLYREWOUND");
+    call("SELECT 3|REWIND MATCH *" + interval + " COUNT 1");
+    assertThat(undone).isEmpty();
+
+    call("SELECT 3|REWIND MATCH *" + interval);
+    call("SELECT 3|REWIND DB" + interval);
+    assertThat(undone).hasSize(2).containsOnly(new Undo(3, before, after));
   }
 
   @Test

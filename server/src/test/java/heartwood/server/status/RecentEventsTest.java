@@ -9,6 +9,7 @@ import heartwood.server.command.Caller;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.DestructiveWrites.Undo;
 import heartwood.server.keyspace.event.DestructiveWrites.Kind;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
 import heartwood.server.local.FakeNode;
@@ -80,6 +81,31 @@ class RecentEventsTest {
             "User bob rewound 1 key in database 0 (revision @4001)",
             "User bob flushed 1 key in database 0 (revision @4002)",
             "User bob rewound 1 key in database 0 (revision @4003)");
+  }
+
+  @Test
+  void flushIsUndoneWhenAllItsDatabasesWereRewoundPastIt() {
+    events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0, 3), 2), "ada", 10, 0);
+
+    events.onUndo(new Undo(0, 9, 10));
+    events.onUndo(new Undo(3, 10, 20));
+    events.onUndo(new Undo(3, 5, 9));
+    events.onUndo(new Undo(4, 9, 10));
+    assertThat(requireNonNull(events.events().get(1).change()).isUndone()).isFalse();
+
+    events.onUndo(new Undo(3, 5, 20));
+    assertThat(requireNonNull(events.events().get(1).change()).isUndone()).isTrue();
+  }
+
+  @Test
+  void rewindsDoNotPushOutAFlush() {
+    events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 2), "ada", 10, 0);
+
+    for (int i = 0; i < 30; i++) {
+      events.onDestructiveWrite(new Total(Kind.REWIND, List.of(1), 1), "user" + i, 11 + i, 0);
+    }
+
+    assertThat(events.events()).extracting(Event::kind).hasSize(21).contains("flush");
   }
 
   @Test

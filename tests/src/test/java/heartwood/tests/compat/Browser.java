@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.json.JSONArray;
 import org.json.JSONObject;
@@ -52,6 +53,43 @@ final class Browser implements AutoCloseable {
 
   void navigate(String url) {
     ask("Page.navigate", new JSONObject().put("url", url));
+  }
+
+  /** Accepts the certificates of the test's own CA, and so any other. */
+  void trustCertificates() {
+    ask("Security.setIgnoreCertificateErrors", new JSONObject().put("ignore", true));
+  }
+
+  /** From now on, requests to these addresses fail. A star stands for any text. */
+  void block(String... patterns) {
+    ask("Network.enable", new JSONObject());
+    ask("Network.setBlockedURLs", new JSONObject().put("urls", List.of(patterns)));
+  }
+
+  /** Loads an address again or for the first time, and waits until the old page is gone. */
+  void load(String url) {
+    navigate("about:blank");
+    Await.until("an empty page", BOUND, () -> evaluate("location.href").equals("about:blank"));
+    navigate(url);
+  }
+
+  /** Sets the size of the window and the system's theme. */
+  void emulate(int width, int height, String theme) {
+    ask(
+        "Emulation.setDeviceMetricsOverride",
+        new JSONObject()
+            .put("width", width)
+            .put("height", height)
+            .put("deviceScaleFactor", 1)
+            .put("mobile", false));
+    JSONObject scheme = new JSONObject().put("name", "prefers-color-scheme").put("value", theme);
+    ask("Emulation.setEmulatedMedia", new JSONObject().put("features", List.of(scheme)));
+  }
+
+  /** The window as a PNG file. */
+  byte[] screenshot() {
+    return Base64.getDecoder()
+        .decode(ask("Page.captureScreenshot", new JSONObject()).getString("data"));
   }
 
   /** Installed extensions have targets too, and Chromium lists them in any order. */
@@ -118,6 +156,11 @@ final class Browser implements AutoCloseable {
         () -> selector + " says '" + text + "', but: " + text(selector),
         BOUND,
         () -> text(selector).contains(text));
+  }
+
+  /** Waits until an expression in the page's JavaScript is true. */
+  void await(String condition) {
+    Await.until(condition, BOUND, () -> evaluate(condition).equals("true"));
   }
 
   /** What the page's scripts threw, and what the browser refused to load or run. */

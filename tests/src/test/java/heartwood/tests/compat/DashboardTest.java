@@ -96,6 +96,6 @@ class DashboardTest {
   }
 
   private Browser openPageOf(int node) {
-    return Browser.open("http://127.0.0.1:" + rig.address(node).adminPort() + "/");
+    return Browser.open("http://127.0.0.1:" + rig.address(node).adminPort() + "/#raft");
   }
 }

@@ -442,7 +442,7 @@ class DataBrowserTest {
 
     browser.awaitText("#restore-status", "Changed 1 key.");
     assertThat(client.get("key")).isEqualTo("old");
-    page.awaitCount("#flush[hidden]", 1);
+    browser.await("!document.querySelector('#flush-text').textContent.includes('@" + flush + ")')");
   }
 
   private void awaitRewind(String status) {

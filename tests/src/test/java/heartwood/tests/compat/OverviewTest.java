@@ -31,7 +31,12 @@ class OverviewTest {
     Installed.require("chromium");
     cluster = LocalCluster.withAdminPorts(3);
     cluster.awaitVersion();
-    browser = Browser.open("http://127.0.0.1:" + cluster.address(1).adminPort() + "/");
+    browser = Browser.open("about:blank");
+    load();
+  }
+
+  private static void load() {
+    browser.load("http://127.0.0.1:" + cluster.address(1).adminPort() + "/");
     browser.awaitText("#version", "version ");
   }
 
@@ -46,7 +51,7 @@ class OverviewTest {
   }
 
   @Test
-  void flushIsOneEventOfAllNodesAndOffersItsUndo() throws IOException {
+  void flushIsOneEventOfAllNodesAndStaysUntilItIsUndoneOrDismissed() throws IOException {
     cluster.call(1, "MSET", "a", "1", "b", "2");
     browser.awaitText("#figures", "Keys2 ");
 
@@ -63,17 +68,28 @@ class OverviewTest {
       String status = "http://127.0.0.1:" + cluster.address(node).adminPort() + "/v1/status";
       Await.until("the event on node " + node, BOUND, () -> get(status).contains(text));
     }
-    browser.awaitText("#flushed", text);
-    assertThat(browser.evaluate("document.querySelector('#flushed a').getAttribute('href')"))
+    browser.awaitText("#flush-text", text);
+    assertThat(browser.evaluate("document.querySelector('#flush-undo').getAttribute('href')"))
         .isEqualTo("data.html#undo=" + revision);
     browser.evaluate("document.querySelector('#moreevents[aria-expanded=false]')?.click()");
     browser.awaitText("#events", text + "Undo");
     assertThat(browser.text("#events")).containsOnlyOnce("flushed");
 
-    cluster.call(1, "REWIND", "MATCH", "*", "TO", "@" + (revision - 1));
+    cluster.call(1, "REWIND", "a", "TO", "@" + (revision - 1));
+    browser.awaitText("#events", "rewound 1 key");
+    assertThat(browser.text("#flush-text")).contains(text);
+    load();
+    browser.awaitText("#flush-text", text);
 
-    browser.awaitText("#events", "rewound 2 keys");
-    assertThat(browser.text("#flushed")).isEmpty();
+    cluster.call(1, "REWIND", "MATCH", "*", "TO", "@" + (revision - 1));
+    browser.await("document.querySelector('#flush').hidden");
+
+    cluster.call(1, "FLUSHALL");
+    browser.awaitText("#flush-text", "flushed 2 keys");
+    browser.click("#flush-dismiss");
+    load();
+    browser.awaitText("#events", "flushed 2 keys");
+    assertThat(browser.text("#flush-text")).isEmpty();
     assertThat(browser.errors()).isEmpty();
   }
 
@@ -85,6 +101,79 @@ class OverviewTest {
   }
 
   @Test
+  void firstScreenShowsTheNodesAndTheAgeOfTheLastBackup() {
+    browser.awaitText("#warnings", "This cluster has had no backup. Run heartwood archive");
+    browser.awaitText("#safeguards", "Last backupnever");
+    for (int node = 1; node <= 3; node++) {
+      awaitMatch(
+          "#members [data-node=n" + node + "]",
+          ".*127.0.0.1:%d .*\\d\\.\\d.*(leads|0 entries).*[MGT]B.*still measuring"
+              .formatted(cluster.address(node).proxyPort()));
+    }
+
+    cluster.call(1, "RAFT", "BACKEDUP");
+
+    awaitMatch("#safeguards", "Last backup\\d+ (s|min) ago.*Archivenone.*no TLS.*");
+    browser.await("!document.querySelector('#warnings [data-name=NoBackup]')");
+  }
+
+  @Test
+  void nodeOfAnOlderReleaseIsNotCalledHealthy() {
+    String shown =
+        pictureOf(
+            "delete report.upkeep; delete report.warnings; report.version = '0.2.0';",
+            "picture.health.title + picture.warnings[0].text");
+
+    assertThat(shown)
+        .startsWith("Working, but some figures are unknown.")
+        .endsWith("The warnings of n1 are unknown: it runs version 0.2.0.");
+  }
+
+  @Test
+  void nodeThatIsCutOffDoesNotMakeTheOthersLookStopped() {
+    String shown =
+        pictureOf(
+            "report.members.slice(1).forEach(member => { member.health = 'suspect'; });",
+            "picture.nodes.map(node => node.role).join()");
+
+    assertThat(shown).isEqualTo("follower,unknown,unknown");
+  }
+
+  /** Evaluates an expression for a page that hears only n1, a follower whose report is changed. */
+  private static String pictureOf(String change, String expression) {
+    return run(
+        "picture.js",
+        """
+        const report = %s;
+        report.raft.role = 'follower';
+        report.raft.leader = 'n2';
+        report.health.state = 'healthy';
+        report.members.forEach(member => { member.health = 'online'; });
+        %s
+        const views = new Map([['n1', { isLive: true, report }]]);
+        const picture = module.pictureOf({ home: 'n1', views, view: name => views.get(name) ?? {} }, 0);
+        return %s;
+        """
+            .formatted(
+                get("http://127.0.0.1:" + cluster.address(1).adminPort() + "/v1/status"),
+                change,
+                expression));
+  }
+
+  @Test
+  void pageConnectsToNoAddressThatMayBeAnotherMachine() {
+    String shown =
+        run(
+            "addresses.js",
+            """
+            const adminPort = Number(location.port);
+            return ['localhost', '10.0.0.1', '::1', ''].map(host =>
+              `${module.isServedDirectlyBy({ host, adminPort })}/${module.mayConnectTo({ host, adminPort })}`).join();
+            """);
+    assertThat(shown).isEqualTo("true/true,false/false,true/false,false/false");
+  }
+
+  @Test
   void slowCommandsDoNotPushOutAnElection() {
     String shown =
         run(
@@ -92,7 +181,7 @@ class OverviewTest {
             """
             const slow = [...Array(20)].map(() => ({ kind: 'slow', atMillis: 1, text: 'Slow' }));
             const list = document.createElement('ol');
-            new module.Events(list, document.createElement('button'), document.createElement('p'))
+            new module.Events(list, document.createElement('button'))
               .draw([...slow, { kind: 'elected', atMillis: 0, text: 'n2 leads' }]);
             return list.textContent;
             """);

@@ -77,16 +77,15 @@ class ReverseProxyTest {
   @Test
   void dashboardBehindNginxShowsAllNodesAndRunsCommands(@TempDir Path dir) throws IOException {
     try (ReverseProxy nginx = ReverseProxy.nginx(cluster, dir);
-        Browser browser = Browser.open("http://" + NAME + ":" + nginx.port() + "/heartwood/")) {
-      await(browser, "document.querySelector('#token')?.hidden === false");
-      browser.enter("#token-text", "wrong");
-      await(browser, "document.querySelector('#token')?.innerText.includes('Wrong token')");
-      browser.enter("#token-text", "sesame");
-      await(browser, "document.querySelector('#token')?.hidden");
+        Browser browser =
+            Browser.open("http://" + NAME + ":" + nginx.port() + "/heartwood/#raft")) {
+      browser.await("document.querySelector('#login')?.open");
+      browser.enter("#login-token", "sesame");
+      browser.awaitText("#who", "Logged in with the token only");
       for (String node : List.of("n1", "n2", "n3")) {
         // Only a node's own events say when it became the leader, or whom it follows.
         String text = "document.querySelector('#ring [data-node=" + node + "]')?.textContent";
-        await(browser, "/leader.*since|voted for|follows/.test(" + text + ")");
+        browser.await("/leader.*since|voted for|follows/.test(" + text + ")");
       }
 
       browser.enter("#line", "ECHO through-nginx");
@@ -94,10 +93,6 @@ class ReverseProxyTest {
       browser.awaitText("#reply", "through-nginx");
       assertThat(browser.errors()).isEmpty();
     }
-  }
-
-  private static void await(Browser browser, String condition) {
-    Await.until(condition, BOUND, () -> browser.evaluate(condition).equals("true"));
   }
 
   @Test

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * The status of all members at about the same time. Immutable.
  *
  * @param numbers the known numbers of members, by address
- * @param health the health in words, as the dashboard shows it; null if no admin port replied
+ * @param reports what the admin ports have replied
  */
 record ClusterStatus(
-    List<MemberStatus> members, Map<String, Integer> numbers, @Nullable Health health) {
+    List<MemberStatus> members, Map<String, Integer> numbers, ClusterReports reports) {
   static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   ClusterStatus(List<MemberStatus> members, Map<String, Integer> numbers) {
-    this(members, numbers, null);
+    this(members, numbers, ClusterReports.NOTHING);
   }
 
   /** Queries the nodes of a local cluster as a client, which shows whether they serve clients. */
@@ -67,13 +67,18 @@ record ClusterStatus(
                 address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))));
       }
     }
-    NodeReport main = sight.main();
     return new ClusterStatus(
         found.values().stream()
             .sorted(comparing(MemberStatus::host).thenComparing(MemberStatus::port))
             .toList(),
         numbers.isEmpty() ? numbers(sight) : numbers,
-        main == null ? null : main.health());
+        sight);
+  }
+
+  /** The health in words, as the dashboard shows it; null if no admin port replied. */
+  private @Nullable Health health() {
+    NodeReport main = reports.main();
+    return main == null ? null : main.health();
   }
 
   /** The status of the members that sent a report, by their addresses for clients. */
@@ -159,6 +164,7 @@ record ClusterStatus(
 
   /** The reason for a persistent problem, and what to do about it. Empty if there is none. */
   String advice() {
+    Health health = health();
     return health == null || health.state() == State.HEALTHY
         ? ""
         : (health.cause() + " " + health.advice()).strip();
@@ -212,7 +218,9 @@ record ClusterStatus(
     MemberStatus leader = leader();
     all.put("healthy", isHealthy());
     all.put("leader", leader == null ? null : leader.address());
-    all.put("health", health);
+    all.put("health", health());
+    boolean isKnown = reports.reports().stream().anyMatch(report -> report.warnings() != null);
+    all.put("warnings", isKnown ? reports.warnings() : null);
     all.put("members", rows);
     return JsonText.of(all);
   }

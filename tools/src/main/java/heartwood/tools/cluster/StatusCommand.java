@@ -133,6 +133,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (!status.advice().isEmpty()) {
         System.out.println(status.advice());
       }
+      status.reports().warningLines().forEach(System.out::println);
     }
     if (status.isLocked()) {
       return ExitCode.FAILED; // The health is unknown.

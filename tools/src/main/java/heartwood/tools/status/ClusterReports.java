@@ -1,5 +1,6 @@
 package heartwood.tools.status;
 
+import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingLong;
 
 import heartwood.server.admin.JsonText;
@@ -7,6 +8,7 @@ import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.NodeReport.Health.State;
+import heartwood.server.report.NodeReport.Warning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -58,6 +60,25 @@ public record ClusterReports(long atMillis, List<NodeSight> nodes) {
             comparingLong((NodeReport report) -> report.raft().term())
                 .thenComparing(report -> report.raft().role().equals("leader")))
         .orElse(null);
+  }
+
+  /** The warnings of all members, each once, the most urgent first. */
+  public List<Warning> warnings() {
+    Map<String, Warning> distinct = new LinkedHashMap<>();
+    for (NodeReport report : reports()) {
+      for (Warning warning : Objects.requireNonNullElse(report.warnings(), List.<Warning>of())) {
+        distinct.putIfAbsent(warning.name() + " " + warning.node(), warning);
+      }
+    }
+    return distinct.values().stream().sorted(comparing(Warning::severity)).toList();
+  }
+
+  /** A line for each warning that is more than a notice. */
+  public List<String> warningLines() {
+    return warnings().stream()
+        .filter(warning -> warning.severity() != Warning.Severity.NOTICE)
+        .map(warning -> "Warning: " + warning.text() + " " + warning.remedy())
+        .toList();
   }
 
   /**

@@ -65,6 +65,7 @@ final class Frame {
       Health health = main.health();
       lines.addAll(wrapped(health.title(), width));
       lines.addAll(wrapped((health.cause() + " " + health.advice()).strip(), width));
+      sight.warningLines().forEach(line -> lines.addAll(wrapped(line, width)));
       lines.add("");
     }
     lines.addAll(table(sight, main, width));

@@ -57,6 +57,8 @@ class FrameTest {
         new Load(5, 0, new Percentiles(1, 7.25, 9), Percentiles.NONE, 0, 0, 1, 0, 0, 0),
         new History(1, 1, 0, 0, 0),
         new NodeReport.Data(0, 0, false),
+        null,
+        null,
         List.of(),
         events,
         null);
@@ -136,7 +138,7 @@ class FrameTest {
 
   private static Event change(String kind, long first, long last) {
     NodeReport.Change change =
-        new NodeReport.Change("ada", List.of(0), last - first + 1, first, last);
+        new NodeReport.Change("ada", List.of(0), last - first + 1, first, last, false);
     return new Event(last, NOW + last, kind, "User ada", change);
   }
 

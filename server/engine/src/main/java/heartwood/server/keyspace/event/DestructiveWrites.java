@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the flushes, rewinds and purges of one revision, for the node's events. It only
@@ -28,7 +29,16 @@ public final class DestructiveWrites {
     }
   }
 
+  /** A rewind of all keys of a database, which undoes the revisions after one, up to another. */
+  public record Undo(int database, long toRevision, long untilRevision) {}
+
   private final Map<Kind, Total> totals = new EnumMap<>(Kind.class);
+
+  /** The undo whose last page began most recently, and the revision at which that page began. */
+  private @Nullable Undo pendingUndo;
+
+  private long pendingRevision;
+  private @Nullable Undo completedUndo;
 
   public DestructiveWrites() {}
 
@@ -37,6 +47,26 @@ public final class DestructiveWrites {
     if (keyCount > 0) {
       totals.merge(kind, new Total(kind, List.of(database), keyCount), Total::plus);
     }
+  }
+
+  /** The last page of an undo begins. It may take several revisions, and it may be abandoned. */
+  public void beginLastPage(Undo undo, long revision) {
+    pendingUndo = undo;
+    pendingRevision = revision;
+  }
+
+  /** The rewind that began at a revision has written its keys. */
+  public void endRewind(long beginRevision) {
+    if (beginRevision == pendingRevision) {
+      completedUndo = pendingUndo;
+    }
+  }
+
+  /** Returns the undo that was completed since the last call, if any, and forgets it. */
+  public @Nullable Undo takeUndo() {
+    Undo taken = completedUndo;
+    completedUndo = null;
+    return taken;
   }
 
   /** Returns what was recorded since the last call, and forgets it. */
@@ -50,6 +80,7 @@ public final class DestructiveWrites {
   }
 
   public void discard() {
+    completedUndo = null;
     totals.clear();
   }
 }

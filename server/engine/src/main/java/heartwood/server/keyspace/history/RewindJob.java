@@ -221,6 +221,7 @@ public final class RewindJob {
       }
     }
     job.end(targets.length);
+    keyspace.destructiveWrites().endRewind(job.id());
     return results;
   }
 

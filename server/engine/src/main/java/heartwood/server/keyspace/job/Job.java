@@ -104,6 +104,10 @@ public final class Job {
     return part.getLong(part.position() + 1);
   }
 
+  long id() {
+    return id;
+  }
+
   public long pinnedRevision() {
     return pinnedRevision;
   }

@@ -10,6 +10,7 @@ import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.DestructiveWrites.Undo;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
@@ -66,6 +67,7 @@ public final class RewindCommand {
     for (int i = 0; i < plan.keys().size(); i++) {
       results.add(rewinding.rewind(plan.keys().get(i), plan.moments().get(i)));
     }
+    keyspace.destructiveWrites().endRewind(keyspace.context().revision());
     reply(results, plan.keys()::get, plan.mode(), keyspace, reply);
   }
 
@@ -228,6 +230,7 @@ public final class RewindCommand {
     if (request.options.confirmed != null) {
       throw Errors.syntax();
     }
+    request.hasAllKeys = args.is(2, "*");
     return request.plan(RewindJob.NONE);
   }
 
@@ -240,6 +243,7 @@ public final class RewindCommand {
       throw Errors.syntax();
     }
     PageRequest request = new PageRequest(args, 3, keyspace, isSliced);
+    request.hasAllKeys = true;
     RewindOptions options = request.options;
     Moment.Revision confirmed = options.confirmed;
     if (confirmed == null && isSliced && (options.until != null || options.isDryRun)) {
@@ -279,6 +283,7 @@ public final class RewindCommand {
     private final Moments moments;
     private final RewindOptions options;
     private final Map<ByteBuffer, MissingKeys.Key> missing = new LinkedHashMap<>();
+    private boolean hasAllKeys;
     private long pageRows;
 
     /** What the revision that switches the page's keys writes, without their elements. */
@@ -328,6 +333,10 @@ public final class RewindCommand {
                     }
                     return hasRoom();
                   });
+      if (next == 0 && hasAllKeys && !options.isDryRun && !options.isOnlyRewound) {
+        Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
+        keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
+      }
       long until = options.until == null ? RewindJob.NONE : endRevision;
       Mode mode = new Mode(options.isDryRun, options.listsKeys, next, until);
       return new Plan(

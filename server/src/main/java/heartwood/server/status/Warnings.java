@@ -1,0 +1,333 @@
+package heartwood.server.status;
+
+import static heartwood.server.report.NodeReport.Warning.Severity.CRITICAL;
+import static heartwood.server.report.NodeReport.Warning.Severity.NOTICE;
+import static heartwood.server.report.NodeReport.Warning.Severity.WARNING;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.DAYS;
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.replication.LogClock;
+import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.DiskForecast;
+import heartwood.server.report.NodeReport.Member;
+import heartwood.server.report.NodeReport.Upkeep;
+import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.report.NodeReport.Warning.Severity;
+import heartwood.server.report.NodeStatistics;
+import heartwood.server.report.RaftStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what an operator should do. The status, the dashboard and the tools all show these
+ * warnings. They have the names and thresholds of the Prometheus alerts, but appear sooner. A
+ * missing voter or leader is the subject of {@link HealthSummary}. Confined to the sampling thread.
+ */
+final class Warnings {
+  /**
+   * What the rules need in addition to the report.
+   *
+   * @param isDamaged whether the node has a damaged entry or row now
+   * @param maxDataBytes 0 for no limit
+   * @param isHistoryFull whether history-max-bytes limits the history
+   * @param leaderChanges in the last 15 minutes
+   * @param slowSyncSeconds how many seconds of the last 15 minutes had a slow write to the log
+   */
+  record Facts(
+      long diskStalledMillis,
+      long clockOffsetMillis,
+      int clusterVersion,
+      boolean isDamaged,
+      boolean startedWithoutState,
+      boolean hasTlsReloadFailed,
+      long dataBytes,
+      long maxDataBytes,
+      boolean isHistoryFull,
+      long leaderChanges,
+      long slowSyncSeconds) {
+    static Facts of(RaftStatus raft, NodeStatistics statistics, RecentLoad recent) {
+      NodeStatistics.History history = statistics.history();
+      long maxHistoryBytes = history.settings().maxBytes();
+      return new Facts(
+          raft.diskStalledMillis(),
+          raft.clockOffsetMillis(),
+          raft.clusterVersion(),
+          raft.damagedEntries() > 0 || statistics.scrub().damagedRows() > 0,
+          statistics.startedWithoutState(),
+          !statistics.tls().reloadError().isEmpty(),
+          statistics.limitCounts().dataBytes(),
+          statistics.sharedLimits().get(SharedLimit.MAX_DATA_BYTES),
+          maxHistoryBytes > 0 && history.writtenBytes() > 0.8 * maxHistoryBytes,
+          recent.leaderChanges(),
+          recent.secondsWithSyncOver(SLOW_SYNC_MILLIS));
+    }
+  }
+
+  private static final int SLOW_SYNC_MILLIS = 500;
+
+  /** How long a condition must hold that is normal for a moment. */
+  private static final int LASTING_SECONDS = 60;
+
+  private static final int HOUR_SECONDS = 3600;
+
+  /** For each condition that holds, the value of {@link #second} at which it began. */
+  private Map<String, Long> since = new HashMap<>();
+
+  private Map<String, Long> stillHolding = new HashMap<>();
+  private final List<Warning> found = new ArrayList<>();
+  private long second;
+
+  /** Damage is repaired at once, so its warning stays until this second. */
+  private long damageEndSecond;
+
+  /** Must be called once a second. Returns the warnings, the most urgent first. */
+  List<Warning> check(NodeReport report, Facts facts) {
+    Upkeep upkeep = requireNonNull(report.upkeep());
+    found.clear();
+    checkSpace(report, upkeep);
+    checkDisk(report.node(), facts);
+    checkReplication(report, facts);
+    checkCertificate(report, upkeep, facts);
+    // A node without a leader may have missed the last backup and the last entries.
+    if (report.raft().leader() != null) {
+      checkBackups(report.atMillis(), upkeep);
+      checkLimits(report, facts);
+    }
+    since = stillHolding;
+    stillHolding = new HashMap<>();
+    second++;
+    return found.stream().sorted(Comparator.comparing(Warning::severity)).toList();
+  }
+
+  private void checkSpace(NodeReport report, Upkeep upkeep) {
+    String node = report.node();
+    if (report.data().isDiskLow()) {
+      warn(
+          "DiskFull",
+          CRITICAL,
+          node,
+          "The disk of " + node + " is full. As the leader, it refuses to add data.",
+          "Free disk space or enlarge the disk. Deleted keys free space after history-retention"
+              + " or TIMELINE PURGE.");
+      return;
+    }
+    long usableBytes = report.data().freeDiskBytes() + report.load().diskBytes();
+    if (upkeep.diskHeadroomBytes() < usableBytes / 10) {
+      warn(
+          "DiskSpaceLow",
+          WARNING,
+          node,
+          node + " has less than a tenth of its disk space left.",
+          "Enlarge the disk, delete keys, or lower history-max-bytes.");
+    }
+    // A short trend may be one import. The trend of a whole day gives a week's notice.
+    DiskForecast trend = upkeep.diskForecast();
+    if (trend != null
+        && trend.isFullWithin(Math.max(DiskTrend.URGENT_MILLIS, 7 * trend.measuredMillis()))) {
+      warn(
+          "DiskFillingUp",
+          trend.isFullWithin(DiskTrend.URGENT_MILLIS) ? CRITICAL : WARNING,
+          node,
+          "At this rate, the disk of " + node + " is full in " + span(trend.fullInMillis()) + ".",
+          "Find what is writing: INFO history lists the busiest keys. Enlarge the disk if the"
+              + " growth is wanted.");
+    }
+  }
+
+  private void checkDisk(String node, Facts facts) {
+    if (facts.diskStalledMillis() > 1000) {
+      warn(
+          "DiskStalled",
+          CRITICAL,
+          node,
+          "The disk of " + node + " has stalled for " + span(facts.diskStalledMillis()) + ".",
+          "Check the disk. The node does not lead until the disk works.");
+    }
+    if (facts.slowSyncSeconds() >= LASTING_SECONDS) {
+      warn(
+          "SlowDisk",
+          WARNING,
+          node,
+          "Writes to the log of " + node + " often take over " + SLOW_SYNC_MILLIS + " ms.",
+          "Give the log a faster disk, or one of its own.");
+    }
+    if (facts.isDamaged() || (second == 0 && facts.startedWithoutState())) {
+      damageEndSecond = second + HOUR_SECONDS;
+    }
+    if (second < damageEndSecond) {
+      warn(
+          "Damage",
+          CRITICAL,
+          node,
+          node + " has found damaged or missing data on its disk.",
+          "Read its log, and replace the disk if it is faulty. The node repairs its data from"
+              + " the others.");
+    }
+  }
+
+  private void checkReplication(NodeReport report, Facts facts) {
+    String node = report.node();
+    for (Member member : report.members()) {
+      String peer = member.node();
+      boolean isSilent = member.health().equals("failed");
+      if (isSilent && !List.of("voter", "leaving").contains(member.vote())) {
+        warn(
+            "NodeDown",
+            WARNING,
+            peer,
+            peer + " does not answer. It has no vote, so writes do not depend on it.",
+            "Start it again, or remove it with RAFT REMOVE.");
+      }
+      if (!isSilent && member.behind() > 10_000 && lasts("lag " + peer, LASTING_SECONDS)) {
+        warn(
+            "FollowerBehind",
+            WARNING,
+            peer,
+            peer + " lacks more than 10,000 entries.",
+            "Check its disk and the network to it.");
+      }
+    }
+    if (report.load().applyQueue() > 1000 && lasts("apply queue", LASTING_SECONDS)) {
+      warn(
+          "ApplyQueue",
+          WARNING,
+          node,
+          node + " has more than 1,000 committed entries to apply, so its reads wait.",
+          "Look for slow commands with SLOWLOG GET.");
+    }
+    if (LogClock.isOff(facts.clockOffsetMillis()) && lasts("clock", LASTING_SECONDS)) {
+      warn(
+          "ClockOff",
+          WARNING,
+          node,
+          "The clock of " + node + " is " + span(Math.abs(facts.clockOffsetMillis())) + " off.",
+          "Let the machines take their time from one source (NTP).");
+    }
+    if (facts.leaderChanges() >= 4) {
+      warn(
+          "ManyLeaderChanges",
+          WARNING,
+          null,
+          "The leader has changed " + facts.leaderChanges() + " times in 15 minutes.",
+          "Look for slow disks and lost packets. Raise election-timeout-ms if the network is slow.");
+    }
+  }
+
+  private void checkCertificate(NodeReport report, Upkeep upkeep, Facts facts) {
+    String node = report.node();
+    long leftMillis = upkeep.certificateExpiresMillis() - report.atMillis();
+    if (upkeep.certificateExpiresMillis() > 0 && leftMillis < DAYS.toMillis(14)) {
+      String when = leftMillis > 0 ? "expires in " + span(leftMillis) : "has expired";
+      warn(
+          "CertificateExpiring",
+          leftMillis < DAYS.toMillis(1) ? CRITICAL : WARNING,
+          node,
+          "The TLS certificate of " + node + " " + when + ".",
+          "Renew it, for example with heartwood certs, and replace its files. The node reloads"
+              + " them by itself.");
+    }
+    if (facts.hasTlsReloadFailed()) {
+      warn(
+          "TlsReloadFailed",
+          WARNING,
+          node,
+          node + " cannot use its changed TLS files, and may not start again.",
+          "Read tls_reload_error in INFO tls, and repair the files.");
+    }
+  }
+
+  private void checkBackups(long nowMillis, Upkeep upkeep) {
+    boolean hasArchive = upkeep.archiveMillis() > 0;
+    long backupAgeMillis = nowMillis - upkeep.backupMillis();
+    String remedy = "Read the output of heartwood backup or heartwood archive, and run it again.";
+    if (upkeep.backupMillis() > 0) {
+      if (backupAgeMillis > HOURS.toMillis(26)) {
+        String text = "The last backup is " + span(backupAgeMillis) + " old.";
+        warn("BackupOld", WARNING, null, text, remedy);
+      }
+    } else if (!hasArchive) {
+      warn(
+          "NoBackup",
+          NOTICE,
+          null,
+          "This cluster has had no backup.",
+          "Run heartwood archive, or heartwood backup every day.");
+    } else if (lasts("no base", HOUR_SECONDS)) {
+      warn("BackupOld", WARNING, null, "The archive has no base backup to restore from.", remedy);
+    }
+    long archiveAgeMillis = nowMillis - upkeep.archiveMillis();
+    if (hasArchive && archiveAgeMillis > MINUTES.toMillis(5)) {
+      warn(
+          "ArchiveBehind",
+          WARNING,
+          null,
+          "The archive is " + span(archiveAgeMillis) + " behind.",
+          "Start heartwood archive, or read its output. If you no longer archive, run RAFT"
+              + " ARCHIVED 0.");
+    }
+  }
+
+  private void checkLimits(NodeReport report, Facts facts) {
+    if (facts.maxDataBytes() > 0 && facts.dataBytes() > 0.9 * facts.maxDataBytes()) {
+      boolean isReached = facts.dataBytes() >= facts.maxDataBytes();
+      warn(
+          "DataLimit",
+          isReached ? CRITICAL : WARNING,
+          null,
+          isReached
+              ? "The data has reached max-data-bytes, so commands that add data are refused."
+              : "The data takes more than 90 % of max-data-bytes.",
+          "Delete keys, or raise max-data-bytes.");
+    }
+    NodeReport.History history = report.history();
+    long keptMillis = report.atMillis() - history.horizonMillis();
+    if (facts.isHistoryFull() && keptMillis < 0.8 * history.retentionMillis()) {
+      warn(
+          "HistoryShort",
+          WARNING,
+          null,
+          "History reaches back only " + span(keptMillis) + ", because of history-max-bytes.",
+          "Raise history-max-bytes, or exclude keys that change all the time.");
+    }
+    if (facts.clusterVersion() < ClusterVersion.LATEST && lasts("version", LASTING_SECONDS)) {
+      warn(
+          "OldClusterVersion",
+          NOTICE,
+          null,
+          "The cluster runs version " + facts.clusterVersion() + " of its rules, not the latest.",
+          "Upgrade all nodes, and remove cluster-version-max when you no longer need the way back.");
+    }
+  }
+
+  /** Notes that a condition holds now. Returns whether it has held for so long without a break. */
+  private boolean lasts(String condition, int seconds) {
+    long first = since.getOrDefault(condition, second);
+    stillHolding.put(condition, first);
+    return second - first >= seconds;
+  }
+
+  private void warn(
+      String name, Severity severity, @Nullable String node, String text, String remedy) {
+    found.add(new Warning(name, severity, node, text, remedy));
+  }
+
+  /** A duration in the dashboard's units. */
+  private static String span(long millis) {
+    if (millis < MINUTES.toMillis(1)) {
+      return millis < 1000 ? millis + " ms" : millis / 1000 + " s";
+    } else if (millis < HOURS.toMillis(1)) {
+      return millis / MINUTES.toMillis(1) + " min";
+    }
+    return millis < DAYS.toMillis(2)
+        ? millis / HOURS.toMillis(1) + " h"
+        : millis / DAYS.toMillis(1) + " days";
+  }
+}

@@ -1,0 +1,86 @@
+// Shows a flush at the top of the page until it is undone or dismissed.
+
+import { byId, counted, timeOf } from './data/elements.js';
+import { say, set } from './svg.js';
+
+/** The flushes that were dismissed or undone in this browser. */
+const SETTLED = 'heartwood-settled-flushes';
+const MAX_SETTLED = 200;
+
+/** All nodes report the same revision and time. The time tells the flushes of different clusters apart. */
+const idOf = ({ atMillis, change }) => `${change.revision}-${atMillis}`;
+
+/** @returns {string[]} */
+const settled = () => JSON.parse(localStorage.getItem(SETTLED) ?? '[]');
+
+export class FlushNotice {
+  /** The events of the flushes that this page has seen, by their ids. A restarted node forgets them. */
+  #flushes = new Map();
+  #horizonRevision = 0;
+  #dataPage = '';
+
+  constructor() {
+    byId('flush-dismiss').addEventListener('click', () => this.#dismiss(this.#open().slice(0, 1)));
+    byId('flush-dismiss-all').addEventListener('click', () => this.#dismiss(this.#open()));
+  }
+
+  /**
+   * @param {any[]} reports the status of one or more nodes
+   * @param {string} dataPage the address of the data browser; empty on that page
+   */
+  draw(reports, dataPage) {
+    for (const event of reports.flatMap(report => report.events)) {
+      if (event.kind === 'flush' && !this.#flushes.get(idOf(event))?.change.isUndone) {
+        this.#flushes.set(idOf(event), event);
+      }
+    }
+    this.#horizonRevision = Math.max(this.#horizonRevision, ...reports.map(report => report.history.horizonRevision));
+    this.#dataPage = dataPage;
+    this.#show();
+  }
+
+  /**
+   * Takes a rewind that this page has completed. Nodes of release 0.2.0 do not report that a flush is undone.
+   *
+   * @param {import('./data/rewind.js').Plan} plan
+   */
+  onUndone({ to, until, database, pattern, isOnlyRewound }) {
+    this.#settle(this.#open().filter(({ change }) => pattern === '*' && !isOnlyRewound
+      && to < change.revision && change.revision <= until
+      && (database === null || change.databases.every(each => each === database))));
+  }
+
+  /** The flushes that need a decision, the newest first. */
+  #open() {
+    const ids = settled();
+    return [...this.#flushes.values()].filter(flush => !flush.change.isUndone && !ids.includes(idOf(flush)))
+      .sort((one, other) => other.change.revision - one.change.revision);
+  }
+
+  #show() {
+    const [flush, ...earlier] = this.#open();
+    byId('flush').hidden = !flush;
+    if (!flush) {
+      say(byId('flush-text'), '');
+      return;
+    }
+    const canUndo = flush.change.revision > this.#horizonRevision;
+    say(byId('flush-text'), `${flush.text} at ${timeOf(flush.atMillis)}.`
+      + (canUndo ? '' : ' History no longer has these keys: restore them from a backup.')
+      + (earlier.length > 0 ? ` ${counted(earlier.length, 'earlier flush is', 'earlier flushes are')} not undone either.` : ''));
+    set(byId('flush-undo'), { href: `${this.#dataPage}#undo=${flush.change.revision}`, hidden: canUndo ? null : '' });
+    byId('flush-dismiss-all').hidden = earlier.length === 0;
+  }
+
+  #dismiss(flushes) {
+    this.#settle(flushes);
+    if (byId('flush').hidden) {
+      byId('main').focus(); // The button that had the focus is gone.
+    }
+  }
+
+  #settle(flushes) {
+    localStorage.setItem(SETTLED, JSON.stringify([...settled(), ...flushes.map(idOf)].slice(-MAX_SETTLED)));
+    this.#show();
+  }
+}

@@ -1,0 +1,166 @@
+package heartwood.server.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.keyspace.ClusterVersion;
+import heartwood.server.report.NodeReport;
+import heartwood.server.report.NodeReport.DiskForecast;
+import heartwood.server.report.NodeReport.Health;
+import heartwood.server.report.NodeReport.Percentiles;
+import heartwood.server.report.NodeReport.Warning;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class WarningsTest {
+  private static final long MINUTE = 60_000;
+  private static final long HOUR = 60 * MINUTE;
+  private static final long DAY = 24 * HOUR;
+  private static final long NOW = 1000 * DAY;
+
+  /** The leader n1 of a cluster that is just within every threshold. */
+  private static final class Node {
+    final Warnings warnings = new Warnings();
+    boolean isDiskLow;
+    long headroomBytes = 100;
+    @Nullable DiskForecast forecast = new DiskForecast(HOUR, 8 * HOUR);
+    long backupMillis = NOW - 26 * HOUR;
+    long archiveMillis = NOW - 5 * MINUTE;
+    long expiresMillis = NOW + 14 * DAY;
+    String peerVote = "voter";
+    String peerHealth = "online";
+    long peerBehind = 10_000;
+    long applyQueue = 1000;
+    long stalledMillis = 1000;
+    long clockOffsetMillis;
+    int clusterVersion = ClusterVersion.LATEST;
+    boolean isDamaged;
+    boolean startedWithoutState;
+    boolean hasTlsReloadFailed;
+    long dataBytes = 90;
+    boolean isHistoryFull;
+    long leaderChanges = 3;
+    long slowSyncSeconds = 59;
+
+    List<Warning> after(int seconds) {
+      NodeReport report =
+          new NodeReport(
+              NOW,
+              "n1",
+              "",
+              "0.3.0",
+              new Health(Health.State.HEALTHY, "", "", "", 0),
+              new NodeReport.Raft("leader", 1, "n1", "n1", 0, 0, 300),
+              new NodeReport.Log(1, 1, 1, 1, 1, 0, List.of()),
+              List.of(
+                  new NodeReport.Member(
+                      "n2", peerVote, "", 1, 2, 3, 4, true, peerHealth, 0, 1, peerBehind, 0)),
+              new NodeReport.Load(
+                  0, 0, Percentiles.NONE, Percentiles.NONE, 0, applyQueue, 0, 0, 800, 0),
+              new NodeReport.History(9, 5, NOW - HOUR, DAY, NOW - HOUR),
+              new NodeReport.Data(0, 200, isDiskLow),
+              new NodeReport.Upkeep(
+                  headroomBytes, forecast, backupMillis, archiveMillis, expiresMillis),
+              null,
+              List.of(),
+              List.of(),
+              null);
+      Warnings.Facts facts =
+          new Warnings.Facts(
+              stalledMillis,
+              clockOffsetMillis,
+              clusterVersion,
+              isDamaged,
+              startedWithoutState,
+              hasTlsReloadFailed,
+              dataBytes,
+              100,
+              isHistoryFull,
+              leaderChanges,
+              slowSyncSeconds);
+      for (int i = 0; i < seconds; i++) {
+        warnings.check(report, facts);
+      }
+      return warnings.check(report, facts);
+    }
+  }
+
+  @Test
+  void nodeWithinAllThresholdsHasNoWarning() {
+    assertThat(new Node().after(4000)).isEmpty();
+  }
+
+  @Test
+  void eachProblemHasOneWarning() {
+    assertWarns("DiskFull CRITICAL n1", node -> node.isDiskLow = true);
+    assertWarns("DiskSpaceLow WARNING n1", node -> node.headroomBytes--);
+    assertWarns("DiskFillingUp CRITICAL n1", node -> node.forecast = new DiskForecast(HOUR, HOUR));
+    assertWarns("DiskFillingUp WARNING n1", node -> node.forecast = new DiskForecast(DAY, 7 * DAY));
+    assertWarns("DiskStalled CRITICAL n1", node -> node.stalledMillis++);
+    assertWarns("SlowDisk WARNING n1", node -> node.slowSyncSeconds++);
+    assertWarns("Damage CRITICAL n1", node -> node.startedWithoutState = true);
+    assertWarns("FollowerBehind WARNING n2", node -> node.peerBehind++);
+    assertWarns("ApplyQueue WARNING n1", node -> node.applyQueue++);
+    assertWarns("ClockOff WARNING n1", node -> node.clockOffsetMillis = -MINUTE);
+    assertWarns("ManyLeaderChanges WARNING null", node -> node.leaderChanges++);
+    assertWarns("CertificateExpiring WARNING n1", node -> node.expiresMillis--);
+    assertWarns("CertificateExpiring CRITICAL n1", node -> node.expiresMillis = NOW - 1);
+    assertWarns("TlsReloadFailed WARNING n1", node -> node.hasTlsReloadFailed = true);
+    assertWarns("BackupOld WARNING null", node -> node.backupMillis--);
+    assertWarns("ArchiveBehind WARNING null", node -> node.archiveMillis--);
+    assertWarns("NoBackup NOTICE null", node -> node.backupMillis = node.archiveMillis = 0);
+    assertWarns("DataLimit WARNING null", node -> node.dataBytes++);
+    assertWarns("DataLimit CRITICAL null", node -> node.dataBytes = 101);
+    assertWarns("HistoryShort WARNING null", node -> node.isHistoryFull = true);
+    assertWarns("OldClusterVersion NOTICE null", node -> node.clusterVersion--);
+  }
+
+  private static void assertWarns(String expected, Consumer<Node> problem) {
+    Node node = new Node();
+    problem.accept(node);
+    assertThat(node.after(60))
+        .extracting(warning -> warning.name() + " " + warning.severity() + " " + warning.node())
+        .containsExactly(expected);
+  }
+
+  @Test
+  void silentLearnerIsReportedBecauseTheHealthCountsOnlyVoters() {
+    Node node = new Node();
+    node.peerHealth = "failed";
+    assertThat(node.after(0)).isEmpty();
+
+    node.peerVote = "learner";
+    assertThat(node.after(0)).extracting(Warning::name).containsExactly("NodeDown");
+  }
+
+  @Test
+  void lagMustLastAMinuteWithoutABreak() {
+    Node node = new Node();
+    for (long behind : List.of(20_000L, 0L, 20_000L)) {
+      node.peerBehind = behind;
+      assertThat(node.after(59)).isEmpty();
+    }
+    assertThat(node.after(0)).hasSize(1);
+  }
+
+  @Test
+  void archiveGetsAnHourForItsFirstBase() {
+    Node node = new Node();
+    node.backupMillis = 0;
+
+    assertThat(node.after(3599)).isEmpty();
+    assertThat(node.after(0)).extracting(Warning::name).containsExactly("BackupOld");
+  }
+
+  @Test
+  void repairedDamageIsReportedForAnHour() {
+    Node node = new Node();
+    node.isDamaged = true;
+    node.after(0);
+    node.isDamaged = false;
+
+    assertThat(node.after(3598)).hasSize(1);
+    assertThat(node.after(0)).isEmpty();
+  }
+}

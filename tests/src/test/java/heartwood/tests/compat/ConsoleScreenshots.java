@@ -1,0 +1,117 @@
+package heartwood.tests.compat;
+
+import heartwood.tests.process.Await;
+import heartwood.tests.rig.Certificates;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.Installed;
+import heartwood.tools.certs.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Takes pictures of the dashboard, for a person to look at: a healthy and an ailing cluster, light
+ * and dark, wide and narrow. It runs only by name. {@code -Dscreenshots.dir} names the folder.
+ */
+class ConsoleScreenshots {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+  private static final Duration LOAD = Duration.ofSeconds(30);
+  private static final String TOKEN = "open-sesame";
+
+  private final Path folder = Path.of(System.getProperty("screenshots.dir", "target/screenshots"));
+
+  @Test
+  void take(@TempDir Path directory) throws IOException {
+    Installed.require("chromium");
+    Files.createDirectories(folder);
+    Certificates certificates = new Certificates(directory);
+    CertificateAuthority authority = CertificateAuthority.openOrCreate(directory);
+    authority.issueForNode("node", List.of(), Instant.now().plus(Duration.ofDays(280)));
+    authority.issueForNode("aging", List.of(), Instant.now().plus(Duration.ofDays(10)));
+    String[] flags =
+        certificates.flags(
+            "--tls-admin",
+            "require",
+            "--admin-token",
+            TOKEN,
+            "--cluster-id",
+            "shop",
+            "--slowlog-log-slower-than",
+            "-1");
+    try (LocalCluster cluster = LocalCluster.withAdminPorts(3, flags);
+        Browser browser = Browser.open("about:blank")) {
+      cluster.awaitVersion();
+      cluster.call(1, "ACL", "SETUSER", "ada", "on", ">secret", "~*", "+@all");
+      report(cluster, Duration.ofHours(7), "RAFT", "BACKEDUP");
+      browser.trustCertificates();
+      browser.navigate("https://127.0.0.1:" + cluster.address(1).adminPort() + "/");
+      browser.await("document.querySelector('#login')?.open");
+      browser.write("#login-user", "ada");
+      browser.write("#login-password", "secret");
+      browser.enter("#login-token", "wrong");
+      browser.awaitText("#login-error", "wrong");
+      save(browser, "login", 1400, "light");
+      browser.enter("#login-token", TOKEN);
+      browser.awaitText("#who", "ada");
+
+      Instant end = Instant.now().plus(LOAD);
+      Await.until(
+          "the end of the load",
+          BOUND,
+          () -> {
+            cluster.call(1, "SET", "order:" + System.nanoTime(), "paid");
+            return Instant.now().isAfter(end);
+          });
+      report(cluster, Duration.ZERO, "RAFT", "ARCHIVED", "1");
+      browser.awaitText("#title", "Healthy");
+      browser.awaitText("#safeguards", " old");
+      saveAll(browser, "healthy");
+      browser.click("#to-raft");
+      save(browser, "raft", 1400, "light");
+      browser.click("#to-overview");
+
+      cluster.stop(2);
+      cluster.start(2, certificates.identityFlags("aging"));
+      cluster.call(2, "CONFIG", "SET", "disk-min-free", "100000gb");
+      cluster.call(1, "FLUSHALL");
+      cluster.kill(3);
+      browser.awaitText("#members", "stopped");
+      browser.awaitText("#warnings", "is full");
+      browser.awaitText("#title", "no node to spare");
+      saveAll(browser, "ailing");
+    }
+  }
+
+  /** Reports a backup or an archive as of some time ago. */
+  private static void report(LocalCluster cluster, Duration age, String... command) {
+    cluster.clock(1).advance(age.negated());
+    cluster.call(1, command);
+    cluster.clock(1).advance(age);
+  }
+
+  private void saveAll(Browser browser, String name) throws IOException {
+    for (String theme : List.of("light", "dark")) {
+      save(browser, name + "-" + theme + "-wide", 1400, theme);
+      save(browser, name + "-" + theme + "-narrow", 400, theme);
+    }
+  }
+
+  private void save(Browser browser, String name, int width, String theme) throws IOException {
+    browser.emulate(width, 600, theme);
+    awaitDrawing(browser);
+    browser.emulate(
+        width, Integer.parseInt(browser.evaluate("document.documentElement.scrollHeight")), theme);
+    Files.write(folder.resolve(name + ".png"), browser.screenshot());
+  }
+
+  /** The page draws itself at least once a second. */
+  private static void awaitDrawing(Browser browser) {
+    browser.evaluate("(window.isDrawn = false, setTimeout(() => { isDrawn = true; }, 1200))");
+    browser.await("isDrawn");
+  }
+}

@@ -1,0 +1,203 @@
+package heartwood.tests.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.process.Await;
+import heartwood.tests.rig.Certificates;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.Installed;
+import heartwood.tools.status.StatusSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The dashboard of a cluster with TLS, a token and users. The certificate expires in two days. */
+@Tag("slow")
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsoleTest {
+  private static final Duration BOUND = Duration.ofMinutes(2);
+  private static final String TOKEN = "open-sesame";
+  private static final String PASSWORD = "pä ss&wörd";
+
+  private Certificates certificates;
+  private LocalCluster cluster;
+  private Browser browser;
+
+  /** A follower, which serves the page. */
+  private int home;
+
+  private boolean isHomeKilled;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    Installed.require("chromium");
+    certificates = new Certificates(directory);
+    cluster =
+        LocalCluster.withAdminPorts(
+            3, certificates.flags("--tls-admin", "require", "--admin-token", TOKEN));
+    cluster.awaitVersion();
+    cluster.call(1, "SET", "greeting", "hello");
+    cluster.call(1, "ACL", "SETUSER", "ada", "on", ">" + PASSWORD, "~*", "+@all");
+    cluster.call(1, "ACL", "SETUSER", "default", "off");
+    browser = Browser.open("about:blank");
+    browser.trustCertificates();
+  }
+
+  @BeforeEach
+  void chooseHome() {
+    home = cluster.follower();
+  }
+
+  @AfterEach
+  void pageHadNoErrors() {
+    if (isHomeKilled) {
+      isHomeKilled = false;
+      cluster.start(home);
+    }
+    browser.block();
+    browser.evaluate("sessionStorage.clear()");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @AfterAll
+  void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void formSaysWhetherTheTokenOrThePasswordIsWrong() {
+    load("");
+
+    submit("wrong", "ada", PASSWORD);
+    browser.awaitText("#login-error", "The token is wrong.");
+    assertThat(focus()).isEqualTo("login-token");
+    assertThat(browser.text("#members")).isEmpty();
+
+    submit(TOKEN, "ada", "wrong");
+    browser.awaitText("#login-error", "The token is right. The user or the password is wrong");
+    assertThat(focus()).isEqualTo("login-password");
+    assertThat(browser.evaluate("JSON.stringify(sessionStorage)")).doesNotContain("wrong");
+
+    browser.enter("#login-password", PASSWORD);
+    browser.awaitText("#who", "Logged in as ada");
+    assertThat(focus()).isEqualTo("log-out");
+    assertThat(browser.evaluate("location.href")).isEqualTo(addressOf(home));
+  }
+
+  @Test
+  void loginOfTheDataBrowserLastsUntilTheLogout() {
+    load("data.html#key=greeting");
+
+    submit(TOKEN, "", "");
+    browser.awaitText("#login-error", "The data also needs a user");
+    browser.write("#login-user", "ada");
+    browser.enter("#login-password", PASSWORD);
+    browser.awaitText("#rows", "hello");
+    browser.load(addressOf(home));
+    browser.awaitText("#who", "Logged in as ada");
+
+    browser.click("#log-out");
+
+    browser.awaitText("#title", "Log in to see the cluster.");
+    assertThat(browser.evaluate("sessionStorage.length")).isEqualTo("0");
+  }
+
+  @Test
+  void pageAndToolsShowTheSameWarning() {
+    String text = "The TLS certificate of n3 expires in 47 h.";
+    logIn();
+
+    browser.awaitText("#warnings", text + " Renew it");
+    browser.awaitText("#title", "things need attention");
+    browser.awaitText("#safeguards", "First certificate to expirein 47 h");
+    String address = "127.0.0.1:" + cluster.address(1).adminPort();
+    StatusSource source = new StatusSource(List.of(address), TOKEN, certificates.client());
+    Await.until(text, BOUND, () -> source.look().warningLines().toString().contains(text));
+  }
+
+  @Test
+  void pageOutlivesItsNode() {
+    logIn();
+
+    killHome();
+
+    browser.awaitText("#title", "Working, but with no node to spare.");
+    browser.awaitText(row(home), "stopped");
+    browser.awaitText(row(home), "unknown");
+    awaitFiguresOf(home % 3 + 1);
+    awaitFiguresOf((home + 1) % 3 + 1);
+    browser.enter("#line", "GET greeting");
+    browser.awaitText("#reply", "hello");
+  }
+
+  @Test
+  void pageThatReachesOnlyItsOwnNodeSaysThatOnlyThisNodeIsSilent() {
+    browser.block(addressOf(home % 3 + 1) + "*", addressOf((home + 1) % 3 + 1) + "*");
+    logIn();
+
+    killHome();
+
+    browser.awaitText("#title", "n" + home + ", which serves this page, is silent.");
+    assertThat(browser.text("#members")).contains("unknown").doesNotContain("stopped");
+    assertThat(browser.text("#safeguards")).startsWith("Last backupunknown");
+    browser.click("#to-raft");
+    browser.awaitText("#ring", "unknown");
+    assertThat(browser.text("#ring")).doesNotContain("stopped");
+  }
+
+  private void killHome() {
+    isHomeKilled = true;
+    cluster.kill(home);
+  }
+
+  private void logIn() {
+    load("");
+    submit(TOKEN, "ada", PASSWORD);
+    browser.awaitText("#who", "Logged in as ada");
+    for (int node = 1; node <= 3; node++) {
+      awaitFiguresOf(node);
+    }
+  }
+
+  /** Only a node's own events have its disk. */
+  private void awaitFiguresOf(int node) {
+    browser.awaitText(row(node), "B data ");
+  }
+
+  private void load(String page) {
+    browser.load(addressOf(home) + page);
+    browser.await("document.querySelector('#login')?.open");
+  }
+
+  private void submit(String token, String user, String password) {
+    browser.write("#login-token", token);
+    browser.write("#login-user", user);
+    browser.enter("#login-password", password);
+  }
+
+  private String focus() {
+    return browser.evaluate("document.activeElement.id");
+  }
+
+  private String addressOf(int node) {
+    return "https://127.0.0.1:" + cluster.address(node).adminPort() + "/";
+  }
+
+  private static String row(int node) {
+    return "#members [data-node=n" + node + "]";
+  }
+}
