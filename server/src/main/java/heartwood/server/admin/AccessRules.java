@@ -152,7 +152,11 @@ final class AccessRules {
     StringBuilder policy = new StringBuilder("default-src 'self'; connect-src 'self'");
     for (Member member : members.get()) {
       if (member.adminPort() != 0 && !member.host().isEmpty() && !member.host().contains(":")) {
-        policy.append(isTls ? " https://" : " http://").append(member.host()).append(':').append(member.adminPort());
+        policy
+            .append(isTls ? " https://" : " http://")
+            .append(member.host())
+            .append(':')
+            .append(member.adminPort());
       }
     }
     return policy

@@ -411,7 +411,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
-  private void setCommonHeaders(ChannelHandlerContext context, HttpHeaders asked, HttpHeaders headers) {
+  private void setCommonHeaders(
+      ChannelHandlerContext context, HttpHeaders asked, HttpHeaders headers) {
     String origin = asked.get(HttpHeaderNames.ORIGIN);
     if (origin != null && rules.isFromThisCluster(asked)) {
       headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
@@ -422,7 +423,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     headers
         .set(HttpHeaderNames.VARY, "Origin")
-        .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, rules.contentPolicy(NodeTls.isTls(context.channel())))
+        .set(
+            HttpHeaderNames.CONTENT_SECURITY_POLICY,
+            rules.contentPolicy(NodeTls.isTls(context.channel())))
         .set("referrer-policy", "no-referrer")
         .set("x-content-type-options", "nosniff");
   }

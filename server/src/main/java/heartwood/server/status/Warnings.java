@@ -8,8 +8,7 @@ import static java.util.concurrent.TimeUnit.DAYS;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import heartwood.server.keyspace.ClusterVersion;
-import heartwood.server.keyspace.SharedLimit;
+import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.replication.LogClock;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
@@ -19,6 +18,7 @@ import heartwood.server.report.NodeReport.Warning;
 import heartwood.server.report.NodeReport.Warning.Severity;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.RaftStatus;
+import heartwood.server.version.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

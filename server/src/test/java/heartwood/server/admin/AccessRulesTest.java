@@ -139,7 +139,9 @@ class AccessRulesTest {
     assertThat(rules().contentPolicy(false))
         .startsWith("default-src 'self'; connect-src 'self' http://127.0.0.1:7301")
         .contains("http://db2.example.org:7302;");
-    assertThat(rules().contentPolicy(true)).contains("https://db2.example.org:7302;").doesNotContain("http:");
+    assertThat(rules().contentPolicy(true))
+        .contains("https://db2.example.org:7302;")
+        .doesNotContain("http:");
   }
 
   private static AccessRules rules(String... flags) throws ConfigException {

@@ -2,12 +2,12 @@ package heartwood.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.keyspace.ClusterVersion;
 import heartwood.server.report.NodeReport;
 import heartwood.server.report.NodeReport.DiskForecast;
 import heartwood.server.report.NodeReport.Health;
 import heartwood.server.report.NodeReport.Percentiles;
 import heartwood.server.report.NodeReport.Warning;
+import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
