@@ -44,6 +44,7 @@ final class Warnings {
   record Facts(
       long diskStalledMillis,
       long clockOffsetMillis,
+      long replicationLagMillis,
       int clusterVersion,
       boolean isDamaged,
       boolean startedWithoutState,
@@ -59,6 +60,7 @@ final class Warnings {
       return new Facts(
           raft.diskStalledMillis(),
           raft.clockOffsetMillis(),
+          raft.replicationLagMillis(),
           raft.clusterVersion(),
           raft.damagedEntries() > 0 || statistics.scrub().damagedRows() > 0,
           statistics.startedWithoutState(),
@@ -193,6 +195,15 @@ final class Warnings {
             peer,
             peer + " lacks more than 10,000 entries.",
             "Check its disk and the network to it.");
+      }
+      boolean isStandby = peer.equals(node) && member.vote().equals("learner");
+      if (isStandby && facts.replicationLagMillis() > 30_000 && lasts("standby", LASTING_SECONDS)) {
+        warn(
+            "StandbyBehind",
+            WARNING,
+            node,
+            "The learner " + node + " may lack more than 30 s of writes.",
+            "Check its disk and its link to the voters.");
       }
     }
     if (report.load().applyQueue() > 1000 && lasts("apply queue", LASTING_SECONDS)) {

@@ -28,12 +28,14 @@ class WarningsTest {
     long backupMillis = NOW - 26 * HOUR;
     long archiveMillis = NOW - 5 * MINUTE;
     long expiresMillis = NOW + 14 * DAY;
+    String name = "n1";
     String peerVote = "voter";
     String peerHealth = "online";
     long peerBehind = 10_000;
     long applyQueue = 1000;
     long stalledMillis = 1000;
     long clockOffsetMillis;
+    long replicationLagMillis = 30_000;
     int clusterVersion = ClusterVersion.LATEST;
     boolean isDamaged;
     boolean startedWithoutState;
@@ -47,7 +49,7 @@ class WarningsTest {
       NodeReport report =
           new NodeReport(
               NOW,
-              "n1",
+              name,
               "",
               "0.3.0",
               new Health(Health.State.HEALTHY, "", "", "", 0),
@@ -70,6 +72,7 @@ class WarningsTest {
           new Warnings.Facts(
               stalledMillis,
               clockOffsetMillis,
+              replicationLagMillis,
               clusterVersion,
               isDamaged,
               startedWithoutState,
@@ -132,6 +135,17 @@ class WarningsTest {
 
     node.peerVote = "learner";
     assertThat(node.after(0)).extracting(Warning::name).containsExactly("NodeDown");
+  }
+
+  @Test
+  void learnerReportsThatItsDataIsOld() {
+    Node node = new Node();
+    node.name = "n2";
+    node.peerVote = "learner";
+    assertThat(node.after(60)).isEmpty();
+
+    node.replicationLagMillis++;
+    assertThat(node.after(60)).extracting(Warning::name).containsExactly("StandbyBehind");
   }
 
   @Test
