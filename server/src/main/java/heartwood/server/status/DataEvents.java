@@ -1,8 +1,8 @@
 package heartwood.server.status;
 
-import heartwood.server.keyspace.DestructiveWrites.Undo;
 import heartwood.server.keyspace.event.DestructiveWrites.Kind;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
+import heartwood.server.keyspace.event.DestructiveWrites.Undo;
 import heartwood.server.report.NodeReport.Change;
 import heartwood.server.report.NodeReport.Event;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package heartwood.server.status;
 
 import heartwood.raft.message.NodeId;
-import heartwood.server.keyspace.DestructiveWrites.Undo;
 import heartwood.server.keyspace.event.DestructiveWrites.Total;
+import heartwood.server.keyspace.event.DestructiveWrites.Undo;
 import heartwood.server.report.NodeReport.Event;
 import heartwood.server.report.SlowLog;
 import java.nio.charset.StandardCharsets;

@@ -104,7 +104,7 @@ public final class Job {
     return part.getLong(part.position() + 1);
   }
 
-  long id() {
+  public long id() {
     return id;
   }
 
