@@ -187,6 +187,10 @@ final class Browser implements AutoCloseable {
         JSONObject message = read();
         if (message.optInt("id") == id) {
           if (message.has("error")) {
+            // A page that loads another one drops the requests that it has not answered yet.
+            if (message.getJSONObject("error").toString().contains("target navigated")) {
+              return request(request, method, parameters);
+            }
             throw new AssertionError(method + ": " + message.getJSONObject("error"));
           }
           return message.getJSONObject("result");
