@@ -84,7 +84,7 @@ function ageOf(reports, field, suffix, never) {
 
 function expiryOf(reports, { nodes, warnings }) {
   const others = nodes.map(({ name }) => name).filter(name => !reports.some(({ node }) => node === name));
-  const unknown = others.length > 0 ? `unknown for ${list(others)}` : '';
+  const unknown = others.length > 0 ? `unknown\u00a0for\u00a0${list(others)}` : '';
   const [first] = reports.filter(({ upkeep }) => upkeep.certificateExpiresMillis > 0)
     .sort((one, other) => one.upkeep.certificateExpiresMillis - other.upkeep.certificateExpiresMillis);
   if (!first) {
@@ -168,7 +168,7 @@ export class Overview {
     picture.nodes.forEach(node => this.#rows.get(node.name).draw(node, picture));
     const live = picture.nodes.filter(({ view }) => view.isLive).map(({ view }) => view.report);
     const clientCount = live.reduce((sum, { load }) => sum + load.clients, 0);
-    say(byId('clients'), live.length === 0 ? '' : `${live.length < names.length ? 'at least ' : ''}${counted(clientCount, 'client')}`);
+    say(byId('clients'), live.length === 0 ? '' : counted(clientCount, 'client') + (live.length < names.length ? ' on the nodes that answer' : ''));
     const reports = live.filter(({ upkeep }) => upkeep);
     this.#safeguards.forEach(({ of, cell }) => cell.draw(reports.length > 0 ? of(reports, picture) : UNKNOWN));
     drawWarnings(picture.warnings);

@@ -116,7 +116,7 @@ final class Warnings {
           "DiskFull",
           CRITICAL,
           node,
-          "The disk of " + node + " is full. As the leader, it refuses to add data.",
+          "The disk of " + node + " is full. If it leads, it refuses to add data.",
           "Free disk space or enlarge the disk. Deleted keys free space after history-retention"
               + " or TIMELINE PURGE.");
       return;
