@@ -27,7 +27,7 @@ class ClientProtocolTest {
   private static final int REQUESTS_AT_ONCE = 200;
   private static final long SEED = Long.getLong("seed", System.nanoTime());
 
-  /** They end the connection or the wait for its replies, or wait for what does not come. */
+  /** They end the connection or its replies, wait for what does not come, or stop all writes. */
   private static final Set<String> NOT_FUZZED =
       Set.of(
           "quit",
@@ -35,6 +35,7 @@ class ClientProtocolTest {
           "monitor",
           "sync",
           "export",
+          "import",
           "shutdown",
           "failover",
           "client",
