@@ -64,10 +64,16 @@ final class DivergenceCheck {
       early = null;
       compare(from, waiting);
     }
-    if (++ticks >= intervalTicks && node.isLeader()) {
-      ticks = 0;
+    if (++ticks < intervalTicks) {
+      return;
+    }
+    ticks = 0;
+    if (node.isLeader()) {
       long index = digests.lastIndex();
       digests.at(index).ifPresent(digest -> sendToAll(index, digest, false));
+    }
+    if (!others.isEmpty()) {
+      askSilentMembers();
     }
   }
 
@@ -89,18 +95,19 @@ final class DivergenceCheck {
     if (received.isQuestion()) {
       send(from, received.index(), own, false);
     }
-    if (own == received.digest()) {
-      return;
-    }
     if (disputedIndex != received.index()) {
+      if (own == received.digest()) {
+        return;
+      }
       disputedIndex = received.index();
       others.clear();
       maybeWarn(from, received, own);
       sendToAll(received.index(), own, true);
     }
     others.put(from, received.digest());
-    if (Quorum.agrees(
-        core().configuration(), each -> received.digest() == others.getOrDefault(each, own))) {
+    if (own != received.digest()
+        && Quorum.agrees(
+            core().configuration(), each -> received.digest() == others.getOrDefault(each, own))) {
       node.fail(
           new DivergenceException(
               "the state of "
@@ -112,6 +119,17 @@ final class DivergenceCheck {
                   + " (expected: "
                   + Long.toHexString(received.digest())
                   + ")"));
+    }
+  }
+
+  /** A question or its reply may be lost, above all while a restarted node connects. */
+  private void askSilentMembers() {
+    OptionalLong own = digests.at(disputedIndex);
+    for (Member member : core().configuration().members()) {
+      NodeId id = member.id();
+      if (own.isPresent() && !id.equals(core().self()) && !others.containsKey(id)) {
+        send(id, disputedIndex, own.getAsLong(), true);
+      }
     }
   }
 

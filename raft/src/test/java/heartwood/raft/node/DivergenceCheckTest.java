@@ -22,12 +22,8 @@ class DivergenceCheckTest {
   void aLeaderSendsTheDigestOfItsState() {
     NodeRig rig = leading(3);
 
-    rig.sent.clear();
-    for (int i = 0; i < 5; i++) {
-      rig.node().tick();
-    }
-
-    assertThat(told(rig)).containsExactly(claim(1), claim(1)); // One to each of the other nodes.
+    // One to each of the other nodes.
+    assertThat(toldInOneInterval(rig)).containsExactly(claim(1), claim(1));
   }
 
   @Test
@@ -56,6 +52,18 @@ class DivergenceCheckTest {
         .isInstanceOf(DivergenceException.class)
         .hasMessage(
             "the state of n1 differs from that of a majority at index 2: digest 3ea (expected: 7)");
+  }
+
+  /** On an idle cluster no later index comes that would raise the question anew. */
+  @Test
+  void aLostQuestionIsAskedAgainUntilItIsAnswered() {
+    NodeRig rig = following(3);
+    rig.receive(2, new StateDigest(1, 2, OTHER, false));
+
+    assertThat(toldInOneInterval(rig)).containsExactly(new StateDigest(1, 2, digestAt(2), true));
+
+    rig.receive(3, claim(2));
+    assertThat(toldInOneInterval(rig)).isEmpty();
   }
 
   @Test
@@ -174,6 +182,14 @@ class DivergenceCheckTest {
 
   private static List<Message> told(NodeRig rig) {
     return rig.sent.stream().filter(StateDigest.class::isInstance).toList();
+  }
+
+  private static List<Message> toldInOneInterval(NodeRig rig) {
+    rig.sent.clear();
+    for (int i = 0; i < 5; i++) {
+      rig.node().tick();
+    }
+    return told(rig);
   }
 
   /** The leader of term 1, which has applied its first entry. */
