@@ -136,7 +136,7 @@ class ArchitectureTest {
 
   /**
    * In each package, the folders with all that is below them, and the package's own classes, depend
-   * on each other in one direction only. The folders inside three packages of the engine do not.
+   * on each other in one direction only.
    */
   @ArchTest
   static void packagesHaveNoCyclesAtAnyLevel(JavaClasses classes) {
@@ -144,7 +144,6 @@ class ArchitectureTest {
     Set<JavaPackage> parents = new HashSet<>(root.getSubpackagesInTree());
     parents.add(root);
     parents.removeIf(each -> each.getSubpackages().isEmpty());
-    parents.removeIf(each -> each.getName().matches("heartwood.server.(command|keyspace|types)"));
     for (JavaPackage parent : parents) {
       slices().assignedFrom(new Folders(parent.getName())).should().beFreeOfCycles().check(classes);
     }

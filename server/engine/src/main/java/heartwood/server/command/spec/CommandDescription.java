@@ -1,6 +1,5 @@
 package heartwood.server.command.spec;
 
-import heartwood.server.command.RevisionCauses;
 import heartwood.server.version.ClusterVersion;
 import java.util.EnumSet;
 import java.util.List;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The description of a command in its command file. Immutable.
  *
  * @param id identifies the command in the log: 1..64999, unique, never reused. Higher numbers are
- *     for operations that are not commands, see {@link RevisionCauses}
+ *     for operations that are not commands, see {@code RevisionCauses}
  * @param clusterVersion the first version of the cluster that has the command, see {@link
  *     ClusterVersion}
  * @param name in lower case; a subcommand's is {@code container|subcommand}

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.keyspace.history.RewindJob;
 import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * nodes and in snapshots. Confined to the thread of its keyspace, valid within one revision.
  *
  * <p>A job has a head and numbered parts. Each part may own one object. What the job does is known
- * only to its owner, such as {@link RewindJob}, which stores its own bytes in these rows. The id is
+ * only to its owner, such as {@code RewindJob}, which stores its own bytes in these rows. The id is
  * the revision that began the job. All numbers are big endian:
  *
  * <pre>

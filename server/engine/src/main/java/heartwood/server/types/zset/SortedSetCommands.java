@@ -10,13 +10,12 @@ import heartwood.server.command.data.common.ScanOptions;
 import heartwood.server.command.data.common.SharedNotifications;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
-import heartwood.server.types.mixed.SortedSetAlgebraCommands;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Commands on members of a sorted set. {@link SortedSetRangeCommands} has those on ranges, {@link
- * SortedSetPopCommands} those that pop, {@link SortedSetAlgebraCommands} those that combine sets.
+ * SortedSetPopCommands} those that pop, {@code SortedSetAlgebraCommands} those that combine sets.
  */
 public final class SortedSetCommands {
   private SortedSetCommands() {}
