@@ -202,6 +202,12 @@ public final class MetadataRow {
     return row.getLong(row.position() + elementExpiriesOffset(flags(row)) + 16);
   }
 
+  /** A view of the payload. */
+  public static ByteBuffer payloadOf(ByteBuffer row) {
+    int position = payloadPosition(row);
+    return row.slice(position, row.limit() - position);
+  }
+
   /** The position in the buffer where the payload begins; it ends with the row. */
   static int payloadPosition(ByteBuffer row) {
     int flags = flags(row);

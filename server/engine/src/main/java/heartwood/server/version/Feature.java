@@ -123,6 +123,9 @@ public enum Feature {
   /** Expiry and other housekeeping do not count as a later write of a key. */
   ONLY_CLIENTS_WRITE(4),
 
+  /** A purge covers the former names of every value, not only those of packed hashes. */
+  PURGE_FOLLOWS_EVERY_VALUE(4),
+
   /** REWIND can list the keys whose history is missing. */
   MISSING_KEYS(4),
 

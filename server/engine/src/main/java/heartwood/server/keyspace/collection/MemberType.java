@@ -76,7 +76,7 @@ public interface MemberType extends KeyType {
     return false;
   }
 
-  /** Whether a purge also reaches the packed versions that a value had under its former names. */
+  /** Whether a purge follows packed values to their former names in cluster version 3 already. */
   default boolean purgesFormerNames() {
     return false;
   }

@@ -14,6 +14,7 @@ import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Permanently removes the history of a key before a revision. Confined to the thread of its
@@ -44,12 +45,13 @@ public final class HistoryPurge {
    * Purges the history of a key of the selected database before a revision, which may be the
    * present one.
    *
+   * @param isRename whether an operation is a command that gives a value another name
    * @return false, without any change, if there were more than {@link #MAX_VERSIONS} versions or
    *     {@link #MAX_OBJECTS} objects
    */
-  public boolean purge(byte[] key, long revision) {
+  public boolean purge(byte[] key, long revision, IntPredicate isRename) {
     long horizon = past.horizon();
-    FormerNames formerNames = new FormerNames(keyspace, floors);
+    FormerNames formerNames = new FormerNames(keyspace, floors, isRename);
     List<Namespaces.Span> spans =
         Namespaces.spans(past, keyspace.databases().selected(), horizon, keyspace.lastRevision());
     for (int i = 0; i < spans.size(); i++) {

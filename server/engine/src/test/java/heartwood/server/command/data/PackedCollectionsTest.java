@@ -168,15 +168,6 @@ class PackedCollectionsTest extends SteppedServer {
     assertThat(at(reused, "HGET first other")).isEqualTo("\"value\"");
   }
 
-  @Test
-  void purgeOfAHashThatWasNeverPackedKeepsOtherValuesOfItsFormerName() {
-    long earlier = run("SET first text");
-
-    run("DEL first", "HSET first f " + LONG, "RENAME first k", "TIMELINE PURGE k");
-
-    assertThat(at(earlier, "GET first")).isEqualTo("\"text\"");
-  }
-
   private static String many(int count, String template) {
     return IntStream.range(0, count)
         .mapToObj(i -> template.replace("#", "" + i))

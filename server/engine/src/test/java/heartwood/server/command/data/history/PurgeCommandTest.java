@@ -1,14 +1,19 @@
 package heartwood.server.command.data.history;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.data.SteppedServer;
 import heartwood.server.command.spec.AclCategory;
+import heartwood.storage.version.VersionedStore;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** TIMELINE PURGE: what is refused from then on, and what leaves the tables. */
 class PurgeCommandTest extends SteppedServer {
@@ -133,6 +138,59 @@ class PurgeCommandTest extends SteppedServer {
     assertThat(call("TIMELINE DIFF @" + first + " now")).contains("string").doesNotContain("was");
     quiet();
     assertThat(isOnDisk("secret")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SET was secret, SET k new",
+    "SET was secret;APPEND was LONG, SET k new",
+    "SET was secretLONG, SET k new",
+    "HSET was f secret, HSET k f new",
+    "HSET was f secretLONG, HSET k f new",
+    "SADD was secret other, SREM k secret",
+    "SADD was secret LONG, SREM k secret",
+    "ZADD was 1 secret 2 other, ZREM k secret",
+    "ZADD was 1 secret 2 LONG, ZREM k secret",
+    "ZADD was 2000 secret 2001 LONG MANY;ZREMRANGEBYSCORE was 0 1999, ZREM k secret",
+    "RPUSH was secret other, LPOP k",
+    "RPUSH was secret MANY;LTRIM was 0 1, LPOP k",
+    "XADD was 1 f secret, XDEL k 1"
+  })
+  void purgeFollowsEveryValueThroughRenameAndMove(String writes, String removal) {
+    store.takeRules(VersionedStore.LAST_RULES);
+    server.sweepRows = 1000;
+    String many = IntStream.range(0, 1500).mapToObj(i -> i + " m" + i).collect(joining(" "));
+    long first = run(writes.replace("LONG", LONG).replace("MANY", many).split(";", -1));
+    run("RENAME was between", "MOVE between 1", "SWAPDB 0 1", "RENAMENX between k");
+    long reused = run("SWAPDB 0 1", "SET was again", "SWAPDB 0 1") + 1;
+
+    run(removal, "TIMELINE PURGE k");
+    quiet();
+
+    assertThat(at(first, "TYPE was")).startsWith("-PURGED");
+    assertThat(isOnDisk("secret")).isFalse();
+    assertThat(at(reused, "GET was")).isEqualTo("\"again\"");
+  }
+
+  @Test
+  void purgeLeavesCopiesAndEqualValuesOfOtherNames() {
+    store.takeRules(VersionedStore.LAST_RULES);
+    long first = run("MSET original 1 equal 1", "COPY original k", "MSET equal 2 k 1");
+
+    run("TIMELINE PURGE k");
+
+    assertThat(at(first, "MGET original equal")).isEqualTo("[\"1\", \"1\"]");
+  }
+
+  @Test
+  void version3FollowsOnlyPackedHashes() {
+    store.takeRules(3);
+    long first = run("SET string text", "SET hash text");
+    run("RENAME string k", "DEL hash", "HSET hash f " + LONG, "RENAME hash k");
+
+    run("TIMELINE PURGE k");
+
+    assertThat(at(first + 1, "MGET string hash")).isEqualTo("[\"text\", \"text\"]");
   }
 
   /** And what lives on under another name is that one's. */

@@ -10,9 +10,12 @@ import heartwood.storage.Cursor;
 import heartwood.storage.Store;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +47,16 @@ class PurgeModelTest {
   /** The first revisions that are left of purged keys of database 0. */
   private final Map<String, Long> floors = new HashMap<>();
 
+  /** The name {@code from} has been in the same namespace of database 0 from {@code since} on. */
+  private record Rename(long since, long revision, String from, String to) {}
+
+  /** Empty if the settings may drop versions: a purge cannot follow a rename that is forgotten. */
+  private final List<Rename> renames = new ArrayList<>();
+
+  /** The renames whose former name was purged with the later one. */
+  private final Set<Rename> followed = new HashSet<>();
+
+  private long namespaceSince;
   private SplittableRandom random = new SplittableRandom();
   private boolean isLimited;
   private long horizon;
@@ -75,7 +88,13 @@ class PurgeModelTest {
   private void write() {
     String key = key();
     String value = "v" + random.nextInt(1000);
-    switch (random.nextInt(26)) {
+    switch (random.nextInt(31)) {
+      case 26 -> ask("SADD " + key + " " + value + (random.nextBoolean() ? TOO_LONG_TO_PACK : ""));
+      case 27 ->
+          ask("ZADD " + key + " 1 " + value + (random.nextBoolean() ? TOO_LONG_TO_PACK : ""));
+      case 28 -> ask("RPUSH " + key + " " + value);
+      case 29 -> ask("XADD " + key + " * f " + value);
+      case 30 -> rename(key, key());
       case 24 -> set("history-exclude-pattern", PATTERNS.get(random.nextInt(PATTERNS.size())));
       case 25 -> set("history-max-versions-per-key", VERSIONS.get(random.nextInt(3)));
       case 0, 1, 2 -> ask("SET " + key + " " + value);
@@ -86,10 +105,10 @@ class PurgeModelTest {
       case 9 -> ask("HSET " + key + " f" + random.nextInt(4) + " " + value + TOO_LONG_TO_PACK);
       case 10 -> ask("HDEL " + key + " f" + random.nextInt(4));
       case 11, 12 -> ask("DEL " + key);
-      case 13 -> ask("RENAME " + key + " " + key());
+      case 13 -> rename(key, key());
       case 14 -> ask("COPY " + key + " " + key() + " REPLACE");
-      case 15 -> ask(random.nextInt(5) == 0 ? "SWAPDB 0 1" : "GET " + key);
-      case 16 -> ask(random.nextInt(5) == 0 ? "FLUSHDB" : "GET " + key);
+      case 15 -> maybeReplaceNamespace("SWAPDB 0 1");
+      case 16 -> maybeReplaceNamespace("FLUSHDB");
       case 17 -> ask("REWIND " + key + " TO @" + revision());
       case 18 -> ask("REWIND MATCH k* TO @" + revision() + " COUNT 3");
       case 19 -> ask("REWIND " + key + " TO ~" + (1 + random.nextInt(3)));
@@ -108,6 +127,13 @@ class PurgeModelTest {
     }
   }
 
+  private void maybeReplaceNamespace(String command) {
+    if (random.nextInt(5) == 0) {
+      ask(command);
+      namespaceSince = any.revision;
+    }
+  }
+
   /** Now and then, on every second seed. */
   private void set(String name, String value) {
     if (isLimited && random.nextInt(3) == 0) {
@@ -119,6 +145,24 @@ class PurgeModelTest {
     String reply = ask("TIMELINE PURGE " + key + before);
     assertThat(reply).startsWith("[");
     floors.merge(key, floor, Math::max);
+    follow(key, 0, floor);
+  }
+
+  private void rename(String from, String to) {
+    if (ask("RENAME " + from + " " + to).equals("OK") && !from.equals(to) && !isLimited) {
+      renames.add(new Rename(namespaceSince, any.revision, from, to));
+    }
+  }
+
+  /** A name that gave a value to a purged name is purged up to the rename. */
+  private void follow(String key, long from, long floor) {
+    for (Rename rename : renames) {
+      long revision = rename.revision;
+      if (rename.to.equals(key) && Math.max(from, horizon) < revision && revision < floor) {
+        followed.add(rename);
+        follow(rename.from, rename.since, revision);
+      }
+    }
   }
 
   private void check() {
@@ -155,7 +199,9 @@ class PurgeModelTest {
   private void checkKey(String key, long revision) {
     String reply = tell(key, command -> askAt(revision, command));
     boolean isRefused = reply.startsWith("-PURGED") || reply.startsWith("-COMPACTED");
-    if (revision < floors.getOrDefault(key, 0L)) {
+    if (revision < floors.getOrDefault(key, 0L)
+        || followed.stream()
+            .anyMatch(r -> r.from.equals(key) && r.since <= revision && revision < r.revision)) {
       assertThat(isRefused).as("%s at @%s", key, revision).isTrue();
     }
     if (isRefused) {
@@ -184,6 +230,10 @@ class PurgeModelTest {
     return switch (type) {
       case "string" -> asked.ask("GET " + key);
       case "hash" -> asked.ask("HGETALL " + key);
+      case "set" -> asked.ask("SMEMBERS " + key);
+      case "zset" -> asked.ask("ZRANGE " + key + " 0 -1");
+      case "list" -> asked.ask("LRANGE " + key + " 0 -1");
+      case "stream" -> asked.ask("XRANGE " + key + " - +");
       default -> type;
     };
   }
