@@ -10,6 +10,11 @@ import java.nio.ByteBuffer;
  * snapshot for that snapshot's history.
  */
 public interface Past {
+  /** The author of a revision that was given none. */
+  int NO_AUTHOR = 0;
+
+  int MAX_AUTHOR = (1 << 17) - 1;
+
   /** The oldest revision that can be read. It never decreases. */
   long horizon();
 
@@ -102,6 +107,11 @@ public interface Past {
 
     /** The operation that {@link Store#write(long, int)} was given for this revision. */
     int operation();
+
+    /** The author that {@link WriteTxn#author} was given for this revision. */
+    default int author() {
+      return NO_AUTHOR;
+    }
 
     /** The row that was written or deleted; valid until the next move. */
     ByteBuffer key();

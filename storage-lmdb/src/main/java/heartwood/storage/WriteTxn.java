@@ -14,6 +14,14 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
    */
   void operation(int operation);
 
+  /**
+   * Sets the author of the whole revision, at any time before the commit. {@link
+   * Past.Changes#author} returns it. A store that lists no changes may ignore it.
+   *
+   * @param author up to {@link Past#MAX_AUTHOR}; its meaning is up to the caller
+   */
+  default void author(int author) {}
+
   /** The caller must not change the arrays afterwards. A second put of a key replaces the first. */
   void put(byte[] key, byte[] value);
 

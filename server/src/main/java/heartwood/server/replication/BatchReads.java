@@ -251,7 +251,8 @@ final class BatchReads {
                 readSeeds.nextLong(),
                 state.revision(),
                 toldFromMillis,
-                state.rightsOf(batch, operation)),
+                state.rightsOf(batch, operation),
+                null),
             at,
             limit,
             reply,
@@ -328,7 +329,8 @@ final class BatchReads {
                 readSeeds.nextLong(),
                 state.revision(),
                 toldFromMillis,
-                rights),
+                rights,
+                null),
             reply);
   }
 

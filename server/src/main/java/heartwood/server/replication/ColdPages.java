@@ -47,7 +47,7 @@ final class ColdPages {
     long bytes = payload.length;
     for (CommandBatch batch : batches) {
       commands += batch.count() - batch.writeCount();
-      bytes += batch.bytes() - batch.writeLength();
+      bytes += batch.bytes() - batch.maxLoggedBytes();
     }
     run(
         commands,

@@ -7,9 +7,12 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.HistoryRead;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
+import heartwood.server.keyspace.author.Author;
 import heartwood.server.trace.SpanIds;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +58,19 @@ public final class CommandBatch {
   /** The reply includes the revision and the time. */
   private static final byte WITH_REVISION = 32;
 
+  /** From this size on, it matters that a command is not copied again. */
+  private static final int LARGE_BYTES = 64 << 10;
+
   private byte[] writeBytes = new byte[1024];
   private int writeEnd = FIRST_WRITE;
   private boolean isPayloadTaken;
   private int writeCount;
+
+  /** The name of each write's client, when it sent the write. */
+  private final List<String> names = new ArrayList<>();
+
+  private boolean hasNames;
+  private int maxNameBytes;
   private byte[] sideBytes = new byte[256];
   private int sideLength;
 
@@ -125,6 +137,10 @@ public final class CommandBatch {
             + CommandHeader.originBytes(ticket)
             + tokenBytes(request)
             + Arguments.encodedBytes(request);
+    addName(Author.cut(client.name()));
+    if (hasNames && bytes >= LARGE_BYTES) {
+      bytes += EntryNames.encode(names).length; // So that the array can still become the payload.
+    }
     writeBytes = withRoom(writeBytes, writeEnd, bytes);
     SpanIds trace = client.nextTrace();
     if (trace != null) {
@@ -136,6 +152,27 @@ public final class CommandBatch {
     add(client, WRITE, spec, writeEnd);
     writeEnd = encode(spec, client.database(), user, ticket, request, writeBytes, writeEnd);
     writeCount++;
+  }
+
+  private void addName(String name) {
+    names.add(name);
+    hasNames |= !name.isEmpty();
+    maxNameBytes += EntryNames.maxBytes(name);
+  }
+
+  /** The name of each write's client. */
+  public List<String> names() {
+    return names;
+  }
+
+  /** Whether the client of any write has a name. */
+  boolean hasNames() {
+    return hasNames;
+  }
+
+  /** The most bytes that the writes add to an entry, with their names. */
+  public int maxLoggedBytes() {
+    return writeLength() + maxNameBytes;
   }
 
   public boolean hasTraces() {
@@ -177,6 +214,7 @@ public final class CommandBatch {
     int database = CommandHeader.database(writeBytes, offsets[0]);
     step.writeEnd = encode(spec, database, user(0), ticket, request, step.writeBytes, FIRST_WRITE);
     step.writeCount = 1;
+    step.addName(names.get(0));
     return step;
   }
 
@@ -306,11 +344,11 @@ public final class CommandBatch {
   }
 
   /**
-   * The write bytes as the payload of an entry, without a copy; null if they do not fill their
-   * array. Returned only once, because the caller writes the header into it.
+   * The write bytes as the payload of an entry, without a copy; null if their array has another
+   * length. Returned only once, because the caller writes the header into it.
    */
-  byte @Nullable [] takePayload() {
-    if (isPayloadTaken || writeBytes.length != writeEnd) {
+  byte @Nullable [] takePayload(int length) {
+    if (isPayloadTaken || writeBytes.length != length) {
       return null;
     }
     isPayloadTaken = true;
@@ -406,7 +444,7 @@ public final class CommandBatch {
   }
 
   public long bytes() {
-    return (long) writeLength() + sideLength;
+    return (long) maxLoggedBytes() + sideLength;
   }
 
   private void add(Client client, byte kind, @Nullable CommandSpec spec, int offset) {

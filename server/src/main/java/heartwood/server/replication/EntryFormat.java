@@ -11,13 +11,15 @@ import java.util.zip.CRC32C;
  * <pre>
  *    0  format     1   1, or 2 if the version is above 0
  *    1  flags      1   1: delete expired keys after the commands; 2: set the budget;
- *                      4: take a new incarnation and a gap of revisions from the seed
+ *                      4: take a new incarnation and a gap of revisions from the seed;
+ *                      8: the names of clients follow the commands
  *    2  version    2   the cluster version by which the entry is applied
  *    4  stamp      8   milliseconds since 1970 by the leader's clock
  *   12  seed       8   seed for the random numbers of the commands
  *   20  count      4   commands that follow
- *   24  checksum   4   CRC-32C of bytes 0..23 and of the commands
+ *   24  checksum   4   CRC-32C of bytes 0..23 and of all that follows
  *   28  command…, or with flag 2 only: budget(8), in bytes
+ *       names, with flag 8 only       see {@link EntryNames}
  *
  *   command = header arguments        see {@link CommandHeader} and {@code Arguments}
  * </pre>
@@ -35,6 +37,9 @@ public final class EntryFormat {
   public static final int BUDGET = 2;
 
   private static final int NEW_INCARNATION = 4;
+
+  /** A client of the entry's commands has a name. Since cluster version 4. */
+  static final int NAMES = 8;
 
   /** The format of entries that the first releases can apply. */
   private static final byte FIRST_FORMAT = 1;
@@ -99,6 +104,10 @@ public final class EntryFormat {
 
   static boolean renewsIncarnation(byte[] payload) {
     return (payload[1] & NEW_INCARNATION) != 0;
+  }
+
+  static boolean hasNames(byte[] payload) {
+    return (payload[1] & NAMES) != 0;
   }
 
   public static boolean setsBudget(byte[] payload) {

@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.raft.node.Proposal;
+import heartwood.server.version.Feature;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -42,6 +43,8 @@ public final class EntryProposal implements Proposal {
 
   /** An entry with more operations is left to the apply thread. */
   private static final int MAX_QUICK_OPERATIONS = 64;
+
+  private static final byte[] NO_NAMES = {};
 
   private final byte[] payload;
   private final List<Tries> tries;
@@ -92,9 +95,14 @@ public final class EntryProposal implements Proposal {
     for (Tries each : tries) {
       count += each.clients().size();
     }
+    byte[] names = Feature.AUTHORS.isIn(version) ? namesOf(batches, tries) : NO_NAMES;
     payload =
-        tries.isEmpty() ? payloadOf(batches, Math.toIntExact(bytes)) : payloadOf(batches, tries);
-    EntryFormat.seal(payload, flags, version, stampMillis, seed, count);
+        tries.isEmpty()
+            ? payloadOf(batches, Math.toIntExact(bytes + names.length))
+            : payloadOf(batches, tries, names.length);
+    System.arraycopy(names, 0, payload, payload.length - names.length, names.length);
+    int allFlags = names.length == 0 ? flags : flags | EntryFormat.NAMES;
+    EntryFormat.seal(payload, allFlags, version, stampMillis, seed, count);
   }
 
   /** Creates a proposal without commands that sets the memory that one command may hold. */
@@ -107,12 +115,30 @@ public final class EntryProposal implements Proposal {
     EntryFormat.seal(payload, EntryFormat.BUDGET, version, stampMillis, seed, 0);
   }
 
+  /** The names of the clients, in the order of the entry's commands. Empty if none has a name. */
+  private static byte[] namesOf(List<CommandBatch> batches, List<Tries> tries) {
+    boolean hasNames = false;
+    List<String> names = new ArrayList<>();
+    for (CommandBatch batch : batches) {
+      hasNames |= batch.hasNames();
+      names.addAll(batch.names());
+    }
+    int retryCount = 0;
+    for (Tries each : tries) {
+      for (ScheduledRetry retry : each.clients()) {
+        hasNames |= retry.batch().hasNames();
+        names.addAll(each.afterWrites() + retryCount++, retry.batch().names());
+      }
+    }
+    return hasNames ? EntryNames.encode(names) : NO_NAMES;
+  }
+
   /**
-   * Joins the writes of all batches, with room for the header before them. A single batch may need
-   * no copy.
+   * Joins the writes of all batches, with room for the header and the names. A single batch may
+   * need no copy.
    */
   private static byte[] payloadOf(List<CommandBatch> batches, int bytes) {
-    byte[] taken = batches.size() == 1 ? batches.get(0).takePayload() : null;
+    byte[] taken = batches.size() == 1 ? batches.get(0).takePayload(bytes) : null;
     if (taken != null) {
       return taken;
     }
@@ -127,7 +153,7 @@ public final class EntryProposal implements Proposal {
   }
 
   /** Joins the writes of all batches, and inserts the commands of blocked clients between them. */
-  private static byte[] payloadOf(List<CommandBatch> batches, List<Tries> tries) {
+  private static byte[] payloadOf(List<CommandBatch> batches, List<Tries> tries, int nameBytes) {
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     joined.write(new byte[EntryFormat.HEADER_BYTES], 0, EntryFormat.HEADER_BYTES);
     int writeCount = 0;
@@ -141,6 +167,7 @@ public final class EntryProposal implements Proposal {
         }
       }
     }
+    joined.writeBytes(new byte[nameBytes]);
     return joined.toByteArray();
   }
 

@@ -23,6 +23,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceToken;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.pubsub.MessageExchange;
@@ -80,6 +81,9 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** How many writes of clients the present entry has applied. */
   private int writeCount;
+
+  /** The names of the present entry's clients. */
+  private final EntryNames names = new EntryNames();
 
   /** The blocked clients that the present entry has answered. */
   private final Set<ScheduledRetry> served = new HashSet<>();
@@ -331,6 +335,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (EntryFormat.setsBudget(payload)) {
       setBudget(EntryFormat.budgetBytes(payload));
     }
+    int commandsEnd = names.beginEntry(payload);
     retry.beginEntry();
     once.beginEntry();
     if (proposal == null) {
@@ -347,9 +352,9 @@ public final class ReplicatedKeyspace implements StateMachine {
       }
     }
     boolean isStopped = state.revision() >= lastRevision;
-    if (offset != payload.length && !isStopped) {
+    if (offset != commandsEnd && !isStopped) {
       throw new MalformedException(
-          "entry " + entry + ": commands end at " + offset + " (expected: " + payload.length + ")");
+          "entry " + entry + ": commands end at " + offset + " (expected: " + commandsEnd + ")");
     }
     sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, seed);
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
@@ -468,6 +473,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     }
     int user = CommandHeader.user(payload, offset);
     Rights rights = users().rightsOf(user, replies.calls().caller(), state.store().rules());
+    Author author = new Author(users().numbered(user).name(), names.next());
     long revision = state.nextRevision();
     replies.calls().onRevision(revision);
     KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
@@ -479,7 +485,7 @@ public final class ReplicatedKeyspace implements StateMachine {
             arguments,
             CommandHeader.database(payload, offset),
             state.store().write(revision, spec.id()),
-            new CommandContext(state.stampMillis(), seed, revision).as(rights),
+            new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
             kept == null ? reply : kept);
     if (kept != null) {
       forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());

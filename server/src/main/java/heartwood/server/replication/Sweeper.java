@@ -58,6 +58,7 @@ public final class Sweeper {
     if (isSweep) {
       Jobs.sweep(txn, timestampMillis);
       OnceTokens.sweep(txn, timestampMillis);
+      state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
     }
     state.keyspace().endEntry(txn, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS, forgotten());
     txn.commit();
@@ -67,7 +68,10 @@ public final class Sweeper {
     }
     if (isSweep) {
       isSweepUnfinished =
-          usedAllItems || hasDead() || OnceTokens.hasExpired(state.store().read(), timestampMillis);
+          usedAllItems
+              || hasDead()
+              || hasUnusedAuthors()
+              || OnceTokens.hasExpired(state.store().read(), timestampMillis);
     }
   }
 
@@ -83,14 +87,15 @@ public final class Sweeper {
   }
 
   /**
-   * Whether an entry would have something to sweep: rows of deleted values that the horizon has
-   * passed, keys or fields that have expired by the clock, abandoned jobs, expired tokens, or
-   * versions that are older than the retention.
+   * Whether an entry would have something to sweep: rows of deleted values or authors that the
+   * horizon has passed, keys or fields that have expired by the clock, abandoned jobs, expired
+   * tokens, or versions that are older than the retention.
    */
   public boolean wantsSweep() {
     long now = clockMillis.getAsLong();
     return state.isInitialized()
         && (hasDead()
+            || hasUnusedAuthors()
             || (!state.keyspace().importMode().isOn()
                 && state.reading().databases().nextExpiry() <= now)
             || Jobs.hasAbandoned(state.store().read(), now)
@@ -100,6 +105,10 @@ public final class Sweeper {
 
   private boolean hasDead() {
     return state.reading().hasDead(forgotten());
+  }
+
+  private boolean hasUnusedAuthors() {
+    return state.keyspace().authors().hasUnused(state.store().past());
   }
 
   /** No readable moment contains a value that was deleted before this revision. */

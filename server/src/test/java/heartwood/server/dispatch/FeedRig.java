@@ -109,6 +109,6 @@ final class FeedRig {
 
   private static String bulkOf(Iterator<String> words) {
     words.next();
-    return words.next();
+    return words.hasNext() ? words.next() : ""; // The rig strips an empty last word.
   }
 }

@@ -37,7 +37,7 @@ class FeedTest {
 
     assertThat(found.get(0).id()).isEqualTo(revision + "-1");
     assertThat(found)
-        .extracting(each -> each.fields().toString())
+        .extracting(each -> each.fields().toString().replace(" user=default, client=,", ""))
         .containsExactly(
             "{event=set, key=a, type=string, command=set, time=%d, expires=%d, value=1, last=1}"
                 .formatted(now, now + 5000),

@@ -1,5 +1,6 @@
 package heartwood.server.replication;
 
+import static heartwood.server.version.ClusterVersion.LATEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,8 +42,8 @@ class EntryProposalTest {
   void largeCommandIsCopiedOnlyOnceIntoItsEntry() {
     CommandBatch batch = batchOf("SET", "large", "v".repeat(1 << 20));
 
-    EntryProposal first = new EntryProposal(List.of(batch), 0, 0, 1, 2, ended -> {});
-    EntryProposal second = new EntryProposal(List.of(batch), 0, 0, 3, 4, ended -> {});
+    EntryProposal first = new EntryProposal(List.of(batch), 0, LATEST, 1, 2, ended -> {});
+    EntryProposal second = new EntryProposal(List.of(batch), 0, LATEST, 3, 4, ended -> {});
 
     assertThat(first.payload()).isSameAs(batch.writeBytes());
     assertThat(second.payload()).as("the first one's header stays").isNotSameAs(first.payload());

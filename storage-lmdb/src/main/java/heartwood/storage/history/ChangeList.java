@@ -1,5 +1,6 @@
 package heartwood.storage.history;
 
+import heartwood.storage.Past;
 import heartwood.storage.StorageException;
 import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
@@ -18,15 +19,22 @@ import java.util.Arrays;
  *   for each change:
  *     step(varint)        its revision minus that of the change before; 0 for the first
  *     operation(varint)
- *     shared(varint)      how many bytes of the key are the same as in the change before
+ *     shared(varint)      bits 0 to 8: how many bytes of the key are the same as in the change before
+ *                         higher bits: the author plus one, or 0 if it is that of the change before
  *     rest(varint)        how many other bytes of the key follow
  *     key                 ...
  * </pre>
+ *
+ * <p>A segment begins without an author. So an author costs at most three bytes, and nothing while
+ * it stays the same. State formats before 7 have no authors.
  *
  * <p>Thread-safe; its appenders and readers belong to one thread each.
  */
 public final class ChangeList {
   private static final int MAX_HEADER_BYTES = 10 + 5 + 5 + 5;
+
+  /** Enough for the length of any key. */
+  private static final int SHARED_BITS = 9;
 
   private final Segments segments;
 
@@ -69,12 +77,18 @@ public final class ChangeList {
     private int firstPart;
     private long lastRevision = -1;
     private int lastPart;
+    private int lastAuthor;
     private byte[] lastKey = new byte[0];
 
     private Appender() {}
 
-    /** Adds a change. It may stay in memory until the transaction of a later change writes it. */
+    /** Adds a change without an author. */
     public void add(TablesWriter writer, long revision, int operation, ByteBuffer key) {
+      add(writer, revision, operation, Past.NO_AUTHOR, key);
+    }
+
+    /** Adds a change. It may stay in memory until the transaction of a later change writes it. */
+    public void add(TablesWriter writer, long revision, int operation, int author, ByteBuffer key) {
       int keyLength = key.remaining();
       if (length > 0 && length + MAX_HEADER_BYTES + keyLength > Block.TARGET_BYTES) {
         flush(writer);
@@ -87,6 +101,7 @@ public final class ChangeList {
       if (length == 0) {
         firstRevision = revision;
         firstPart = part;
+        lastAuthor = Past.NO_AUTHOR;
       } else {
         int mismatch = Arrays.mismatch(lastKey, keyBytes);
         shared = mismatch < 0 ? keyLength : mismatch;
@@ -94,13 +109,15 @@ public final class ChangeList {
       }
       length = Varint.put(bytes, length, step);
       length = Varint.put(bytes, length, operation);
-      length = Varint.put(bytes, length, shared);
+      int newAuthor = author == lastAuthor ? 0 : author + 1;
+      length = Varint.put(bytes, length, newAuthor << SHARED_BITS | shared);
       length = Varint.put(bytes, length, keyLength - shared);
       System.arraycopy(keyBytes, shared, bytes, length, keyLength - shared);
       length += keyLength - shared;
       lastKey = keyBytes;
       lastRevision = revision;
       lastPart = part;
+      lastAuthor = author;
     }
 
     private void flush(TablesWriter writer) {
@@ -139,6 +156,7 @@ public final class ChangeList {
     private int position;
     private long revision;
     private int operation;
+    private int author;
     private byte[] key = new byte[64];
     private int keyLength;
 
@@ -189,6 +207,7 @@ public final class ChangeList {
       value.get(segment);
       position = 0;
       keyLength = 0;
+      author = Past.NO_AUTHOR;
       revision = cursor.key().getLong(cursor.key().position());
       return true;
     }
@@ -196,7 +215,10 @@ public final class ChangeList {
     private void read() {
       revision += varint();
       operation = (int) varint();
-      int shared = (int) varint();
+      int both = (int) varint();
+      int shared = both & ((1 << SHARED_BITS) - 1);
+      int newAuthor = both >>> SHARED_BITS;
+      author = newAuthor == 0 ? author : newAuthor - 1;
       int rest = (int) varint();
       if (shared > keyLength || rest < 0 || rest > segment.length - position) {
         throw damaged();
@@ -229,6 +251,10 @@ public final class ChangeList {
 
     public int operation() {
       return operation;
+    }
+
+    public int author() {
+      return author;
     }
 
     /** Valid until the next move. */

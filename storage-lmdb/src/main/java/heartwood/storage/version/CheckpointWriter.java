@@ -378,7 +378,12 @@ final class CheckpointWriter implements AutoCloseable {
       }
       ByteBuffer key = overlay.key(log.changeRow(changeAt));
       sliceBytes += key.remaining();
-      changes.add(writer, log.changeRevision(changeAt), log.changeOperation(changeAt), key);
+      changes.add(
+          writer,
+          log.changeRevision(changeAt),
+          log.changeOperation(changeAt),
+          log.changeAuthor(changeAt),
+          key);
       maybeRest(changeAt);
     }
     changes.end(writer);

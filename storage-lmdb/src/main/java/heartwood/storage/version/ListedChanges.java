@@ -107,6 +107,11 @@ final class ListedChanges implements Past.Changes {
   }
 
   @Override
+  public int author() {
+    return tables != null ? tables.author() : layers.log(requireOverlay()).changeAuthor(at);
+  }
+
+  @Override
   public ByteBuffer key() {
     if (tables != null) {
       return tables.key();

@@ -34,15 +34,15 @@ final class ListedRows {
     count++;
   }
 
-  void addTo(OverlayLog log, long revision) {
+  void addTo(OverlayLog log, long revision, int author) {
     if (count == 1) {
-      log.addChange(revision, operations[0], rows[0]);
+      log.addChange(revision, operations[0], author, rows[0]);
     } else if (count > 1) {
       Integer[] order = new Integer[count];
       Arrays.setAll(order, i -> i);
       Arrays.sort(order, (a, b) -> Arrays.compareUnsigned(keys[a], keys[b]));
       for (int at : order) {
-        log.addChange(revision, operations[at], rows[at]);
+        log.addChange(revision, operations[at], author, rows[at]);
       }
     }
   }

@@ -1,5 +1,6 @@
 package heartwood.storage.version;
 
+import heartwood.storage.Past;
 import heartwood.storage.history.StampList.Stamp;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OverlayLog {
   private static final int OPERATION_BITS = 16;
+  private static final int ROW_SHIFT = OPERATION_BITS + Integer.bitCount(Past.MAX_AUTHOR);
 
   // All stamps except the last one, which later entries may share.
   private long[] stampMillis = new long[ArrayGrowth.FIRST_LENGTH];
@@ -20,7 +22,7 @@ final class OverlayLog {
 
   private long[] changeRevisions = new long[ArrayGrowth.FIRST_LENGTH];
 
-  /** Row number and, in the low 16 bits, the operation. */
+  /** From the highest bits down: the row number (31), the author (17) and the operation (16). */
   private long[] changes = new long[ArrayGrowth.FIRST_LENGTH];
 
   private int changeCount;
@@ -63,13 +65,13 @@ final class OverlayLog {
     lastStamp = new Stamp(stamp, revision, writtenBytes);
   }
 
-  void addChange(long revision, int operation, int row) {
+  void addChange(long revision, int operation, int author, int row) {
     if (changeCount == changes.length) {
       changeRevisions = Arrays.copyOf(changeRevisions, ArrayGrowth.lengthFor(changeCount));
       changes = Arrays.copyOf(changes, ArrayGrowth.lengthFor(changeCount));
     }
     changeRevisions[changeCount] = revision;
-    changes[changeCount] = (long) row << OPERATION_BITS | operation;
+    changes[changeCount] = (long) row << ROW_SHIFT | (long) author << OPERATION_BITS | operation;
     changeCount++;
   }
 
@@ -85,8 +87,12 @@ final class OverlayLog {
     return (int) changes[at] & ((1 << OPERATION_BITS) - 1);
   }
 
+  int changeAuthor(int at) {
+    return (int) (changes[at] >>> OPERATION_BITS) & Past.MAX_AUTHOR;
+  }
+
   int changeRow(int at) {
-    return (int) (changes[at] >>> OPERATION_BITS);
+    return (int) (changes[at] >>> ROW_SHIFT);
   }
 
   /** The position of the first change after a revision. */

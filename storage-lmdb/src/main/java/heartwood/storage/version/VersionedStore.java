@@ -280,7 +280,7 @@ public final class VersionedStore implements Store {
     return new VersionedWriteTxn(this, layers, redo, revision, operation);
   }
 
-  void commit(RedoBuffer writes, long revision) {
+  void commit(RedoBuffer writes, long revision, int author) {
     Overlay active = layers.active();
     long sum = 0; // A sum does not depend on the order in which a command wrote its rows.
     boolean wrote = false;
@@ -314,12 +314,12 @@ public final class VersionedStore implements Store {
       wrote = true;
     }
     if (changesDigest) {
-      digest = Hash64.mix(digest, sum);
+      digest = Hash64.mix(digest, sum + author);
     }
     if (wrote) {
       isInsideEntry = true;
       committedRevision = revision;
-      listed.addTo(active.log(), revision);
+      listed.addTo(active.log(), revision, author);
     }
     discard(writes);
   }

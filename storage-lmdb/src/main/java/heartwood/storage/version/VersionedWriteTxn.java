@@ -1,6 +1,7 @@
 package heartwood.storage.version;
 
 import heartwood.storage.Cursor;
+import heartwood.storage.Past;
 import heartwood.storage.Row;
 import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
@@ -13,6 +14,7 @@ final class VersionedWriteTxn implements WriteTxn {
   private final Layers layers;
   private final RedoBuffer redo;
   private final long revision;
+  private int author = Past.NO_AUTHOR;
   private boolean isOver;
 
   VersionedWriteTxn(
@@ -33,6 +35,16 @@ final class VersionedWriteTxn implements WriteTxn {
   public void operation(int operation) {
     requireOpen();
     redo.begin(operation);
+  }
+
+  @Override
+  public void author(int newAuthor) {
+    requireOpen();
+    if (newAuthor < 0 || newAuthor > Past.MAX_AUTHOR) {
+      throw new IllegalArgumentException(
+          "author: " + newAuthor + " (expected: 0.." + Past.MAX_AUTHOR + ")");
+    }
+    author = newAuthor;
   }
 
   @Override
@@ -107,7 +119,7 @@ final class VersionedWriteTxn implements WriteTxn {
     requireOpen();
     layers.requireNoCursor();
     isOver = true;
-    store.commit(redo, revision);
+    store.commit(redo, revision, author);
   }
 
   @Override

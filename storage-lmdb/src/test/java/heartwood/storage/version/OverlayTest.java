@@ -126,7 +126,7 @@ class OverlayTest {
     long largestStep = 0;
     for (int revision = 1; revision <= 300_000; revision++) {
       long before = overlay.bytes();
-      overlay.log().addChange(revision, 0, 1);
+      overlay.log().addChange(revision, 0, 0, 1);
       overlay.log().addStamp(revision, revision, 0);
       put(overlay, 7, revision);
       largestStep = Math.max(largestStep, overlay.bytes() - before);
@@ -139,7 +139,7 @@ class OverlayTest {
     Overlay overlay = new Overlay(0);
     long whenNew = overlay.bytes();
     for (int revision = 1; revision <= 10_000; revision++) {
-      overlay.log().addChange(revision, 0, 1);
+      overlay.log().addChange(revision, 0, 0, 1);
       overlay.log().addStamp(revision, revision, 0);
     }
     overlay.clear();

@@ -1,5 +1,8 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.author.Author;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The only source of time and randomness for a command. The leader stamps both into the entry, so
  * every node computes the same bytes. A read gets the stamp of the last applied entry. Immutable.
@@ -11,12 +14,18 @@ package heartwood.server.keyspace;
  *     clock for a stale read. Never before the stamp. It affects neither what is stored nor which
  *     keys are visible
  * @param rights of the command's user
+ * @param author of a client's write; null for a read, and for the node's own work
  */
 public record CommandContext(
-    long stampMillis, long seed, long revision, long clockMillis, Rights rights) {
+    long stampMillis,
+    long seed,
+    long revision,
+    long clockMillis,
+    Rights rights,
+    @Nullable Author author) {
   /** A command with all rights. */
   public CommandContext(long stampMillis, long seed, long revision, long clockMillis) {
-    this(stampMillis, seed, revision, clockMillis, Rights.ALL);
+    this(stampMillis, seed, revision, clockMillis, Rights.ALL, null);
   }
 
   /** A command that sees only the time of the log. */
@@ -28,6 +37,11 @@ public record CommandContext(
   public CommandContext as(Rights ofUser) {
     return ofUser == rights
         ? this
-        : new CommandContext(stampMillis, seed, revision, clockMillis, ofUser);
+        : new CommandContext(stampMillis, seed, revision, clockMillis, ofUser, author);
+  }
+
+  /** This context for a write of an author. */
+  public CommandContext by(@Nullable Author writer) {
+    return new CommandContext(stampMillis, seed, revision, clockMillis, rights, writer);
   }
 }

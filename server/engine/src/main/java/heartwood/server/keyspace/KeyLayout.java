@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  *              45 │ 02 │ id 8 │ part 4
  *   USER       46 │ …                                          → see UserRows
  *   ONCE       47 or 48 │ …                                    → see OnceTokens
+ *   AUTHOR     49 │ number 4                                   → see AuthorTable
  * </pre>
  *
  * <p>EXPIRY lists a key under the time at which it will be gone. This is its own expiry or, with

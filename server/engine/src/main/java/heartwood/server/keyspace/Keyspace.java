@@ -1,9 +1,12 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.author.AuthorTable;
 import heartwood.server.keyspace.event.CallListener;
 import heartwood.server.keyspace.event.DestructiveWrites;
 import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.keyspace.limit.ReadBudget;
+import heartwood.server.keyspace.settings.HistorySettings;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
@@ -80,6 +83,9 @@ public final class Keyspace {
 
   /** The write transaction, which is also {@link #reads}; null unless a revision is written. */
   private @Nullable WriteTxn writes;
+
+  /** Null until it is needed: a keyspace that only reads never loads it. */
+  private @Nullable AuthorTable authors;
 
   private CallListener calls = CallListener.NONE;
   private IntSupplier clusterVersion = () -> 0;
@@ -161,6 +167,7 @@ public final class Keyspace {
     present = newPresent;
     past = null;
     guard = null;
+    authors = null;
     reads = null;
     writes = null;
     writer.discard();
@@ -230,6 +237,7 @@ public final class Keyspace {
     meter.stop();
     writer.finish();
     WriteTxn txn = writes();
+    maybeRecordAuthor(txn);
     txn.commit();
     txn.close();
     state().keep();
@@ -240,6 +248,15 @@ public final class Keyspace {
     changes.keep();
     scripts.keep();
     importMode.keep();
+  }
+
+  private void maybeRecordAuthor(WriteTxn txn) {
+    Author author = context.author();
+    HistorySettings settings = history().settings();
+    if (author != null && txn.bytes() > 0 && !settings.isOff() && has(Feature.AUTHORS)) {
+      txn.author(
+          authors().numberOf(author, txn, context.stampMillis(), settings.retentionMillis()));
+    }
   }
 
   /** Undoes all writes since {@link #begin}, in the store and in memory. */
@@ -366,6 +383,13 @@ public final class Keyspace {
 
   public KeyWriter writer() {
     return writer;
+  }
+
+  public AuthorTable authors() {
+    if (authors == null) {
+      authors = new AuthorTable(latest());
+    }
+    return authors;
   }
 
   public HistoryRules history() {

@@ -57,6 +57,11 @@ record MeteredTxn(WriteTxn txn, RevisionMeter meter) implements WriteTxn {
   }
 
   @Override
+  public void author(int author) {
+    txn.author(author);
+  }
+
+  @Override
   public @Nullable Row get(byte[] key) {
     return txn.get(key);
   }

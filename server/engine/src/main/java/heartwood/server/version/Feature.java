@@ -117,6 +117,9 @@ public enum Feature {
   /** A pin has an owner. */
   PIN_OWNERS(4),
 
+  /** The log carries the names of clients, and history has the author of each revision. */
+  AUTHORS(4),
+
   /** Only {@code @admin}, {@code @all} or its name grants a command that can harm other users. */
   ADMIN_ONLY_COMMANDS(4),
 

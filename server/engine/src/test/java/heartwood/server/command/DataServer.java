@@ -7,6 +7,7 @@ import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MapStore;
+import heartwood.server.keyspace.author.Author;
 import heartwood.server.types.DataCommands;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.Applied;
@@ -14,6 +15,7 @@ import heartwood.storage.ReadTxn;
 import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data commands over a store in memory, on a clock of its own. Each command is an entry, but
@@ -36,6 +38,10 @@ public final class DataServer implements Server {
   public long stampMillis = 1_700_000_000_000L;
   public long revision;
   public int database;
+
+  /** Who writes the next commands. */
+  public @Nullable Author author;
+
   private long entryIndex;
   public int sweepRows = 3;
 
@@ -115,7 +121,7 @@ public final class DataServer implements Server {
           args,
           database,
           present.write(revision, spec.id()),
-          context(),
+          context().by(author),
           sink);
       maybeEndEntry();
     }

@@ -32,6 +32,8 @@ final class MapPast implements Past {
   /** The last revision of each stamp. */
   private final NavigableMap<Long, Long> stamps = new TreeMap<>();
 
+  private final Map<Long, Integer> authors = new TreeMap<>();
+
   private long horizon;
 
   MapPast(Function<byte[], ByteBuffer> lend) {
@@ -53,6 +55,12 @@ final class MapPast implements Past {
             && Arrays.equals(writes.get(at - 1).key, key);
     if (!isKnown) {
       writes.add(at, write);
+    }
+  }
+
+  void recordAuthor(long revision, int author) {
+    if (author != NO_AUTHOR) {
+      authors.put(revision, author);
     }
   }
 
@@ -231,6 +239,11 @@ final class MapPast implements Past {
     @Override
     public int operation() {
       return requireNonNull(write).operation;
+    }
+
+    @Override
+    public int author() {
+      return authors.getOrDefault(revision(), NO_AUTHOR);
     }
 
     @Override

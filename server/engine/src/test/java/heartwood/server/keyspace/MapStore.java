@@ -160,6 +160,7 @@ public final class MapStore implements Store {
   private final class MapTxn implements WriteTxn {
     private final long revision;
     private int operation;
+    private int author;
     private boolean isCommitted;
 
     MapTxn(long revision, int operation) {
@@ -175,6 +176,11 @@ public final class MapStore implements Store {
     @Override
     public void operation(int newOperation) {
       operation = newOperation;
+    }
+
+    @Override
+    public void author(int newAuthor) {
+      author = newAuthor;
     }
 
     @Override
@@ -254,12 +260,13 @@ public final class MapStore implements Store {
 
     @Override
     public long bytes() {
-      return 0;
+      return undo.size();
     }
 
     @Override
     public void commit() {
       isCommitted = true;
+      past.recordAuthor(revision, author);
       for (Undo each : undo) {
         if (each.isListed) {
           past.record(revision, each.operation, each.key, rows.get(each.key));

@@ -66,7 +66,7 @@ final class BlockedClient extends Waiter implements ScheduledRetry {
 
   /** The maximum size of a retry in an entry. */
   int tryBytes() {
-    return TRY_HEAD_BYTES + batch.writeLength();
+    return TRY_HEAD_BYTES + batch.maxLoggedBytes();
   }
 
   @Override

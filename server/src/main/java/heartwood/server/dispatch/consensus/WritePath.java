@@ -235,7 +235,7 @@ public final class WritePath {
         break;
       }
       bytes += batch.bytes();
-      payloadBytes += batch.writeLength();
+      payloadBytes += batch.maxLoggedBytes();
       count++;
     }
     return nextEntryHasRoomFor(payloadBytes) ? count : 0;

@@ -94,9 +94,9 @@ final class NodeMutants {
             "expires by the local clock",
             STATE,
             "state.store().write(revision, spec.id()),\n"
-                + "            new CommandContext(state.stampMillis(), seed, revision).as(rights),",
+                + "            new CommandContext(state.stampMillis(), seed, revision).as(rights)",
             "state.store().write(revision, spec.id()),\n            new CommandContext("
-                + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights),"));
+                + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"));
     all.add(
         node(
             "reads do not wait for time",

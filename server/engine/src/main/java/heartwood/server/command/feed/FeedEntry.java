@@ -1,11 +1,14 @@
 package heartwood.server.command.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.RevisionCauses;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.keyspace.history.ChangeScan;
 import heartwood.server.keyspace.history.HistoryEvent;
@@ -62,6 +65,13 @@ final class FeedEntry {
     }
     if (state != null && state.value() != null) {
       entry.add("value", state.value());
+    }
+    Author author = change.author();
+    if (author != null) {
+      entry.add("user", author.user().getBytes(UTF_8));
+      if (author.client() != null) {
+        entry.add("client", author.client());
+      }
     }
     return entry;
   }

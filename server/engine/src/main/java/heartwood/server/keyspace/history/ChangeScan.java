@@ -5,6 +5,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.MomentGuard;
 import heartwood.server.keyspace.Namespaces;
+import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
@@ -27,6 +28,7 @@ public final class ChangeScan implements AutoCloseable {
   private final Past past;
   private final ChangeId after;
   private final Past.Changes changes;
+  private final RevisionAuthors authors;
 
   /** The namespaces at the end of the current revision. */
   private Namespaces namespaces;
@@ -48,6 +50,7 @@ public final class ChangeScan implements AutoCloseable {
     this.present = present;
     this.past = present.past();
     this.after = after;
+    authors = new RevisionAuthors(present);
     revision = after.revision();
     namespaces = present.namespacesAt(revision);
     changes = past.changes(revision - 1, toRevision);
@@ -81,6 +84,11 @@ public final class ChangeScan implements AutoCloseable {
   /** The command that made the change: see {@link Past.Changes#operation}. */
   public int operation() {
     return changes.operation();
+  }
+
+  /** Who made the change; null if it has no author. */
+  public @Nullable Author author() {
+    return authors.of(changes);
   }
 
   /** Whether the change replaced all keys of its database. Such a change has no key. */

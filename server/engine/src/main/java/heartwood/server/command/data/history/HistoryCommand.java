@@ -1,5 +1,7 @@
 package heartwood.server.command.data.history;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -12,11 +14,14 @@ import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.history.FieldHistory;
 import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.history.ScalarType;
+import heartwood.server.version.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * the command, the new type ("none" after a deletion), the value, and the expiry or -1. For types
  * other than strings, the value is the number of elements; NOVALUES leaves it out. A renamed key
  * has a seventh element, the other name. If a value was written before the oldest readable moment,
- * its command is "earlier", and its time is -1 if it is no longer known.
+ * its command is "earlier", and its time is -1 if it is no longer known. WITHAUTHOR adds the user
+ * and the client's name at the end; each is null if it is not known.
  */
 public final class HistoryCommand {
   private static final int DEFAULT_COUNT = 10;
@@ -58,7 +64,8 @@ public final class HistoryCommand {
       long to,
       int count,
       boolean isOldestFirst,
-      boolean hasNoValues) {
+      boolean hasNoValues,
+      boolean hasAuthors) {
 
     /**
      * Estimates how many events the command visits. To find the oldest events, or those of a field,
@@ -72,13 +79,14 @@ public final class HistoryCommand {
     /**
      * @throws BelowFloorException if the requested history was purged
      */
-    static Options parse(Arguments args, Moments moments, KeyHistory history) {
+    static Options parse(Arguments args, Keyspace keyspace, Moments moments, KeyHistory history) {
       byte[] field = null;
       long from = history.horizon();
       long to = moments.find(new Moment.Now()).revision();
       int count = DEFAULT_COUNT;
       boolean isOldestFirst = false;
       boolean hasNoValues = false;
+      boolean hasAuthors = false;
       for (int i = 2; i < args.count(); i++) {
         boolean hasNext = i + 1 < args.count();
         if (args.is(i, "field") && hasNext) {
@@ -93,12 +101,14 @@ public final class HistoryCommand {
           isOldestFirst = true;
         } else if (args.is(i, "novalues")) {
           hasNoValues = true;
+        } else if (args.is(i, "withauthor") && keyspace.has(Feature.AUTHORS)) {
+          hasAuthors = true;
         } else {
           throw Errors.syntax();
         }
       }
       history.requireAskable(Math.min(from, to));
-      return new Options(field, from, to, count, isOldestFirst, hasNoValues);
+      return new Options(field, from, to, count, isOldestFirst, hasNoValues, hasAuthors);
     }
   }
 
@@ -110,12 +120,12 @@ public final class HistoryCommand {
     return count;
   }
 
-  /** HISTORY key [FIELD field] [FROM time] [TO time] [COUNT n] [REV] [NOVALUES]. */
+  /** HISTORY key [FIELD field] [FROM time] [TO time] [COUNT n] [REV] [NOVALUES] [WITHAUTHOR]. */
   private void history(Arguments args, Keyspace keyspace, ReplySink reply) {
     byte[] key = args.bytes(1);
     Moments moments = new Moments(keyspace);
     KeyHistory keyHistory = new KeyHistory(keyspace, key);
-    Options options = Options.parse(args, moments, keyHistory);
+    Options options = Options.parse(args, keyspace, moments, keyHistory);
     keyspace.budget().willVisit(options.rows());
     List<HistoryEvent> events = events(keyspace, key, options, keyHistory);
     reply.array(events.size());
@@ -217,7 +227,8 @@ public final class HistoryCommand {
       other = new KeyHistory(keyspace, key).otherKeyOf(revision, operationId);
       operation = other == null ? operation : event.type() == null ? "renamed-to" : "renamed-from";
     }
-    reply.array(5 + (options.hasNoValues ? 0 : 1) + (other == null ? 0 : 1));
+    reply.array(
+        5 + (options.hasNoValues ? 0 : 1) + (other == null ? 0 : 1) + (options.hasAuthors ? 2 : 0));
     reply.integer(revision);
     reply.integer(isTimeKnown ? keyspace.stampOf(revision) : UNKNOWN_TIME);
     reply.bulk(operation);
@@ -229,6 +240,22 @@ public final class HistoryCommand {
     reply.integer(event.expiry() == KeyEntry.NO_EXPIRY ? NO_EXPIRY : event.expiry());
     if (other != null) {
       reply.bulk(other);
+    }
+    if (options.hasAuthors) {
+      replyAuthor(isEarlier ? null : new RevisionAuthors(keyspace).of(revision), reply);
+    }
+  }
+
+  private static void replyAuthor(@Nullable Author author, ReplySink reply) {
+    if (author == null) {
+      reply.nullBulk();
+    } else {
+      reply.bulk(author.user().getBytes(UTF_8));
+    }
+    if (author == null || author.client() == null) {
+      reply.nullBulk();
+    } else {
+      reply.bulk(author.client());
     }
   }
 
