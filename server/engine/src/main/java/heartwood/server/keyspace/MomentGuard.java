@@ -83,11 +83,14 @@ public final class MomentGuard {
   private @Nullable Floor floorAbove(
       byte[] rawKey, byte @Nullable [] key, @Nullable ByteBuffer row) {
     Floor floor = ofRows(rawKey);
+    if (floor == null && key != null) {
+      floor = ofName(key); // Before the object, because only some nodes have an excluded row.
+    }
     if (floor == null && row != null) {
       long objectId = MetadataRow.objectIdOf(row);
       floor = objectId == KeyEntry.NO_OBJECT ? null : ofRows(KeyLayout.objectPosition(objectId));
     }
-    return floor != null || key == null ? floor : ofName(key);
+    return floor;
   }
 
   private @Nullable Floor ofRows(byte[] beginning) {

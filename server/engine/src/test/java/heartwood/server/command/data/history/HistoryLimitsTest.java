@@ -126,6 +126,17 @@ class HistoryLimitsTest extends SteppedServer {
     assertThat(at(renamed + 1, "HGET user:1 f")).isEqualTo("\"2\"");
   }
 
+  /** Only a node that still has the excluded row can see the floor of its object. */
+  @Test
+  void exclusionIsReportedBeforeTheFloorOfAnObject() {
+    exclude("session:*");
+    long written = run("HSET session:1 f " + LONG, "RENAME session:1 user:1");
+    run("TIMELINE SET history-max-versions-per-key 1", "HSET user:1 f 1", "HSET user:1 f 2");
+    server.endEntry();
+
+    assertThat(at(written, "HGET session:1 f")).endsWith("see history-exclude-pattern");
+  }
+
   /** Chunks of a long string, fields of a hash: they need not wait for the horizon. */
   @Test
   void valuesWithoutHistoryAreFreedAtOnce() {
