@@ -148,6 +148,7 @@ public final class LoopDispatcher implements Dispatcher {
     if (client.unansweredCount() > unanswered) {
       client.inFlight().onTaken();
     }
+    transactions.onTaken(client, spec);
     client.scriptLookup = null;
     client.heldWork().drop();
     client.onCommandEnded();

@@ -10,6 +10,7 @@ import heartwood.server.command.CommandAction.InTransaction;
 import heartwood.server.command.CommandAction.InTransaction.Step;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.spec.CommandFlag;
@@ -28,8 +29,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MULTI, DISCARD, WATCH and UNWATCH, and the commands that are queued between MULTI and EXEC.
- * Confined to an event loop.
+ * MULTI, DISCARD, WATCH, TIMELINE WATCH and UNWATCH, and the commands that are queued between MULTI
+ * and EXEC. Confined to an event loop.
  *
  * <p>{@link ExecPath} runs them when EXEC arrives.
  */
@@ -58,7 +59,11 @@ final class TransactionPath {
 
   static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
 
+  private static final String WATCH_FAILED =
+      "EXECABORT Transaction discarded because TIMELINE WATCH has failed.";
+
   private final CommandSpec versions;
+  private final CommandSpec versionsSince;
   private final LocalReplies answers;
   private final FreeSpace space;
   private final SlotRules slots;
@@ -79,6 +84,7 @@ final class TransactionPath {
       PendingBytes backlog,
       Route route) {
     this.versions = TransactionCommands.of(table).versions();
+    this.versionsSince = table.get(InternalCommand.WATCH_VERSIONS_SINCE);
     this.space = space;
     this.applied = applied;
     this.leadership = leadership;
@@ -104,6 +110,15 @@ final class TransactionPath {
     return outcome;
   }
 
+  /** Called after each command that was taken, wherever it may have been refused. */
+  void onTaken(DispatchedClient client, @Nullable CommandSpec spec) {
+    if (spec != null
+        && spec.action() instanceof InTransaction action
+        && action.step() == Step.WATCH_SINCE) {
+      client.transaction().endWatchSince();
+    }
+  }
+
   /** The client drops its transaction. */
   void end(DispatchedClient client) {
     client.transaction().end();
@@ -113,6 +128,9 @@ final class TransactionPath {
   private Outcome step(DispatchedClient client, CommandSpec spec, Step step, Request request) {
     Transaction transaction = client.transaction();
     if (step == Step.EXEC && transaction.isOpen() && !transaction.isSpoiled()) {
+      if (transaction.hasFailedWatch()) {
+        return refuseWhole(client, spec, WATCH_FAILED);
+      }
       return transaction.hasSeveralSlots() && !slots.mayDiffer()
           ? refuseWhole(client, spec, ErrorReplies.CROSS_SLOT)
           : exec.take(client, spec, OnceRequest.tokenOf(request));
@@ -121,7 +139,8 @@ final class TransactionPath {
       return Outcome.HELD; // These commands take effect at once, so they must not run twice.
     }
     Moment frozenAt = client.state().frozenAt();
-    if (frozenAt != null && (step == Step.MULTI || step == Step.WATCH)) {
+    if (frozenAt != null
+        && (step == Step.MULTI || step == Step.WATCH || step == Step.WATCH_SINCE)) {
       return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
     return switch (step) {
@@ -146,10 +165,10 @@ final class TransactionPath {
         transaction.end();
         yield answers.ok(client, spec, request);
       }
-      case WATCH ->
+      case WATCH, WATCH_SINCE ->
           transaction.isOpen()
               ? answers.reject(client, spec, "ERR WATCH inside MULTI is not allowed")
-              : watch(client, spec, request);
+              : watch(client, spec, step == Step.WATCH_SINCE, request);
       case UNWATCH -> {
         if (transaction.isOpen()) {
           yield queue(client, spec, request);
@@ -182,7 +201,8 @@ final class TransactionPath {
   // ---- WATCH ----
 
   /** Asks for the revisions of the keys first. Meanwhile the command is held. */
-  private Outcome watch(DispatchedClient client, CommandSpec spec, Request request) {
+  private Outcome watch(
+      DispatchedClient client, CommandSpec spec, boolean isSince, Request request) {
     EncodedReply result = client.query().end();
     if (result == null) {
       String refusal = refusalOfBytes(client, request);
@@ -190,7 +210,7 @@ final class TransactionPath {
         refusal = redirection(client, spec, slotOf(client, spec, request));
       }
       return refusal == null
-          ? route.ask(client, versions, request)
+          ? route.ask(client, isSince ? versionsSince : versions, request)
           : answers.reject(client, spec, refusal);
     }
     String error = result.error();
@@ -198,12 +218,17 @@ final class TransactionPath {
       return answers.reject(client, spec, error);
     }
     List<EncodedReply> revisions = result.elements();
-    for (int i = 1; i < request.count(); i++) {
+    int first = request.count() - revisions.size();
+    for (int i = first; i < request.count(); i++) {
       byte[] key = new byte[request.length(i)];
       request.copyTo(i, key, 0);
       client
           .transaction()
-          .watch(new WatchedKey(client.database(), key, revisions.get(i - 1).integer()), backlog);
+          .watch(
+              new WatchedKey(client.database(), key, revisions.get(i - first).integer()), backlog);
+    }
+    if (isSince) {
+      client.transaction().onWatchedSince();
     }
     return answers.ok(client);
   }

@@ -86,13 +86,20 @@ public sealed interface CommandAction {
 
   /** A command that begins, ends or guards a transaction of its client. */
   record InTransaction(Step step) implements CommandAction {
-    /** Each command has the name of its step. */
+    /** The commands of this kind. */
     public enum Step {
-      MULTI,
-      EXEC,
-      DISCARD,
-      WATCH,
-      UNWATCH
+      MULTI("multi"),
+      EXEC("exec"),
+      DISCARD("discard"),
+      WATCH("watch"),
+      WATCH_SINCE("timeline|watch"),
+      UNWATCH("unwatch");
+
+      public final String command;
+
+      Step(String command) {
+        this.command = command;
+      }
     }
   }
 

@@ -15,6 +15,7 @@ import heartwood.server.command.data.generic.ScanCommands;
 import heartwood.server.command.data.history.HistoryCommand;
 import heartwood.server.command.data.history.PinCommands;
 import heartwood.server.command.data.history.PurgeCommand;
+import heartwood.server.command.data.history.RevisionCommands;
 import heartwood.server.command.data.history.RewindCommand;
 import heartwood.server.command.data.history.TimelineCommands;
 import heartwood.server.command.data.importing.ImportCommands;
@@ -55,6 +56,7 @@ public final class DataCommands {
 
     HistoryCommand.register(table);
     TimelineCommands.register(table);
+    RevisionCommands.register(table);
     PinCommands.register(table);
     PurgeCommand.register(table);
     RewindCommand.register(table);

@@ -29,6 +29,14 @@ public final class Transaction {
   /** Whether a command was refused, so that EXEC will abort the transaction. */
   private boolean isSpoiled;
 
+  /**
+   * Whether a TIMELINE WATCH has failed, so that EXEC will abort the transaction. Clients send both
+   * in one pipeline, and the commands must not run without their condition.
+   */
+  private boolean hasFailedWatch;
+
+  private boolean hasWatchedSince;
+
   /** Whether EXEC has arrived. It may be held, and dispatched again. */
   private boolean isExecBegun;
 
@@ -85,12 +93,30 @@ public final class Transaction {
     return commandBytes.bytes() + watchedBytes.bytes();
   }
 
-  /** Watches a key. If it is watched already, the earlier revision counts. */
+  /** Watches a key. If it is watched already at another revision, it has changed. */
   public void watch(WatchedKey key, PendingBytes backlog) {
     WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
-    if (watched.putIfAbsent(name, key) == null) {
+    WatchedKey earlier = watched.putIfAbsent(name, key);
+    if (earlier == null) {
       watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, backlog);
+    } else if (earlier.revision() != key.revision()) {
+      watched.put(name, new WatchedKey(key.database(), earlier.key(), WatchedKey.CHANGED));
     }
+  }
+
+  /** The running TIMELINE WATCH has all its keys. */
+  public void onWatchedSince() {
+    hasWatchedSince = true;
+  }
+
+  /** A TIMELINE WATCH was answered. It has failed unless {@link #onWatchedSince} came first. */
+  public void endWatchSince() {
+    hasFailedWatch |= !hasWatchedSince;
+    hasWatchedSince = false;
+  }
+
+  public boolean hasFailedWatch() {
+    return hasFailedWatch;
   }
 
   public boolean hasWatched() {
@@ -102,6 +128,7 @@ public final class Transaction {
   }
 
   public void unwatch() {
+    hasFailedWatch = false;
     watched.clear();
     watchedBytes.release();
   }

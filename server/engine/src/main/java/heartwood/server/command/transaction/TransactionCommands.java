@@ -14,7 +14,6 @@ import heartwood.server.command.KeyspaceCommand;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights.Place;
 import java.nio.ByteBuffer;
-import java.util.Locale;
 
 /**
  * The commands of transactions, and the internal ones that do their work on the keyspace.
@@ -29,7 +28,7 @@ public record TransactionCommands(
 
   public static void register(CommandTable table) {
     for (InTransaction.Step step : InTransaction.Step.values()) {
-      table.register(step.name().toLowerCase(Locale.ROOT), new InTransaction(step));
+      table.register(step.command, new InTransaction(step));
     }
     KeyspaceCommand run = (args, keyspace, reply) -> run(table, args, keyspace, reply);
     CarriedCommands queued = (request, visitor) -> forEach(table, request, visitor);
