@@ -176,6 +176,9 @@ function needsConnection(name, words) {
   if (name === 'CLIENT') {
     return words.length > 1 && !STATELESS_CLIENT.has(words[1].toUpperCase());
   }
+  if (name === 'TIMELINE') {
+    return words[1]?.toUpperCase() === 'WATCH';
+  }
   // A moment after the user's name would freeze the connection.
   return NEED_CONNECTION.has(name) || (name === 'AUTH' && words.length > 2 && words[1].includes('~'));
 }

@@ -31,6 +31,7 @@ final class HelpCommands {
 
   private static final List<String> REWIND_OPTIONS =
       List.of(
+          "AS copies the old value of one key to a new key. Its only option is DRYRUN.",
           "UNTIL undoes only the changes up to that time. Keys that were written later are skipped.",
           "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
               + " and their revision.",

@@ -103,6 +103,7 @@ class CommandBarTest {
             "CLIENT ASOF -1s",
             "CLIENT REPLY OFF",
             "SUBSCRIBE news",
+            "TIMELINE WATCH @0 k",
             "HELLO 3",
             "WAIT 0 0",
             "AUTH default~-1s secret")) {

@@ -214,6 +214,10 @@ public final class CommandSpec {
     if (action instanceof Once once) {
       return OnceRequest.findKeys(once.commands(), request, keys);
     }
+    if (id() == SlicedRewind.REWIND && RewindAsForm.matches(request)) {
+      RewindAsForm.addKeys(keys);
+      return true;
+    }
     boolean valid = true;
     for (int i = 0; i < facts.keySpecs().size(); i++) {
       valid &= facts.keySpecs().get(i).findKeys(request, keys);

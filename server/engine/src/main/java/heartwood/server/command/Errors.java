@@ -24,6 +24,7 @@ public final class Errors {
   public static final String NO_SUCH_KEY = "ERR no such key";
   public static final String SAME_OBJECT = "ERR source and destination objects are the same";
   public static final String DB_OUT_OF_RANGE = "ERR DB index is out of range";
+  public static final String BUSY_KEY = "BUSYKEY Target key name already exists.";
   public static final String INVALID_CURSOR = "ERR invalid cursor";
   static final String INTERNAL = "ERR internal error";
 

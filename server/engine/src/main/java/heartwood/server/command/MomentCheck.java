@@ -31,6 +31,12 @@ public final class MomentCheck {
 
   /** Keys may be named TO or UNTIL, so the moments are found as the command finds them. */
   private static void checkRewind(Arguments args) {
+    if (RewindAsForm.matches(args)) {
+      if (!args.text(RewindAsForm.TIME).startsWith("~")) {
+        check(args, RewindAsForm.TIME);
+      }
+      return;
+    }
     boolean isMatch = args.count() >= 5 && args.is(1, "match") && args.is(3, "to");
     if (isMatch || (args.is(1, "db") && args.is(2, "to"))) {
       int time = isMatch ? 4 : 3;

@@ -135,6 +135,9 @@ public enum Feature {
   /** The error for an invalid moment suggests the right form. */
   MOMENT_HINTS(4),
 
+  /** REWIND can copy an old value to another key. */
+  REWIND_AS(4),
+
   /** A transaction can watch keys since an earlier moment. */
   WATCH_SINCE(4),
 

@@ -39,7 +39,7 @@ public final class KeyPositions {
     }
   }
 
-  void add(int position, KeySpec spec) {
+  public void add(int position, KeySpec spec) {
     if (count == positions.length) {
       positions = Arrays.copyOf(positions, 2 * count);
       specs = Arrays.copyOf(specs, 2 * count);

@@ -134,6 +134,24 @@ public final class KeyRewinder {
     return new Result(Outcome.RESTORED, origin);
   }
 
+  /** Gives an absent key the old value of its source. That destroys nothing, so it is no event. */
+  Result copy(RewindTarget target, Keyspace then) {
+    KeyEntry was = then.find(target.oldKey());
+    if (isOver(was.key, then)) {
+      return new Result(Outcome.EXPIRED, was.version());
+    }
+    if (!isDryRun) {
+      KeyEntry is = keyspace.find(target.key);
+      if (was.hasElementRows()) {
+        target.switchTo(keyspace, is, was);
+      } else {
+        keyspace.writer().copy(was, then.reads(), is);
+      }
+      keyspace.events().ofKey(NotificationClass.GENERIC, "restore", is);
+    }
+    return new Result(Outcome.RESTORED, was.version());
+  }
+
   private void countChange() {
     int database = keyspace.databases().selected();
     keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);

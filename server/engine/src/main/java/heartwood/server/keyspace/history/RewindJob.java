@@ -142,6 +142,16 @@ public final class RewindJob {
     return found;
   }
 
+  /** Gives the only key of a new job the old value of another. The key must not exist. */
+  public void copyFrom(byte[] source) {
+    target(0).source = source;
+  }
+
+  /** Whether {@link #copyFrom} was called. */
+  public boolean isCopy() {
+    return targets.length == 1 && target(0).source != null;
+  }
+
   /** The oldest revision that the job reads. */
   public long oldestRevision() {
     return job.pinnedRevision();
@@ -184,8 +194,8 @@ public final class RewindJob {
       return true;
     }
     Keyspace then = momentOf(target);
-    KeyEntry was = then.find(target.key);
-    if (!was.hasElementRows() || rewinding.isOver(target.key, then)) {
+    KeyEntry was = then.find(target.oldKey());
+    if (!was.hasElementRows() || rewinding.isOver(target.oldKey(), then)) {
       return true;
     }
     KeyEntry is = keyspace.find(target.key);
@@ -230,6 +240,9 @@ public final class RewindJob {
       return new KeyRewinder.Result(KeyRewinder.Outcome.valueOf(target.phase().name()), 0);
     }
     Keyspace then = momentOf(target);
+    if (target.source != null) {
+      return rewinding.copy(target, then);
+    }
     if (target.phase() == Phase.NEW) {
       return rewinding.rewind(
           target.key, then, isKept); // There are no elements to compare or copy.

@@ -8,6 +8,7 @@ import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One key of a {@link RewindJob}, and how far its work has come. Confined to the thread of its
@@ -27,11 +28,14 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  *   phase 1 │ revision 8 │ stamp 8 │ compared object id 8 │ compared version 8 │ left-out fields 8 │
- *   length of the position 2 │ position … │ key …
+ *   length of the position 2 │ position … │ with HAS_SOURCE: length 4 │ source … │ key …
  * </pre>
  */
 final class RewindTarget {
   private static final int HEAD_BYTES = 43;
+
+  /** A flag in the byte of the phase. */
+  private static final int HAS_SOURCE = 0x40;
 
   /** The ordinals are stored. */
   enum Phase {
@@ -52,6 +56,9 @@ final class RewindTarget {
   private static final Phase[] PHASES = Phase.values();
 
   final byte[] key;
+
+  /** The key whose old value is copied, for REWIND AS. Otherwise null. */
+  byte @Nullable [] source;
 
   /** The moment to restore. */
   final long revision;
@@ -87,7 +94,8 @@ final class RewindTarget {
 
   static RewindTarget decode(Job.Part part) {
     ByteBuffer bytes = part.bytes();
-    Phase phase = PHASES[bytes.get()];
+    int first = bytes.get();
+    Phase phase = PHASES[first & ~HAS_SOURCE];
     long revision = bytes.getLong();
     long stampMillis = bytes.getLong();
     long comparedObjectId = bytes.getLong();
@@ -95,11 +103,16 @@ final class RewindTarget {
     long leftOutFields = bytes.getLong();
     byte[] position = new byte[bytes.getShort()];
     bytes.get(position);
+    byte[] source = (first & HAS_SOURCE) == 0 ? null : new byte[bytes.getInt()];
+    if (source != null) {
+      bytes.get(source);
+    }
     RewindTarget target = new RewindTarget(KeyLayout.bytes(bytes), revision, stampMillis, phase);
     target.comparedObjectId = comparedObjectId;
     target.comparedVersion = comparedVersion;
     target.leftOutFields = leftOutFields;
     target.position = position;
+    target.source = source;
     target.objectId = part.objectId();
     target.isChanged = false;
     return target;
@@ -107,11 +120,21 @@ final class RewindTarget {
 
   @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
   Job.Part encode() {
-    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + position.length + key.length);
-    bytes.put((byte) phase.ordinal()).putLong(revision).putLong(stampMillis);
+    int sourceBytes = source == null ? 0 : Integer.BYTES + source.length;
+    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + position.length + sourceBytes + key.length);
+    bytes.put((byte) (phase.ordinal() | (source == null ? 0 : HAS_SOURCE)));
+    bytes.putLong(revision).putLong(stampMillis);
     bytes.putLong(comparedObjectId).putLong(comparedVersion).putLong(leftOutFields);
-    bytes.putShort((short) position.length).put(position).put(key);
-    return new Job.Part(objectId, bytes.flip());
+    bytes.putShort((short) position.length).put(position);
+    if (source != null) {
+      bytes.putInt(source.length).put(source);
+    }
+    return new Job.Part(objectId, bytes.put(key).flip());
+  }
+
+  /** The name under which the old value is read. */
+  byte[] oldKey() {
+    return source == null ? key : source;
   }
 
   /** Whether it differs from its stored part. */

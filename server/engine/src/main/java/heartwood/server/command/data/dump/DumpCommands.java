@@ -7,6 +7,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
@@ -45,7 +46,7 @@ public final class DumpCommands {
     KeyEntry entry = keyspace.find(args.bytes(1));
     boolean existed = entry.exists();
     if (existed && !options.mayReplace()) {
-      throw new CommandException("BUSYKEY Target key name already exists.");
+      throw new CommandException(Errors.BUSY_KEY);
     }
     long expiry = options.expiry(args, keyspace.context().stampMillis());
     keyspace.budget().onSteps(args.length(3));

@@ -164,7 +164,7 @@ public final class RewindCommand {
   }
 
   /** Finds the moment for each key. This happens for all keys before the first is written. */
-  private static List<Keyspace> moments(Arguments args, int time, int keyCount, Keyspace keyspace) {
+  static List<Keyspace> moments(Arguments args, int time, int keyCount, Keyspace keyspace) {
     List<Keyspace> moments = new ArrayList<>();
     boolean isVersion = args.length(time) > 0 && args.byteAt(time, 0) == '~';
     if (isVersion) {

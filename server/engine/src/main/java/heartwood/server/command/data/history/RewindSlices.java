@@ -8,13 +8,16 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.DiscardException;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Moment;
+import heartwood.server.command.RewindAsForm;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.history.RewindJob;
+import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
+import heartwood.server.version.Feature;
 
 /**
  * Runs the internal commands of {@link SlicedRewind}. The slice that ends the job has the reply of
@@ -42,8 +45,11 @@ final class RewindSlices {
     if (denial != null) {
       throw new CommandException(denial);
     }
-    RewindJob.Plan plan = RewindCommand.plan(rewind, keyspace, true);
-    RewindJob job = RewindJob.begin(keyspace, plan, SlicedRewind.limitsOf(request));
+    JobLimits limits = SlicedRewind.limitsOf(request);
+    RewindJob job =
+        keyspace.has(Feature.REWIND_AS) && RewindAsForm.matches(rewind)
+            ? RewindAs.begin(rewind, keyspace, limits)
+            : RewindJob.begin(keyspace, RewindCommand.plan(rewind, keyspace, true), limits);
     if (job.advance()) {
       finish(job, keyspace, reply);
     } else if (Jobs.hasRoom(keyspace)) {
@@ -81,6 +87,9 @@ final class RewindSlices {
   /** Repeats the checks of the command. With history turned off, the horizon passes any pin. */
   private static void requireStillAllowed(RewindJob job, Keyspace keyspace) {
     new Moments(keyspace).find(new Moment.Revision(job.oldestRevision()));
+    if (job.isCopy()) {
+      RewindAs.requireAbsent(keyspace, job.key(0));
+    }
     if (job.confirmedRevision() != RewindJob.NONE) {
       RewindCommand.requireUnchanged(keyspace, job.confirmedRevision());
       job.confirm(keyspace.lastRevision());
