@@ -109,9 +109,7 @@ public interface Past {
     int operation();
 
     /** The author that {@link WriteTxn#author} was given for this revision. */
-    default int author() {
-      return NO_AUTHOR;
-    }
+    int author();
 
     /** The row that was written or deleted; valid until the next move. */
     ByteBuffer key();

@@ -157,7 +157,13 @@ public final class AdminServer implements AutoCloseable {
                             events,
                             relay,
                             metrics,
-                            wanted -> proxy.call(group, wanted.commands(), wanted.timeoutSeconds()),
+                            wanted ->
+                                proxy.call(
+                                    group,
+                                    wanted.commands(),
+                                    wanted.clientName(),
+                                    wanted.setupCount(),
+                                    wanted.timeoutSeconds()),
                             new FaultRequests(faults, blockingThreads)));
               }
             });

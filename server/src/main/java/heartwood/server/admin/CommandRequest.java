@@ -6,6 +6,7 @@ import heartwood.resp.Bytes;
 import heartwood.resp.Reply;
 import heartwood.server.command.acl.User;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commands the commands to run in this order
  * @param setupCount how many of them only log in and select the database
+ * @param clientName the connection's name, which history shows for its writes
  * @param isExact whether the reply must lose nothing in JavaScript: its strings have one character
  *     for each byte, and integers that a double cannot hold are strings
  */
 record CommandRequest(
     List<List<byte[]>> commands,
     int setupCount,
+    String clientName,
     boolean isBatch,
     boolean isExact,
     int timeoutSeconds) {
@@ -86,6 +89,7 @@ record CommandRequest(
     return new CommandRequest(
         commands.stream().map(CommandRequest::bytesOf).toList(),
         setupCount,
+        request.headers().contains(HttpHeaderNames.ORIGIN) ? "heartwood-browser" : "heartwood-http",
         isBatch,
         first(fields, "reply").contains("exact"),
         timeoutSeconds);

@@ -290,6 +290,7 @@ final class Metrics {
         statistics.backups().archiveMillis() / 1000);
     text.gauge("history_bytes", "The size of old versions", history.bytes());
     text.gauge("history_versions", "The number of old versions", history.versions());
+    text.gauge("history_authors", "The number of different authors in history", history.authors());
     text.gauge(
         "history_horizon_revision",
         "The oldest revision that can be read",

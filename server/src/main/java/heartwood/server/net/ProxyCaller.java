@@ -4,6 +4,7 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Reply;
 import heartwood.resp.netty.ReplyDecoder;
 import heartwood.resp.netty.RequestEncoder;
+import heartwood.server.command.RedisText;
 import heartwood.server.config.BindAddress;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /**
  * Runs commands for users of the admin port by connecting to this node's proxy port as an ordinary
@@ -59,9 +61,15 @@ public final class ProxyCaller {
    * Sends commands one after the other, and returns their replies. It stops after the first error,
    * and once the replies have 4 MB. The result fails if there is no connection, or no reply in
    * time. Cancelling it closes the connection.
+   *
+   * @param setupCount how many commands run before the connection gets its name, to log in
    */
   public CompletableFuture<List<Reply>> call(
-      EventLoopGroup loops, List<List<byte[]>> commands, int timeoutSeconds) {
+      EventLoopGroup loops,
+      List<List<byte[]>> commands,
+      String name,
+      int setupCount,
+      int timeoutSeconds) {
     CompletableFuture<List<Reply>> result = new CompletableFuture<>();
     if (port.getAsInt() == 0) {
       result.completeExceptionally(new IllegalStateException("this node has no proxy-port"));
@@ -75,7 +83,7 @@ public final class ProxyCaller {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel made) {
-                    made.pipeline().addLast(new Call(tls, commands, result));
+                    made.pipeline().addLast(new Call(tls, commands, name, setupCount, result));
                   }
                 })
             .connect(address, port.getAsInt())
@@ -96,14 +104,24 @@ public final class ProxyCaller {
   private static final class Call extends ByteToMessageDecoder {
     private final NodeTls tls;
     private final List<List<byte[]>> commands;
+    private final String name;
+    private final int setupCount;
     private final CompletableFuture<List<Reply>> result;
     private final ReplyDecoder decoder = new ReplyDecoder(MAX_DEPTH, MAX_REPLY_BYTES);
     private final List<Reply> replies = new ArrayList<>();
     private long replyBytes;
+    private boolean isNaming;
 
-    Call(NodeTls tls, List<List<byte[]>> commands, CompletableFuture<List<Reply>> result) {
+    Call(
+        NodeTls tls,
+        List<List<byte[]>> commands,
+        String name,
+        int setupCount,
+        CompletableFuture<List<Reply>> result) {
       this.tls = tls;
       this.commands = commands;
+      this.name = name;
+      this.setupCount = setupCount;
       this.result = result;
     }
 
@@ -116,8 +134,14 @@ public final class ProxyCaller {
     /** Sends the next command. Commands are not pipelined, because an error ends the call. */
     private void send(ChannelHandlerContext context) {
       ByteBuf request = context.alloc().buffer();
-      RequestEncoder.encode(request, commands.get(replies.size()));
+      isNaming = !isNaming && replies.size() == setupCount;
+      RequestEncoder.encode(request, isNaming ? naming() : commands.get(replies.size()));
       context.writeAndFlush(request);
+    }
+
+    /** Unlike CLIENT SETNAME, HELLO needs no right. */
+    private List<byte[]> naming() {
+      return Stream.of("HELLO", "2", "SETNAME", name).map(RedisText::ascii).toList();
     }
 
     @Override
@@ -127,6 +151,10 @@ public final class ProxyCaller {
       Reply reply = decoder.decode(in);
       replyBytes += in.readerIndex() - start;
       if (reply == null || result.isDone()) {
+        return;
+      }
+      if (isNaming) {
+        send(context); // If the login is missing, the next command reports that.
         return;
       }
       replies.add(reply);

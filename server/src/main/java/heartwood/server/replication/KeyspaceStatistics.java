@@ -19,6 +19,7 @@ public final class KeyspaceStatistics {
   private volatile List<KeyspaceSizes> sizes = List.of();
   private volatile Map<Integer, Long> averageTtls = Map.of();
   private volatile long scriptCount;
+  private volatile int authorCount;
   private volatile boolean isImporting;
   private volatile HorizonPoint horizon = HorizonPoint.BEGINNING;
 
@@ -47,6 +48,11 @@ public final class KeyspaceStatistics {
     return scriptCount;
   }
 
+  /** The number of authors that history referred to after the last entry. */
+  public int authorCount() {
+    return authorCount;
+  }
+
   /** Whether an import was running after the last entry. */
   public boolean isImporting() {
     return isImporting;
@@ -55,6 +61,7 @@ public final class KeyspaceStatistics {
   void countKeys() {
     isImporting = state.keyspace().importMode().isOn();
     scriptCount = new ScriptBodies(state.keyspace()).count();
+    authorCount = state.isInitialized() ? state.keyspace().authors().size() : 0;
     sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
   }
 

@@ -188,6 +188,7 @@ public interface NodeStatistics {
    *     low
    * @param writtenBytes the bytes of keys and values that were written since the horizon, which
    *     history-max-bytes limits
+   * @param authors the number of different authors that history refers to
    * @param checkpointWaits how often the apply thread had to wait for a checkpoint
    * @param checkpointWaitMillis the total time of these waits
    * @param settings the history settings, which are the same on all nodes
@@ -201,6 +202,7 @@ public interface NodeStatistics {
       long bytes,
       long mergedBytes,
       long writtenBytes,
+      long authors,
       long checkpointWaits,
       long checkpointWaitMillis,
       HistorySettings settings,

@@ -238,6 +238,7 @@ public final class NodeCounters implements NodeStatistics {
         stats.byteCount(),
         stats.mergedBytes(),
         point.writtenBytesSince(),
+        state.statistics().authorCount(),
         keyspace.checkpointWaits(),
         TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos()),
         state.sweeper().historySettings(),

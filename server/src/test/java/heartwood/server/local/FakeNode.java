@@ -351,6 +351,7 @@ public final class FakeNode
         4096,
         8192,
         5000,
+        2,
         1,
         7,
         HistorySettings.DEFAULT,

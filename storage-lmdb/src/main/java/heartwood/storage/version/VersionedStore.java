@@ -304,7 +304,7 @@ public final class VersionedStore implements Store {
         if (isFormerKept) {
           writtenBytes += key.length + (value == null ? 0 : value.length) + VERSION_BYTES;
         }
-        if (kinds.isListed(key)) {
+        if (isListed(writes, i)) {
           listed.add(key, row, writes.operation(i));
         }
       } else if (key[0] == kinds.floors() && value != null && isUrgentFloor(value)) {
@@ -322,6 +322,15 @@ public final class VersionedStore implements Store {
       listed.addTo(active.log(), revision, author);
     }
     discard(writes);
+  }
+
+  /** Whether the list of changes gets a written row. */
+  boolean isListed(RedoBuffer writes, int at) {
+    byte[] key = writes.key(at);
+    return kinds.hasPast(key)
+        && kinds.isListed(key)
+        && !writes.isVoid(at)
+        && !writes.isForgotten(at);
   }
 
   /** Whether the floor was raised because versions must leave the disk soon. */

@@ -48,6 +48,16 @@ final class VersionedWriteTxn implements WriteTxn {
   }
 
   @Override
+  public boolean hasListedChanges() {
+    for (int i = 0; i < redo.rowCount(); i++) {
+      if (store.isListed(redo, i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public @Nullable Row get(byte[] key) {
     requireOpen();
     int at = redo.find(key);

@@ -3,6 +3,7 @@ package heartwood.storage.history;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.storage.Past;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
@@ -21,7 +22,7 @@ class ChangeListTest {
   private final ChangeList changes = new ChangeList(tables);
   private final SplittableRandom random = new SplittableRandom(Long.getLong("seed", 7));
 
-  private record Change(long revision, int operation, String key) {}
+  private record Change(long revision, int operation, int author, String key) {}
 
   private final List<Change> all = new ArrayList<>();
   private long revision;
@@ -62,12 +63,13 @@ class ChangeListTest {
       for (int i = random.nextInt(8); i > 0; i--) {
         revision += random.nextInt(1, 4);
         int rows = random.nextInt(6) == 0 ? random.nextInt(3000) : random.nextInt(1, 5);
+        int author = random.nextBoolean() ? random.nextInt(2) : Past.MAX_AUTHOR;
         for (int row = 0; row < rows; row++) {
           String key = String.format(Locale.ROOT, "a common beginning %06d", row * 7);
-          Change change = new Change(revision, random.nextInt(65536), key);
+          Change change = new Change(revision, random.nextInt(65536), author, key);
           all.add(change);
           byte[] bytes = key.getBytes(ISO_8859_1);
-          appender.add(writer, change.revision, change.operation, ByteBuffer.wrap(bytes));
+          appender.add(writer, change.revision, change.operation, author, ByteBuffer.wrap(bytes));
         }
       }
       appender.end(writer);
@@ -82,7 +84,12 @@ class ChangeListTest {
       while (reader.next()) {
         byte[] key = new byte[reader.key().remaining()];
         reader.key().get(key);
-        read.add(new Change(reader.revision(), reader.operation(), new String(key, ISO_8859_1)));
+        read.add(
+            new Change(
+                reader.revision(),
+                reader.operation(),
+                reader.author(),
+                new String(key, ISO_8859_1)));
       }
     }
     return read;

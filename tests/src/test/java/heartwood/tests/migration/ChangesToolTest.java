@@ -30,6 +30,7 @@ class ChangesToolTest {
   }
 
   private void printsExactBytes(RawConnection client, int node) throws IOException {
+    client.call("CLIENT", "SETNAME", "billing");
     client.sendBytes("*3\r\n$3\r\nSET\r\n$4\r\nb:\0\u00ff\r\n$2\r\n\u00c3\u00a9\r\n");
     client.flush();
     client.receive();
@@ -42,7 +43,8 @@ class ChangesToolTest {
         .isEqualTo(
             "{'id':'N-1','revision':N,'event':'set','key_base64':'YjoA/w==','type':'string',"
                     .replace('\'', '"')
-                + "'command':'set','time':N,'value':'\\u00E9','last':true}".replace('\'', '"'));
+                + "'command':'set','time':N,'value':'\\u00E9',".replace('\'', '"')
+                + "'user':'default','client':'billing','last':true}".replace('\'', '"'));
     String id = lines.get(0).split("\"", -1)[3];
     assertThat(changes(node % 3 + 1, "--after " + id).expect(0).lines())
         .containsExactly(lines.get(1));

@@ -44,7 +44,7 @@ class FileImportTest extends MigrationRig {
       redis.client.writeLargeKeys();
       redis.client.run("SAVE");
 
-      heartwood.run("ACL SETUSER mover on >secret ~* +@all -@pubsub");
+      heartwood.run("ACL SETUSER mover on >secret ~* +@all -@pubsub -client");
 
       String report =
           importing(directory.resolve("dump.rdb"), "--user", "mover", "-a", "secret").expect(0);
@@ -52,6 +52,8 @@ class FileImportTest extends MigrationRig {
       assertThat(report).contains("Imported 18 keys and 1 function library", "Compared 18 keys");
       assertSameAs(redis);
       assertNoImportIsRunning();
+      assertThat(CLUSTER.call(1, "HISTORY", "user", "COUNT", "1", "WITHAUTHOR").toString())
+          .containsSubsequence("mover", "heartwood-import");
     }
   }
 

@@ -47,8 +47,12 @@ class AdminCommandTest {
   @Test
   void commandHasTheRightsOfItsUser() throws Exception {
     cluster = LocalCluster.of(1, "--admin-port", "" + port, "--rescue-password", "last");
-    cluster.call(1, "ACL", "SETUSER", "alice", "on", ">pw", "~a:*", "+get");
+    cluster.call(1, "ACL", "SETUSER", "alice", "on", ">pw", "~a:*", "+get", "+set");
 
+    post("word=SET&word=a:2&word=1&user=alice&password=pw");
+    batch("word=SET&word=a:2&word=2&user=alice&password=pw", "Origin", "http://127.0.0.1:" + port);
+    assertThat(post("word=HISTORY&word=a:2&word=WITHAUTHOR").body())
+        .containsSubsequence("\"alice\",\"heartwood-browser\"", "\"alice\",\"heartwood-http\"");
     assertThat(post("word=GET&word=a:1&user=alice&password=pw").body()).contains("\"reply\":null");
     assertThat(post("word=GET&word=b:1&user=alice&password=pw").body()).contains("NOPERM");
     assertThat(post("word=GET&word=a:1&user=alice").body()).contains("WRONGPASS");

@@ -155,7 +155,7 @@ public final class PastJudge implements AutoCloseable {
     List<String> words = new ArrayList<>();
     words.add("HISTORY");
     words.addAll(List.of(keyAndOptions));
-    words.addAll(List.of("TO", "@" + lastRevision, "COUNT", "1000"));
+    words.addAll(List.of("TO", "@" + lastRevision, "COUNT", "1000", "WITHAUTHOR"));
     return words.toArray(String[]::new);
   }
 

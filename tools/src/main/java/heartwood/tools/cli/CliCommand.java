@@ -186,7 +186,8 @@ public final class CliCommand implements Callable<Integer> {
             isResp3 || (isJson && !isResp2),
             isFollowing,
             ClientOptions.Limits.ofReply(timeout),
-            given.tls());
+            given.tls(),
+            "");
     ClientOptions asked = uri == null ? options : ofUri(uri, options);
     if (asked.port() < 1 || asked.port() > ClientOptions.MAX_PORT) {
       throw Failure.usage(
@@ -224,7 +225,8 @@ public final class CliCommand implements Callable<Integer> {
         defaults.isResp3(),
         defaults.isFollowing(),
         defaults.limits(),
-        isTls && defaults.tls() == null ? ClientTls.ofSystem() : defaults.tls());
+        isTls && defaults.tls() == null ? ClientTls.ofSystem() : defaults.tls(),
+        defaults.name());
   }
 
   /**

@@ -27,7 +27,8 @@ final class HistoryTable {
     if (!(reply instanceof Reply.Array versions) || versions.elements().isEmpty()) {
       return null;
     }
-    TextTable table = new TextTable("REVISION", "TIME", "COMMAND", "TYPE", "EXPIRES", "VALUE");
+    TextTable table =
+        new TextTable("REVISION", "TIME", "AUTHOR", "COMMAND", "TYPE", "EXPIRES", "VALUE");
     for (Reply version : versions.elements()) {
       if (!(version instanceof Reply.Array fields) || !tryAdd(fields.elements(), zone, table)) {
         return null;
@@ -36,14 +37,23 @@ final class HistoryTable {
     return table.toString();
   }
 
-  /** The fields are: revision, time, command, type, [value], expiry, [the other name of a key]. */
+  /**
+   * The fields are: revision, time, command, type, [value], expiry, [the other name of a key],
+   * [user, client name]. The expiry is the last integer.
+   */
   private static boolean tryAdd(List<Reply> fields, ZoneId zone, TextTable table) {
     if (fields.size() < MIN_FIELDS) {
       return false;
     }
-    Reply last = fields.get(fields.size() - 1);
-    String otherName = last instanceof Reply.BulkString name ? " " + name.value() : "";
-    int expiryAt = fields.size() - (otherName.isEmpty() ? 1 : 2);
+    int expiryAt = fields.size() - 1;
+    while (expiryAt >= MIN_FIELDS && !(fields.get(expiryAt) instanceof Reply.IntegerReply)) {
+      expiryAt--;
+    }
+    List<Reply> rest = fields.subList(expiryAt + 1, fields.size());
+    String otherName =
+        rest.size() % 2 == 1 && rest.get(0) instanceof Reply.BulkString name
+            ? " " + name.value()
+            : "";
     if (!(fields.get(0) instanceof Reply.IntegerReply revision
         && fields.get(1) instanceof Reply.IntegerReply time
         && fields.get(2) instanceof Reply.BulkString command
@@ -54,11 +64,20 @@ final class HistoryTable {
     table.row(
         "@" + revision.value(),
         time.value() < 0 ? "unknown" : timeOf(time.value(), zone),
+        rest.size() < 2 ? "" : authorOf(rest.get(rest.size() - 2), rest.get(rest.size() - 1)),
         command.value().utf8() + otherName,
         type.value().utf8(),
         expiry.value() < 0 ? "" : timeOf(expiry.value(), zone),
         expiryAt == MIN_FIELDS ? valueOf(fields.get(expiryAt - 1)) : "");
     return true;
+  }
+
+  private static String authorOf(Reply user, Reply client) {
+    if (!(user instanceof Reply.BulkString userName)) {
+      return "";
+    }
+    String name = client instanceof Reply.BulkString known ? known.value().utf8() : "name unknown";
+    return userName.value().utf8() + (name.isEmpty() ? "" : " (" + name + ")");
   }
 
   private static String valueOf(Reply value) {

@@ -160,6 +160,10 @@ final class Shell {
   private void remember(List<byte[]> words) {
     if (words.size() == 2 && first(words).equals("select")) {
       client.rememberDatabase(Integer.parseInt(new String(words.get(1), UTF_8)));
+    } else if (words.size() == 3
+        && first(words).equals("client")
+        && first(words.subList(1, 2)).equals("setname")) {
+      client.rememberName(new String(words.get(2), UTF_8));
     } else if (isInteractive && words.size() > 1 && first(words).equals("auth")) {
       String user = words.size() == 2 ? "" : new String(words.get(1), UTF_8);
       client.rememberLogin(user, new String(words.get(words.size() - 1), UTF_8));

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param password empty for none
  * @param isFollowing whether to follow MOVED and ASK
  * @param tls null for plaintext
+ * @param name the connection's name, which history shows for its writes; empty for none
  */
 public record ClientOptions(
     String host,
@@ -21,7 +22,8 @@ public record ClientOptions(
     boolean isResp3,
     boolean isFollowing,
     Limits limits,
-    @Nullable ClientTls tls) {
+    @Nullable ClientTls tls,
+    String name) {
   public static final int MAX_PORT = 65_535;
 
   /**
@@ -38,16 +40,17 @@ public record ClientOptions(
   /** No password, database 0, RESP2, and no time limit for replies. */
   public static ClientOptions of(String host, int port) {
     return new ClientOptions(
-        host, port, "", "", 0, false, false, Limits.ofReply(Duration.ZERO), null);
+        host, port, "", "", 0, false, false, Limits.ofReply(Duration.ZERO), null, "");
   }
 
   public ClientOptions at(String host, int port) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, limits, tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls, name);
   }
 
   public ClientOptions following() {
-    return new ClientOptions(host, port, user, password, database, isResp3, true, limits, tls);
+    return new ClientOptions(
+        host, port, user, password, database, isResp3, true, limits, tls, name);
   }
 
   public ClientOptions withTimeout(Duration timeout) {
@@ -60,22 +63,28 @@ public record ClientOptions(
         isResp3,
         isFollowing,
         new Limits(timeout, timeout),
-        tls);
+        tls,
+        name);
   }
 
   public ClientOptions withLogin(String user, String password) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, limits, tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls, name);
   }
 
   public ClientOptions withDatabase(int database) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, limits, tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls, name);
   }
 
   public ClientOptions withTls(@Nullable ClientTls tls) {
     return new ClientOptions(
-        host, port, user, password, database, isResp3, isFollowing, limits, tls);
+        host, port, user, password, database, isResp3, isFollowing, limits, tls, name);
+  }
+
+  public ClientOptions withName(String name) {
+    return new ClientOptions(
+        host, port, user, password, database, isResp3, isFollowing, limits, tls, name);
   }
 
   /** Host and port, with brackets around an IPv6 address. */

@@ -171,6 +171,11 @@ public final class RedisClient implements AutoCloseable {
     options = options.withDatabase(database);
   }
 
+  /** Remembers the name that CLIENT SETNAME has given, so that a new connection has it too. */
+  public void rememberName(String name) {
+    options = options.withName(name);
+  }
+
   private void follow(Redirect redirect) {
     ClientOptions target = options.at(redirect.host(), redirect.port());
     onNotice.accept(
@@ -208,6 +213,10 @@ public final class RedisClient implements AutoCloseable {
     }
     if (options.isResp3()) {
       require(fresh, "HELLO 3 failed: ", List.of("HELLO", "3"));
+    }
+    if (!options.name().isEmpty()) {
+      // Unlike CLIENT SETNAME, HELLO needs no right. The next command reports a missing login.
+      exchange(fresh, Words.of("HELLO", options.isResp3() ? 3 : 2, "SETNAME", options.name()));
     }
     if (options.database() != 0) {
       String database = String.valueOf(options.database());

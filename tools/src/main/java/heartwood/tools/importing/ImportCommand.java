@@ -115,7 +115,8 @@ public final class ImportCommand implements Callable<Integer> {
             batchBytes,
             spool,
             out);
-    List<ClientOptions> nodes = addresses.stream().map(connect::to).toList();
+    List<ClientOptions> nodes =
+        addresses.stream().map(each -> connect.to(each).withName("heartwood-import")).toList();
     (aborts ? ToolRights.IMPORT_ABORT : onlyChecks ? ToolRights.IMPORT_CHECK : ToolRights.IMPORT)
         .require(nodes);
     try (RetryingClient cluster = RetryingClient.connectToCluster(nodes)) {

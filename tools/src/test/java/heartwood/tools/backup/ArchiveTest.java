@@ -47,9 +47,10 @@ class ArchiveTest {
       node.run("CONFIG SET history-exclude-pattern cache:*", "SET a 1");
       archive(node);
       try (RespConnection pipeline = RespConnection.open(node.options())) {
-        String commands = "SET b 2\r\nSET cache:c 3\r\nFLUSHALL\r\nSET later 4\r\n";
+        String commands =
+            "CLIENT SETNAME v1\r\nSET b 2\r\nSET cache:c 3\r\nFLUSHALL\r\nSET later 4\r\n";
         pipeline.write(Unpooled.copiedBuffer(commands, StandardCharsets.UTF_8));
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 5; i++) {
           pipeline.read();
         }
       }
@@ -62,6 +63,7 @@ class ArchiveTest {
 
     try (TestNode node = new TestNode(restored)) {
       assertThat(node.call("MGET", "a", "b", "cache:c", "later")).isEqualTo("1 2 3 (nil)");
+      assertThat(node.call("HISTORY", "b", "WITHAUTHOR")).endsWith("default v1");
       assertThat(node.call("DBSIZE")).isEqualTo("3");
     }
   }

@@ -45,14 +45,14 @@ class BackupTest {
     String first;
     String incarnation;
     try (TestNode node = new TestNode(source)) {
-      node.run("SET a old", "HSET h f v", "SET t v PXAT 99999999999999");
+      node.run("CLIENT SETNAME v1", "SET a old", "HSET h f v", "SET t v PXAT 99999999999999");
       first = node.now();
       sha = node.call("SCRIPT", "LOAD", "return 7");
       node.call("FUNCTION", "LOAD", LIBRARY);
     } // The stop makes a checkpoint, so the backup has a state and a log.
     String large = "x".repeat(5 << 20);
     try (TestNode node = new TestNode(source)) {
-      node.run("SET a new", "SET large " + large, "SELECT 3", "RPUSH l 1 2");
+      node.run("CLIENT SETNAME v2", "SET a new", "SET large " + large, "SELECT 3", "RPUSH l 1 2");
       node.call("EVAL", "redis.call('set', 'error', redis.pcall('config', 'get', 'x').err)", "0");
       incarnation = node.call("TIMELINE", "INFO").replaceAll(".*incarnation (\\w+).*", "$1");
       backUp(node);
@@ -66,6 +66,8 @@ class BackupTest {
       assertThat(node.call("MGET", "a", "large")).isEqualTo("new " + large);
       assertThat(node.call("PEXPIRETIME", "t")).isEqualTo("99999999999999");
       assertThat(node.call("AT", first, "GET", "a")).isEqualTo("old");
+      assertThat(node.call("HISTORY", "a", "WITHAUTHOR"))
+          .containsSubsequence("new -1 default v2", "old -1 default v1");
       assertThat(node.call("AT", first + "." + incarnation, "GET", "a")).startsWith("(error) ASOF");
       assertThat(node.call("EVALSHA", sha, "0")).isEqualTo("7");
       assertThat(node.call("FCALL", "answer", "0")).isEqualTo("42");

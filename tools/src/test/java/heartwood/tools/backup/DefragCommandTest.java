@@ -31,6 +31,8 @@ class DefragCommandTest {
       node.run("DEL large0 large1 large2 large3 large4 large5 large6 large7");
       TestNode.await("free pages", () -> node.info("data_bytes") < VALUE_BYTES);
       TestNode.await("their report", () -> node.info("state_free_bytes") > 7 * VALUE_BYTES);
+      node.run("CONFIG SET history-retention 1h", "CLIENT SETNAME v1", "SET kept 1");
+      TestNode.await("an old version in the file", () -> node.info("history_versions") > 0);
 
       assertThat(ToolRun.succeeding("defrag", "-p", node.port())).contains(": freed ");
 
@@ -41,6 +43,7 @@ class DefragCommandTest {
 
     try (TestNode node = new TestNode(directory)) {
       assertThat(node.call("MGET", "kept", "later")).isEqualTo("1 2");
+      assertThat(node.call("HISTORY", "kept", "COUNT", "1", "WITHAUTHOR")).endsWith("default v1");
     }
   }
 }

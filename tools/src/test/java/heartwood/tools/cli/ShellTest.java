@@ -48,6 +48,20 @@ class ShellTest {
           .doesNotContain("VALUE");
       assertThat(shown(client, OutputForm.LABELLED, "HISTORY none")).isEqualTo("(empty array)\n");
       assertThat(shown(client, OutputForm.PRETTY, "HISTORY k")).startsWith("1) 1) (integer) ");
+
+      shown(client, OutputForm.LABELLED, "CLIENT SETNAME billing-v2");
+      try (RedisClient reconnected = new RedisClient(client.options())) {
+        reconnected.call("RENAME", "k", "new");
+      }
+      assertThat(
+              shown(client, OutputForm.LABELLED, "HISTORY k COUNT 2 NOVALUES WITHAUTHOR")
+                  .replaceAll(TIME, "T"))
+          .matches(
+              """
+              REVISION +TIME +AUTHOR +COMMAND +TYPE +EXPIRES
+              @\\d+ +T +default \\(billing-v2\\) +renamed-to "new" +none
+              @\\d+ +T +default +set +string +T
+              """);
     }
   }
 

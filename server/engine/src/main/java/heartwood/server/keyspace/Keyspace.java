@@ -253,7 +253,7 @@ public final class Keyspace {
   private void maybeRecordAuthor(WriteTxn txn) {
     Author author = context.author();
     HistorySettings settings = history().settings();
-    if (author != null && txn.bytes() > 0 && !settings.isOff() && has(Feature.AUTHORS)) {
+    if (author != null && has(Feature.AUTHORS) && !settings.isOff() && txn.hasListedChanges()) {
       txn.author(
           authors().numberOf(author, txn, context.stampMillis(), settings.retentionMillis()));
     }

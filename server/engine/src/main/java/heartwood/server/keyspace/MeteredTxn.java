@@ -62,6 +62,11 @@ record MeteredTxn(WriteTxn txn, RevisionMeter meter) implements WriteTxn {
   }
 
   @Override
+  public boolean hasListedChanges() {
+    return txn.hasListedChanges();
+  }
+
+  @Override
   public @Nullable Row get(byte[] key) {
     return txn.get(key);
   }

@@ -184,6 +184,12 @@ public final class MapStore implements Store {
     }
 
     @Override
+    public boolean hasListedChanges() {
+      return undo.stream()
+          .anyMatch(each -> each.isListed && Keyspace.rowKinds().isListed(each.key));
+    }
+
+    @Override
     public @Nullable Row get(byte[] key) {
       reads++;
       Version version = rows.get(key);
@@ -260,7 +266,7 @@ public final class MapStore implements Store {
 
     @Override
     public long bytes() {
-      return undo.size();
+      return 0;
     }
 
     @Override

@@ -193,6 +193,14 @@ final class KeyspaceBenchmark {
     public void operation(int operation) {}
 
     @Override
+    public void author(int author) {}
+
+    @Override
+    public boolean hasListedChanges() {
+      return false;
+    }
+
+    @Override
     public long bytes() {
       return 0;
     }
