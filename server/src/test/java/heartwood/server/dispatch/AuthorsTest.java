@@ -129,11 +129,13 @@ class AuthorsTest {
   }
 
   @Test
-  void purgedVersionsShowNoAuthorInHistory() {
-    rig.call(billing, "SET k secret");
-    rig.call("SET k public", "TIMELINE PURGE k");
+  void purgeHidesWhoWroteTheKey() {
+    rig.call(billing, "SET k secret", "SET other 1");
+
+    rig.call("TIMELINE PURGE k", "SET k public");
 
     assertThat(rig.call("HISTORY k WITHAUTHOR")).contains("public").doesNotContain("billing");
+    assertThat(feed()).containsExactly("null null", "billing v2", "default ");
   }
 
   @Test

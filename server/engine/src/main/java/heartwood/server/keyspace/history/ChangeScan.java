@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.history;
 
+import heartwood.server.keyspace.Floor;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
@@ -86,9 +87,10 @@ public final class ChangeScan implements AutoCloseable {
     return changes.operation();
   }
 
-  /** Who made the change; null if it has no author. */
+  /** Who made the change; null if it has no author, or if the key was purged since. */
   public @Nullable Author author() {
-    return authors.of(changes);
+    Floor floor = present.floor(KeyLayout.bytes(changes.key()));
+    return floor != null && floor.purgedRevision() > revision ? null : authors.of(changes);
   }
 
   /** Whether the change replaced all keys of its database. Such a change has no key. */
