@@ -3,30 +3,27 @@ package heartwood.testsupport.commands;
 import java.util.function.Predicate;
 
 /** Commands on bits, drawn from a seed. The strings are inline, in chunks, and sparse. */
-public final class RandomBits {
-  private final RandomCommands commands;
-  private final RandomMistakes mistakes;
+public final class RandomBits extends RandomFamily {
   private final Predicate<String> features;
 
   /**
    * @param features see {@link CommandFamily#commands}
    */
   public RandomBits(RandomCommands commands, Predicate<String> features) {
-    this.commands = commands;
-    this.mistakes = new RandomMistakes(commands);
+    super(commands);
     this.features = features;
   }
 
   public byte[][] next() {
-    String[] words = line().split(" ", -1);
+    String[] words = text().split(" ", -1);
     // Redis 7.0 looks at the key before it checks the range of BITCOUNT and BITPOS.
     // Valkey takes BITCOUNT without an end.
     boolean isCheckedAlike = features.test("DELEX") || !words[0].matches("BITCOUNT|BITPOS");
-    return RandomCommands.bytes(isCheckedAlike ? mistakes.sometimes(words) : words);
+    return RandomCommands.bytes(isCheckedAlike ? commands.maybeMistaken(words) : words);
   }
 
-  private String line() {
-    return switch (commands.random.nextInt(20)) {
+  private String text() {
+    return switch (random.nextInt(20)) {
       case 0, 1 -> "SETBIT " + key() + " " + offset() + " " + oneOf("0", "1", "1");
       case 2 -> "GETBIT " + key() + " " + offset();
       case 3, 4 -> "BITCOUNT " + key() + oneOf("", " " + range(), " " + range() + unit());
@@ -44,11 +41,11 @@ public final class RandomBits {
   }
 
   private String bitop() {
-    boolean isNewer = features.test("BITOP DIFF") && commands.random.nextBoolean();
+    boolean isNewer = features.test("BITOP DIFF") && random.nextBoolean();
     String operation =
         isNewer ? oneOf("DIFF", "DIFF1", "ANDOR", "ONE") : oneOf("AND", "OR", "XOR", "NOT");
     StringBuilder line = new StringBuilder("BITOP " + operation + " " + key());
-    int sources = operation.equals("NOT") ? 1 : 1 + commands.random.nextInt(4);
+    int sources = operation.equals("NOT") ? 1 : 1 + random.nextInt(4);
     for (int i = 0; i < sources; i++) {
       line.append(' ').append(key());
     }
@@ -64,15 +61,15 @@ public final class RandomBits {
   }
 
   private String field() {
-    String width = Integer.toString(1 + commands.random.nextInt(64));
+    String width = Integer.toString(1 + random.nextInt(64));
     return oneOf("i", "u")
         + oneOf("1", "8", "63", "64", width, width)
         + " "
-        + oneOf(offset(), offset(), "#" + commands.random.nextInt(5));
+        + oneOf(offset(), offset(), "#" + random.nextInt(5));
   }
 
   private String number() {
-    long any = commands.random.nextLong() >> (1 + commands.random.nextInt(63));
+    long any = random.nextLong() >> (1 + random.nextInt(63));
     if (any > 1 << 16 && any < 1L << 32) {
       any = -any; // A mistake may turn it into an offset, and so make a huge string.
     }
@@ -81,12 +78,12 @@ public final class RandomBits {
 
   /** Mostly small, or near the end of an inline string, of a chunk or of a page. */
   private String offset() {
-    int near = commands.random.nextInt(130);
+    int near = random.nextInt(130);
     return Integer.toString(
-        switch (commands.random.nextInt(30)) {
+        switch (random.nextInt(30)) {
           case 0 -> 1024 * 8 - near;
           case 1 -> 4032 * 8 - near;
-          case 2 -> commands.random.nextInt(8) == 0 ? 2 * 64_512 * 8 - near : near;
+          case 2 -> random.nextInt(8) == 0 ? 2 * 64_512 * 8 - near : near;
           default -> near;
         });
   }
@@ -96,7 +93,7 @@ public final class RandomBits {
   }
 
   private String position() {
-    return oneOf(offset(), Integer.toString(commands.random.nextInt(30) - 15), "-1");
+    return oneOf(offset(), Integer.toString(random.nextInt(30) - 15), "-1");
   }
 
   private String unit() {
@@ -104,10 +101,6 @@ public final class RandomBits {
   }
 
   public String key() {
-    return commands.random.nextInt(6) == 0 ? commands.key() : "bits" + commands.random.nextInt(5);
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
+    return random.nextInt(6) == 0 ? commands.key() : "bits" + random.nextInt(5);
   }
 }

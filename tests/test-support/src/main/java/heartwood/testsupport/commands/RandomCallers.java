@@ -8,8 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Simple commands inside transactions and scripts, and on hash fields that expire. */
-final class RandomCallers {
-  private final RandomCommands commands;
+final class RandomCallers extends RandomFamily {
   private final Predicate<String> features;
   private final Deque<byte[][]> planned = new ArrayDeque<>();
 
@@ -17,13 +16,13 @@ final class RandomCallers {
    * @param features see {@link CommandFamily#commands}
    */
   RandomCallers(RandomCommands commands, Predicate<String> features) {
-    this.commands = commands;
+    super(commands);
     this.features = features;
   }
 
   byte[][] next() {
     if (planned.isEmpty()) {
-      switch (commands.random.nextInt(3)) {
+      switch (random.nextInt(3)) {
         case 0 -> planTransaction();
         case 1 -> planned.add(inScript(ordered()));
         default -> planned.add(features.test("HGETEX") ? fieldExpiry() : ordered());
@@ -34,14 +33,14 @@ final class RandomCallers {
 
   private void planTransaction() {
     planned.add(words("MULTI"));
-    for (int left = commands.random.nextInt(5); left > 0; left--) {
-      planned.add(commands.random.nextInt(20) == 0 ? words("GET") : ordered());
+    for (int left = random.nextInt(5); left > 0; left--) {
+      planned.add(random.nextInt(20) == 0 ? words("GET") : ordered());
     }
-    planned.add(words(commands.random.nextInt(8) == 0 ? "DISCARD" : "EXEC"));
+    planned.add(words(random.nextInt(8) == 0 ? "DISCARD" : "EXEC"));
   }
 
   private byte[][] inScript(byte[][] command) {
-    String script = "return redis." + commands.oneOf("call", "pcall") + "(unpack(ARGV))";
+    String script = "return redis." + oneOf("call", "pcall") + "(unpack(ARGV))";
     return Stream.concat(Stream.of(words("EVAL", script, "0")), Stream.of(command))
         .toArray(byte[][]::new);
   }
@@ -55,20 +54,16 @@ final class RandomCallers {
   /** Times are far in the past or in the future, so no reply depends on a clock. */
   private byte[][] fieldExpiry() {
     String key = commands.key();
-    String time = commands.oneOf("1000", "33177117420000", "33177117420001", "33177117429999");
-    String field = "f" + commands.random.nextInt(6);
+    String time = oneOf("1000", "33177117420000", "33177117420001", "33177117429999");
+    String field = "f" + random.nextInt(6);
     String line =
-        commands.oneOf(
-            "HPEXPIREAT KEY "
-                + time
-                + commands.oneOf("", " NX", " XX", " GT", " LT")
-                + " FIELDS 2 f0 F",
-            commands.oneOf("HPEXPIRETIME", "HEXPIRETIME", "HPERSIST", "HGETDEL")
-                + " KEY FIELDS 2 F f1",
-            "HGETEX KEY " + commands.oneOf("PERSIST", "PXAT " + time) + " FIELDS 1 F",
+        oneOf(
+            "HPEXPIREAT KEY " + time + oneOf("", " NX", " XX", " GT", " LT") + " FIELDS 2 f0 F",
+            oneOf("HPEXPIRETIME", "HEXPIRETIME", "HPERSIST", "HGETDEL") + " KEY FIELDS 2 F f1",
+            "HGETEX KEY " + oneOf("PERSIST", "PXAT " + time) + " FIELDS 1 F",
             "HSETEX KEY "
-                + commands.oneOf("", "FNX ", "FXX ")
-                + commands.oneOf("KEEPTTL", "PXAT " + time)
+                + oneOf("", "FNX ", "FXX ")
+                + oneOf("KEEPTTL", "PXAT " + time)
                 + " FIELDS 2 F 1 f2 v");
     return words(
         Stream.of(line.split(" ", -1))

@@ -1,7 +1,10 @@
 package heartwood.testsupport.commands;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 
 /** Commands drawn from a seed, over few keys, fields and values, so that they meet each other. */
@@ -9,6 +12,8 @@ public final class RandomCommands {
   private static final String[] EDGES = {
     "", "0", "-1", "5", "10", "3.5", "abc", "9223372036854775807", "-9223372036854775808", " 1",
   };
+
+  private static final String[] WRONG_WORDS = {"", "0", "-1", "2", "1.5", "wrong", "+", "1-x"};
 
   public final Random random;
 
@@ -145,5 +150,24 @@ public final class RandomCommands {
 
   private String soon() {
     return Integer.toString(1 + random.nextInt(50));
+  }
+
+  /**
+   * Damages one command of six, as a careless client: a word is missing, repeated, moved or wrong.
+   */
+  public String[] maybeMistaken(String[] command) {
+    if (command.length < 2 || random.nextInt(6) != 0) {
+      return command;
+    }
+    List<String> words = new ArrayList<>(List.of(command));
+    int position = 1 + random.nextInt(words.size() - 1);
+    switch (random.nextInt(6)) {
+      case 0 -> words.remove(position);
+      case 1 -> words.add(words.get(position));
+      case 2 -> words.subList(position, words.size()).clear();
+      case 3 -> Collections.swap(words, position, words.size() - 1);
+      default -> words.set(position, oneOf(WRONG_WORDS));
+    }
+    return words.toArray(new String[0]);
   }
 }

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Writes of strings that depend on a value, a digest or a bound, drawn from a seed. */
-public final class RandomConditionalWrites {
+public final class RandomConditionalWrites extends RandomFamily {
   private static final String LONG_VALUE = "x".repeat(70_000);
 
   /** The digests of "v", of "12" and of the empty string, and what is no digest. */
@@ -13,21 +13,18 @@ public final class RandomConditionalWrites {
     "f7042be43fb80714", "7ECD2E572C949F74", "2d06800538d394c2", "zzzzzzzzzzzzzzzz", "f704"
   };
 
-  private final RandomCommands commands;
-  private final RandomMistakes mistakes;
   private final Predicate<String> features;
 
   /**
    * @param features see {@link CommandFamily#commands}
    */
   public RandomConditionalWrites(RandomCommands commands, Predicate<String> features) {
-    this.commands = commands;
-    this.mistakes = new RandomMistakes(commands);
+    super(commands);
     this.features = features;
   }
 
   public byte[][] next() {
-    String[] words = line().split(" ", -1);
+    String[] words = text().split(" ", -1);
     if (!features.test(words[0])) {
       return next();
     }
@@ -37,11 +34,11 @@ public final class RandomConditionalWrites {
         !List.of(words).contains("PXAT")
             && !List.of(words).contains("GET")
             && (features.test("DELEX") || !words[0].equals("MSETEX"));
-    return RandomCommands.bytes(mayBeWrong ? mistakes.sometimes(words) : words);
+    return RandomCommands.bytes(mayBeWrong ? commands.maybeMistaken(words) : words);
   }
 
-  private String line() {
-    return switch (commands.random.nextInt(16)) {
+  private String text() {
+    return switch (random.nextInt(16)) {
       case 0, 1 -> "SET " + key() + " " + value();
       case 2, 3, 4 -> set();
       case 5 -> "DELEX " + key() + oneOf("", comparison(), comparison());
@@ -75,7 +72,7 @@ public final class RandomConditionalWrites {
   private String increx(String by, Supplier<String> number) {
     return "INCREX "
         + key()
-        + (commands.random.nextInt(8) == 0 ? "" : " " + by + " " + number.get())
+        + (random.nextInt(8) == 0 ? "" : " " + by + " " + number.get())
         + oneOf("", "", " LBOUND " + number.get())
         + oneOf("", "", " UBOUND " + number.get())
         + oneOf("", " SATURATE")
@@ -83,7 +80,7 @@ public final class RandomConditionalWrites {
   }
 
   private String integer() {
-    String small = Integer.toString(commands.random.nextInt(60) - 30);
+    String small = Integer.toString(random.nextInt(60) - 30);
     return oneOf(small, small, small, "9223372036854775807", "-9223372036854775808");
   }
 
@@ -92,20 +89,14 @@ public final class RandomConditionalWrites {
   }
 
   private String expiry() {
-    return oneOf("", "", " PXAT 3317711742000" + commands.random.nextInt(3));
+    return oneOf("", "", " PXAT 3317711742000" + random.nextInt(3));
   }
 
   private String value() {
-    return commands.random.nextInt(60) == 0
-        ? LONG_VALUE + oneOf("a", "b")
-        : oneOf("v", "12", "", integer());
+    return random.nextInt(60) == 0 ? LONG_VALUE + oneOf("a", "b") : oneOf("v", "12", "", integer());
   }
 
   public String key() {
-    return commands.random.nextInt(6) == 0 ? commands.key() : "lock" + commands.random.nextInt(3);
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
+    return random.nextInt(6) == 0 ? commands.key() : "lock" + random.nextInt(3);
   }
 }

@@ -8,16 +8,15 @@ import java.util.Locale;
  * Commands on places, drawn from a seed. Half of the places are in one town, the others anywhere on
  * the map. Distances that are stored are not read: their last digits may differ.
  */
-public final class RandomGeoCommands {
-  private final RandomCommands commands;
+public final class RandomGeoCommands extends RandomFamily {
 
   public RandomGeoCommands(long seed) {
-    commands = new RandomCommands(seed);
+    super(new RandomCommands(seed));
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(20)) {
+        switch (random.nextInt(20)) {
           case 0, 1, 2 -> addMany();
           case 3 -> line("GEOADD", key(), oneOf("NX", "XX", "CH"), longitude(), latitude(), name());
           case 4 -> line("ZREM", key(), name(), name());
@@ -98,24 +97,12 @@ public final class RandomGeoCommands {
     }
   }
 
-  private boolean isIn(int chances) {
-    return commands.random.nextInt(chances) == 0;
-  }
-
-  private static String[] line(String... words) {
-    return words;
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
-  }
-
   public String key() {
-    return "map" + commands.random.nextInt(3);
+    return "map" + random.nextInt(3);
   }
 
   private String name() {
-    return "p" + commands.random.nextInt(200);
+    return "p" + random.nextInt(200);
   }
 
   private String longitude() {
@@ -127,14 +114,12 @@ public final class RandomGeoCommands {
   }
 
   private String degrees(double town, double max) {
-    double random = 2 * commands.random.nextDouble() - 1;
-    return String.format(Locale.ROOT, "%.7f", isIn(2) ? town + random / 10 : max * random);
+    double share = 2 * random.nextDouble() - 1;
+    return String.format(Locale.ROOT, "%.7f", isIn(2) ? town + share / 10 : max * share);
   }
 
   private String length() {
-    return isIn(2)
-        ? oneOf("0", "3", "50", "600", "7000", "20000")
-        : "" + commands.random.nextInt(9999);
+    return isIn(2) ? oneOf("0", "3", "50", "600", "7000", "20000") : "" + random.nextInt(9999);
   }
 
   private String unit() {

@@ -7,17 +7,16 @@ import java.util.List;
  * Commands on HyperLogLogs, drawn from a seed: some stay sparse, others become dense. Does not read
  * the bytes from 8 on with the last estimate, which only Redis stores when it is asked for.
  */
-public final class RandomHyperLogLogs {
-  private final RandomCommands commands;
+public final class RandomHyperLogLogs extends RandomFamily {
 
   public RandomHyperLogLogs(long seed) {
-    commands = new RandomCommands(seed);
+    super(new RandomCommands(seed));
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(16)) {
-          case 0, 1, 2, 3 -> add(1 + commands.random.nextInt(4));
+        switch (random.nextInt(16)) {
+          case 0, 1, 2, 3 -> add(1 + random.nextInt(4));
           case 4, 5 -> add(100);
           case 6 -> line("PFCOUNT", key());
           case 7 -> line("PFCOUNT", key(), key(), key());
@@ -33,16 +32,12 @@ public final class RandomHyperLogLogs {
   private String[] add(int count) {
     List<String> words = new ArrayList<>(List.of("PFADD", key()));
     for (int i = 0; i < count; i++) {
-      words.add("element" + commands.random.nextInt(100_000));
+      words.add("element" + random.nextInt(100_000));
     }
     return words.toArray(new String[0]);
   }
 
-  private static String[] line(String... words) {
-    return words;
-  }
-
   public String key() {
-    return "log" + commands.random.nextInt(6);
+    return "log" + random.nextInt(6);
   }
 }

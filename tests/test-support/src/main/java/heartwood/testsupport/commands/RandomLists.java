@@ -1,28 +1,25 @@
 package heartwood.testsupport.commands;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 
 /**
  * Commands on a few lists, drawn from a seed. For a while the lists grow, then they shrink, so that
  * they have several levels of rows and lose them again.
  */
-public final class RandomLists {
+public final class RandomLists extends RandomFamily {
   public static final List<String> KEYS = List.of("l0", "l1", "l2", "l3");
 
   private static final int PHASE_COMMANDS = 400;
 
-  public final Random random;
-  private int commands;
+  private int count;
 
   public RandomLists(long seed) {
-    random = new Random(seed);
+    super(new RandomCommands(seed));
   }
 
   public byte[][] next() {
-    boolean isGrowing = commands++ / PHASE_COMMANDS % 2 == 0;
+    boolean isGrowing = count++ / PHASE_COMMANDS % 2 == 0;
     List<String> words =
         switch (random.nextInt(isGrowing ? 20 : 24)) {
           case 0, 1, 2, 3, 4 -> push(isGrowing ? 60 : 3);
@@ -44,9 +41,7 @@ public final class RandomLists {
           case 22 -> List.of(oneOf("DEL", "LLEN", "LLEN"), key());
           default -> List.of(oneOf("LPOP", "RPOP"), key(), Integer.toString(random.nextInt(300)));
         };
-    return words.stream()
-        .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
-        .toArray(byte[][]::new);
+    return RandomCommands.bytes(words.toArray(new String[0]));
   }
 
   private List<String> push(int maxCount) {
@@ -55,10 +50,6 @@ public final class RandomLists {
       words.add(element());
     }
     return words;
-  }
-
-  private String oneOf(String... choices) {
-    return choices[random.nextInt(choices.length)];
   }
 
   public String key() {

@@ -6,35 +6,28 @@ import java.util.function.Predicate;
 /**
  * Options of sorted sets, hashes and geo searches that only some servers have, drawn from a seed.
  */
-public final class RandomNewerOptions {
-  private final RandomCommands commands;
-  private final RandomMistakes mistakes;
+public final class RandomNewerOptions extends RandomFamily {
   private final Predicate<String> features;
 
   /**
    * @param features see {@link CommandFamily#commands}
    */
   public RandomNewerOptions(RandomCommands commands, Predicate<String> features) {
-    this.commands = commands;
-    this.mistakes = new RandomMistakes(commands);
+    super(commands);
     this.features = features;
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(12)) {
+        switch (random.nextInt(12)) {
           case 0, 1 -> ifHas("ZUNION COUNT", combination(), true);
           case 2 -> ifHas("ZSCAN NOSCORES", "ZSCAN " + scores() + " 0 COUNT 1000 NOSCORES", false);
           case 3, 4 -> ifHas("HSETEX NX", hsetex(), false);
-          case 5, 6, 7 -> ifHas("GEOSEARCH BYPOLYGON", search(), commands.random.nextBoolean());
+          case 5, 6, 7 -> ifHas("GEOSEARCH BYPOLYGON", search(), random.nextBoolean());
           case 8 -> words("DEL " + oneOf(scores(), "hash"));
           case 9 ->
-              words(
-                  "GEOADD region"
-                      + point(oneOf("town", "world"))
-                      + " p"
-                      + commands.random.nextInt(300));
-          default -> words("ZADD " + scores() + " " + number() + " m" + commands.random.nextInt(6));
+              words("GEOADD region" + point(oneOf("town", "world")) + " p" + random.nextInt(300));
+          default -> words("ZADD " + scores() + " " + number() + " m" + random.nextInt(6));
         });
   }
 
@@ -42,7 +35,7 @@ public final class RandomNewerOptions {
     if (!features.test(feature)) {
       return words("ZRANGE " + scores() + " 0 -1 WITHSCORES");
     }
-    return mayBeWrong ? mistakes.sometimes(words(line)) : words(line);
+    return mayBeWrong ? commands.maybeMistaken(words(line)) : words(line);
   }
 
   private String combination() {
@@ -60,13 +53,13 @@ public final class RandomNewerOptions {
         + oneOf(" NX", " XX", " NX XX", "")
         + oneOf(" FNX", " FXX", "")
         + " FIELDS 1 f"
-        + commands.random.nextInt(3)
+        + random.nextInt(3)
         + " v";
   }
 
   private String search() {
     String area = oneOf("town", "world");
-    int vertexCount = 3 + commands.random.nextInt(4);
+    int vertexCount = 3 + random.nextInt(4);
     StringBuilder polygon = new StringBuilder(" BYPOLYGON " + vertexCount);
     for (int i = 0; i < vertexCount; i++) {
       polygon.append(point(area));
@@ -79,13 +72,13 @@ public final class RandomNewerOptions {
 
   private String point(String area) {
     double scale = area.equals("town") ? 0.2 : 50;
-    double east = 2 * commands.random.nextDouble() - 1;
-    double north = commands.random.nextDouble() - 0.5;
+    double east = 2 * random.nextDouble() - 1;
+    double north = random.nextDouble() - 0.5;
     return String.format(Locale.ROOT, " %.6f %.6f", 13.4 + scale * east, 52.5 + scale * north);
   }
 
   private String scores() {
-    return "scores" + commands.random.nextInt(3);
+    return "scores" + random.nextInt(3);
   }
 
   private String number() {
@@ -94,9 +87,5 @@ public final class RandomNewerOptions {
 
   private static String[] words(String line) {
     return line.split(" ", -1);
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
   }
 }

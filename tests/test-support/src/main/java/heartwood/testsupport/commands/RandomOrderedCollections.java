@@ -7,23 +7,22 @@ import java.util.function.Supplier;
  * Commands on hashes, sets and sorted sets that stay small enough for Redis and Heartwood to keep
  * their order, so that replies can be compared without sorting.
  */
-final class RandomOrderedCollections {
-  private final RandomCommands commands;
+final class RandomOrderedCollections extends RandomFamily {
   private final String[] types;
 
   /**
    * @param features see {@link CommandFamily#commands}. Redis 7.0 keeps no order in a set of words
    */
   RandomOrderedCollections(RandomCommands commands, Predicate<String> features) {
-    this.commands = commands;
+    super(commands);
     types = (features.test("WAITAOF") ? "h i z s" : "h i z").split(" ", -1);
   }
 
   byte[][] next() {
-    String type = commands.oneOf(types);
+    String type = oneOf(types);
     String key = key(type);
     String line =
-        switch (commands.random.nextInt(40)) {
+        switch (random.nextInt(40)) {
           case 0 -> "DEL" + key;
           case 1 -> "COPY" + key + key(type) + " REPLACE";
           case 2 -> "RENAME" + key + key(type);
@@ -33,17 +32,17 @@ final class RandomOrderedCollections {
   }
 
   private String hash(String key) {
-    return commands.oneOf(
+    return oneOf(
         "HSET" + key + name() + number() + name() + number(),
         "HSETNX" + key + name() + name(),
         "HINCRBY" + key + name() + " 1",
         "HDEL" + key + name() + name() + name(),
-        commands.oneOf("HGETALL", "HKEYS", "HVALS") + key,
+        oneOf("HGETALL", "HKEYS", "HVALS") + key,
         "HSCAN" + key + " 0");
   }
 
   private String sorted(String key) {
-    return commands.oneOf(
+    return oneOf(
         "ZADD" + key + number() + name() + number() + name(),
         "ZINCRBY" + key + number() + name(),
         "ZREM" + key + name() + name(),
@@ -52,7 +51,7 @@ final class RandomOrderedCollections {
 
   private String set(String key, String type) {
     Supplier<String> member = type.equals("i") ? this::number : () -> " m" + name().strip();
-    return commands.oneOf(
+    return oneOf(
         "SADD" + key + member.get() + member.get() + member.get(),
         "SREM" + key + member.get() + member.get(),
         "SMOVE" + key + key(type) + member.get(),
@@ -62,14 +61,14 @@ final class RandomOrderedCollections {
 
   /** The first letter of a key is its type: hash, set of integers, sorted set or set of words. */
   private String key(String type) {
-    return " " + type + commands.random.nextInt(2);
+    return " " + type + random.nextInt(2);
   }
 
   private String name() {
-    return commands.random.nextInt(4) == 0 ? number() : " n" + commands.random.nextInt(20);
+    return random.nextInt(4) == 0 ? number() : " n" + random.nextInt(20);
   }
 
   private String number() {
-    return " " + (commands.random.nextInt(20) * 37 - 300);
+    return " " + (random.nextInt(20) * 37 - 300);
   }
 }

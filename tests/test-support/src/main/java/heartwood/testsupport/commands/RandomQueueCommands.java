@@ -9,11 +9,9 @@ import java.util.function.Predicate;
  * Streams as work queues, drawn from a seed: releasing, claiming and deleting entries, and
  * idempotent producers. Idle times are 0 or longer than any run, so no reply depends on a clock.
  */
-public final class RandomQueueCommands {
+public final class RandomQueueCommands extends RandomFamily {
   private static final String FAR_MILLIS = "33177117420000";
 
-  private final RandomCommands commands;
-  private final RandomMistakes mistakes;
   private final Predicate<String> features;
   private final Deque<String> planned = new ArrayDeque<>();
   private int lastId;
@@ -22,8 +20,7 @@ public final class RandomQueueCommands {
    * @param features see {@link CommandFamily#commands}
    */
   public RandomQueueCommands(RandomCommands commands, Predicate<String> features) {
-    this.commands = commands;
-    this.mistakes = new RandomMistakes(commands);
+    super(commands);
     this.features = features;
   }
 
@@ -31,16 +28,16 @@ public final class RandomQueueCommands {
     if (!features.test("XNACK")) {
       return commands.timeless();
     }
-    if (lastId == 0 || commands.random.nextInt(1500) == 0) {
+    if (lastId == 0 || random.nextInt(1500) == 0) {
       planStart();
     }
     if (!planned.isEmpty()) {
       return RandomCommands.bytes(planned.remove().split(" ", -1));
     }
-    String[] words = line().split(" ", -1);
+    String[] words = text().split(" ", -1);
     // Mistakes in the others would leave ids and times of the clock, or read a group's counters.
     boolean mayBeWrong = words[0].matches("XDELEX|XACKDEL|XNACK|XTRIM|XCFGSET");
-    return RandomCommands.bytes(mayBeWrong ? mistakes.sometimes(words) : words);
+    return RandomCommands.bytes(mayBeWrong ? commands.maybeMistaken(words) : words);
   }
 
   /** The last id of "orders" is in the future, so the ids that XADD makes do not show the clock. */
@@ -57,8 +54,8 @@ public final class RandomQueueCommands {
             "XADD orders " + FAR_MILLIS + " f v"));
   }
 
-  private String line() {
-    return switch (commands.random.nextInt(30)) {
+  private String text() {
+    return switch (random.nextInt(30)) {
       case 0, 1, 2, 3, 4 -> "XADD jobs " + ++lastId + " f v";
       case 5 -> "XADD jobs" + policy() + trimming() + " " + ++lastId + " f v";
       case 6 -> "XTRIM jobs" + trimming() + policy();
@@ -80,7 +77,7 @@ public final class RandomQueueCommands {
       case 22 -> "XAUTOCLAIM jobs" + group() + consumer() + " 99999999" + id() + " COUNT 2";
       case 23 -> oneOf("XRANGE jobs - +", "XINFO STREAM orders", "XGROUP DELCONSUMER jobs g1 bob");
       case 24 ->
-          commands.random.nextInt(8) == 0
+          random.nextInt(8) == 0
               ? "XCFGSET orders IDMP-MAXSIZE " + oneOf("2", "3") + oneOf("", " IDMP-DURATION 86400")
               : "XREADGROUP GROUP" + group() + consumer() + " CLAIM 0 COUNT 2 STREAMS jobs" + id();
       case 25 -> "XCFGSET " + commands.key() + " IDMP-MAXSIZE " + oneOf("1", "10001");
@@ -103,7 +100,7 @@ public final class RandomQueueCommands {
 
   private String idempotency() {
     String producer = oneOf(" p1", " p2", " p3", " ");
-    return oneOf(" IDMPAUTO" + producer, " IDMP" + producer + " i" + commands.random.nextInt(5));
+    return oneOf(" IDMPAUTO" + producer, " IDMP" + producer + " i" + random.nextInt(5));
   }
 
   private String trimming() {
@@ -121,12 +118,11 @@ public final class RandomQueueCommands {
   }
 
   private String id() {
-    return " "
-        + Math.max(1, lastId + 1 - commands.random.nextInt(commands.random.nextBoolean() ? 8 : 60));
+    return " " + Math.max(1, lastId + 1 - random.nextInt(random.nextBoolean() ? 8 : 60));
   }
 
   public String key() {
-    return commands.random.nextInt(12) == 0 ? commands.key() : "jobs";
+    return random.nextInt(12) == 0 ? commands.key() : "jobs";
   }
 
   private String group() {
@@ -135,9 +131,5 @@ public final class RandomQueueCommands {
 
   private String consumer() {
     return oneOf(" ann", " bob");
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
   }
 }

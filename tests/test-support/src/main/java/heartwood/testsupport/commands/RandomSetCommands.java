@@ -1,18 +1,16 @@
 package heartwood.testsupport.commands;
 
 /** Commands on sets, drawn from a seed, whose reply depends neither on a clock nor on chance. */
-public final class RandomSetCommands {
+public final class RandomSetCommands extends RandomFamily {
   private static final String ALL = "1000"; // more than a set has
 
-  private final RandomCommands commands;
-
   public RandomSetCommands(RandomCommands commands) {
-    this.commands = commands;
+    super(commands);
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(24)) {
+        switch (random.nextInt(24)) {
           case 0, 1, 2, 3 -> line("SADD", key(), member(), member(), member());
           case 4, 5 -> line("SREM", key(), member(), member());
           case 6 -> line("SCARD", key());
@@ -23,9 +21,9 @@ public final class RandomSetCommands {
           case 12 -> line(combination(), key(), key());
           case 13 -> line(combination(), key(), key(), key());
           case 14, 15, 16 -> line(combination() + "STORE", key(), key(), key());
-          case 17 -> line("SINTERCARD", "2", key(), key(), "LIMIT", commands.oneOf("0", "1", "2"));
-          case 18 -> line("SPOP", key(), commands.oneOf("0", ALL));
-          case 19 -> line("SSCAN", key(), "0", "COUNT", ALL, "MATCH", commands.oneOf("*", "m?"));
+          case 17 -> line("SINTERCARD", "2", key(), key(), "LIMIT", oneOf("0", "1", "2"));
+          case 18 -> line("SPOP", key(), oneOf("0", ALL));
+          case 19 -> line("SSCAN", key(), "0", "COUNT", ALL, "MATCH", oneOf("*", "m?"));
           case 20 -> line("COPY", key(), key(), "REPLACE");
           case 21 -> line("RENAME", key(), key());
           case 22 -> line("TYPE", key());
@@ -33,12 +31,8 @@ public final class RandomSetCommands {
         });
   }
 
-  private static String[] line(String... words) {
-    return words;
-  }
-
   private String combination() {
-    return commands.oneOf("SUNION", "SINTER", "SDIFF");
+    return oneOf("SUNION", "SINTER", "SDIFF");
   }
 
   private String key() {
@@ -46,7 +40,7 @@ public final class RandomSetCommands {
   }
 
   private String member() {
-    int number = commands.random.nextInt(14);
+    int number = random.nextInt(14);
     return switch (number) {
       case 11 -> "";
       case 12 -> "x".repeat(450);

@@ -1,6 +1,5 @@
 package heartwood.testsupport.commands;
 
-import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,11 +8,10 @@ import java.util.stream.Stream;
  * Commands on hashes, sets and sorted sets, drawn from a seed. The collections grow and shrink
  * around the limits of packed values, in elements and in bytes.
  */
-public final class RandomSmallCollections {
-  private final Random random;
+public final class RandomSmallCollections extends RandomFamily {
 
   public RandomSmallCollections(long seed) {
-    random = new Random(seed);
+    super(new RandomCommands(seed));
   }
 
   /** A write. Its first argument is the key that it changes. */
@@ -80,10 +78,6 @@ public final class RandomSmallCollections {
 
   private String value() {
     return random.nextInt(30) == 0 ? "v".repeat(55 + random.nextInt(11)) : "" + random.nextInt(3);
-  }
-
-  private String oneOf(String... choices) {
-    return choices[random.nextInt(choices.length)];
   }
 
   private static String many(int count, Supplier<String> word) {

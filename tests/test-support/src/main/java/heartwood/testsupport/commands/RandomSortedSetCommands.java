@@ -7,20 +7,18 @@ import java.util.List;
  * Commands on sorted sets, drawn from a seed, whose reply depends neither on a clock nor on chance.
  * One key grows to some hundred members; in one, all have the same score.
  */
-public final class RandomSortedSetCommands {
+public final class RandomSortedSetCommands extends RandomFamily {
   private static final String ALL = "10000"; // more than a sorted set has
   private static final String LARGE = "large";
   private static final String EVEN = "even";
 
-  private final RandomCommands commands;
-
   public RandomSortedSetCommands(RandomCommands commands) {
-    this.commands = commands;
+    super(commands);
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(40)) {
+        switch (random.nextInt(40)) {
           case 0, 1, 2 -> line("ZADD", key(), score(), member(), score(), member());
           case 3 -> zaddMany();
           case 4 -> line("ZADD", key(), oneOf("NX", "XX", "GT", "LT", "CH"), score(), member());
@@ -58,10 +56,6 @@ public final class RandomSortedSetCommands {
         });
   }
 
-  private static String[] line(String... words) {
-    return words;
-  }
-
   private String[] zaddMany() {
     List<String> words = new ArrayList<>(List.of("ZADD", LARGE));
     for (int i = 0; i < 50; i++) {
@@ -69,10 +63,6 @@ public final class RandomSortedSetCommands {
       words.add(member());
     }
     return words.toArray(new String[0]);
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
   }
 
   private String byScore() {
@@ -84,21 +74,21 @@ public final class RandomSortedSetCommands {
   }
 
   public String key() {
-    return commands.random.nextInt(3) == 0 ? LARGE : commands.key();
+    return random.nextInt(3) == 0 ? LARGE : commands.key();
   }
 
   private String score() {
-    return commands.random.nextInt(20) == 0
+    return random.nextInt(20) == 0
         ? oneOf("inf", "-inf", "1e3", "0.25")
-        : Integer.toString(commands.random.nextInt(40) - 10);
+        : Integer.toString(random.nextInt(40) - 10);
   }
 
   private String bound() {
-    return (commands.random.nextInt(3) == 0 ? "(" : "") + score();
+    return (random.nextInt(3) == 0 ? "(" : "") + score();
   }
 
   private String rank() {
-    return Integer.toString(commands.random.nextInt(commands.random.nextBoolean() ? 10 : 600) - 4);
+    return Integer.toString(random.nextInt(random.nextBoolean() ? 10 : 600) - 4);
   }
 
   private String offset() {
@@ -107,16 +97,16 @@ public final class RandomSortedSetCommands {
 
   /** Long members share their first 400 bytes, so their raw keys are not in order. */
   private String member() {
-    int number = commands.random.nextInt(20);
+    int number = random.nextInt(20);
     if (number < 6) {
       return "m" + number;
     }
     return number < 9
-        ? "x".repeat(399 + commands.random.nextInt(4)) + oneOf("", "\0", "a", "b", "xx")
-        : "n" + commands.random.nextInt(600);
+        ? "x".repeat(399 + random.nextInt(4)) + oneOf("", "\0", "a", "b", "xx")
+        : "n" + random.nextInt(600);
   }
 
   private String end() {
-    return commands.random.nextInt(5) == 0 ? oneOf("-", "+") : oneOf("[", "(") + member();
+    return random.nextInt(5) == 0 ? oneOf("-", "+") : oneOf("[", "(") + member();
   }
 }

@@ -7,16 +7,15 @@ import java.util.List;
  * SORT over a few lists, sets and sorted sets, and writes to these and to the keys that BY and GET
  * name. Leaves out what Redis replies in the order of its hash tables.
  */
-public final class RandomSorts {
-  private final RandomCommands commands;
+public final class RandomSorts extends RandomFamily {
 
   public RandomSorts(long seed) {
-    commands = new RandomCommands(seed);
+    super(new RandomCommands(seed));
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(20)) {
+        switch (random.nextInt(20)) {
           case 0, 1 -> line("RPUSH", list(), element(), element());
           case 2, 3 -> line("SADD", set(), element(), element());
           case 4 -> line("ZADD", sortedSet(), score(), element(), score(), element());
@@ -61,32 +60,20 @@ public final class RandomSorts {
     return words.toArray(new String[0]);
   }
 
-  private boolean isIn(int chances) {
-    return commands.random.nextInt(chances) == 0;
-  }
-
-  private static String[] line(String... words) {
-    return words;
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
-  }
-
   public String list() {
-    return "list" + commands.random.nextInt(4);
+    return "list" + random.nextInt(4);
   }
 
   private String set() {
-    return "set" + commands.random.nextInt(3);
+    return "set" + random.nextInt(3);
   }
 
   private String sortedSet() {
-    return "zset" + commands.random.nextInt(3);
+    return "zset" + random.nextInt(3);
   }
 
   private String element() {
-    return commands.random.nextInt(60) == 0 ? oneOf("a", "b*", "") : number();
+    return random.nextInt(60) == 0 ? oneOf("a", "b*", "") : number();
   }
 
   /** Never -0, which is stored as 0 here. */
@@ -95,6 +82,6 @@ public final class RandomSorts {
   }
 
   private String number() {
-    return oneOf("", "-", "1", "2") + commands.random.nextInt(10) + oneOf("", "", "", ".5", "e1");
+    return oneOf("", "-", "1", "2") + random.nextInt(10) + oneOf("", "", "", ".5", "e1");
   }
 }

@@ -8,20 +8,19 @@ import java.util.List;
  * clock nor on chance. One key grows to some hundred entries. From another nothing is deleted, so
  * that all versions of Redis count alike what its groups have read.
  */
-public final class RandomStreamCommands {
+public final class RandomStreamCommands extends RandomFamily {
   private static final String LARGE = "long";
   private static final String STEADY = "steady";
 
-  private final RandomCommands commands;
   private int nextMillis = 1;
 
   public RandomStreamCommands(RandomCommands commands) {
-    this.commands = commands;
+    super(commands);
   }
 
   public byte[][] next() {
     return RandomCommands.bytes(
-        switch (commands.random.nextInt(46)) {
+        switch (random.nextInt(46)) {
           case 0, 1, 2, 3, 4, 5, 6 -> line("XADD", key(), newId(), "f", value());
           case 7 -> line("XADD", key(), "MAXLEN", oneOf("=", "~"), size(), newId(), "f", value());
           case 8 -> line("XADD", key(), "MINID", oldId(), newId(), "f", value(), "g", "");
@@ -63,13 +62,13 @@ public final class RandomStreamCommands {
 
   /** Before 7.2, Redis does not make a consumer that reads nothing. So this one never reads. */
   private String[] consumerCommand() {
-    return commands.random.nextBoolean()
+    return random.nextBoolean()
         ? line("XGROUP", "CREATECONSUMER", key(), group(), "zoe")
         : line("XGROUP", "DELCONSUMER", key(), group(), oneOf("zoe", consumer()));
   }
 
   private String[] steady() {
-    return switch (commands.random.nextInt(6)) {
+    return switch (random.nextInt(6)) {
       case 0 -> line("XGROUP", "CREATE", STEADY, group(), "0", "MKSTREAM");
       case 1, 2 -> line("XINFO", "GROUPS", STEADY);
       case 3 -> line("XACK", STEADY, group(), oldId(), oldId());
@@ -79,23 +78,15 @@ public final class RandomStreamCommands {
 
   private String[] readGroup(String key, String id) {
     List<String> words = new ArrayList<>(List.of("XREADGROUP", "GROUP", group(), consumer()));
-    if (commands.random.nextBoolean()) {
+    if (random.nextBoolean()) {
       words.addAll(List.of("COUNT", oneOf("1", "2", "9")));
     }
     words.addAll(List.of("STREAMS", key, id));
     return words.toArray(new String[0]);
   }
 
-  private static String[] line(String... words) {
-    return words;
-  }
-
-  private String oneOf(String... choices) {
-    return commands.oneOf(choices);
-  }
-
   public String key() {
-    return switch (commands.random.nextInt(5)) {
+    return switch (random.nextInt(5)) {
       case 0 -> commands.key();
       case 1 -> "stream";
       default -> LARGE;
@@ -103,21 +94,19 @@ public final class RandomStreamCommands {
   }
 
   private String newId() {
-    int millis = commands.random.nextInt(3) == 0 ? nextMillis : ++nextMillis;
-    return millis + (commands.random.nextInt(4) == 0 ? "-" + commands.random.nextInt(4) : "-*");
+    int millis = random.nextInt(3) == 0 ? nextMillis : ++nextMillis;
+    return millis + (random.nextInt(4) == 0 ? "-" + random.nextInt(4) : "-*");
   }
 
   /** Mostly one of the last that were added. */
   private String oldId() {
-    int back = commands.random.nextInt(commands.random.nextInt(4) == 0 ? 400 : 40);
+    int back = random.nextInt(random.nextInt(4) == 0 ? 400 : 40);
     int millis = Math.max(0, nextMillis - back);
-    return commands.random.nextBoolean()
-        ? Integer.toString(millis)
-        : millis + "-" + commands.random.nextInt(3);
+    return random.nextBoolean() ? Integer.toString(millis) : millis + "-" + random.nextInt(3);
   }
 
   private String bound() {
-    return switch (commands.random.nextInt(5)) {
+    return switch (random.nextInt(5)) {
       case 0 -> "-";
       case 1 -> "+";
       case 2 -> "(" + oldId();
@@ -130,7 +119,7 @@ public final class RandomStreamCommands {
   }
 
   private String value() {
-    return Integer.toString(commands.random.nextInt(1000));
+    return Integer.toString(random.nextInt(1000));
   }
 
   private String group() {

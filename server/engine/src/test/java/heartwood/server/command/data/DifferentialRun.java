@@ -6,7 +6,6 @@ import heartwood.server.command.RespChannel;
 import heartwood.server.command.RespTree;
 import heartwood.testsupport.commands.CommandFamily;
 import heartwood.testsupport.commands.RandomCommands;
-import heartwood.testsupport.commands.RandomMistakes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -95,7 +94,6 @@ final class DifferentialRun {
 
   /** Some families make mistakes of their own. This adds some to the commands of any family. */
   private Supplier<byte[][]> withMistakes(RandomCommands random, Supplier<byte[][]> family) {
-    RandomMistakes mistakes = new RandomMistakes(random);
     return () -> {
       byte[][] right = family.get();
       if (words(right).stream().anyMatch(word -> word.startsWith("IFD") || word.contains("\0"))) {
@@ -103,7 +101,7 @@ final class DifferentialRun {
         // NUL.
         return right;
       }
-      String[] wrong = mistakes.sometimes(words(right).toArray(String[]::new));
+      String[] wrong = random.maybeMistaken(words(right).toArray(String[]::new));
       boolean isComparable =
           !KnownDifferences.needsCarefulArguments(wrong[0])
               || probe.send(wrong).matches("(?s)-ERR (?!no such key).*");
