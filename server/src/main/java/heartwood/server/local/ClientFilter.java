@@ -73,12 +73,7 @@ final class ClientFilter {
   }
 
   private static long positive(Arguments args, int argument, String what) {
-    String error = "ERR " + what + " should be greater than 0";
-    long value = Numbers.requireLong(args, argument, error);
-    if (value < 1) {
-      throw new CommandException(error);
-    }
-    return value;
+    return Numbers.requireAtLeast(args, argument, 1, "ERR " + what + " should be greater than 0");
   }
 
   private static String knownUser(String name, UserTable users) {

@@ -122,10 +122,7 @@ final class ControlCommands {
     if (!isAll && !args.is(3, "write")) {
       throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
     }
-    long millis = Numbers.requireLong(args, 2, "ERR timeout is not an integer or out of range");
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
+    long millis = Numbers.requireTimeout(args, 2);
     if (millis > Long.MAX_VALUE - node.clock().millis()) {
       throw new CommandException("ERR timeout is out of range");
     }

@@ -62,7 +62,8 @@ final class HotKeysCommands {
     if (args.count() < 4 || !args.is(2, "metrics")) {
       throw new CommandException("ERR METRICS parameter is required");
     }
-    int end = 4 + positive(args, 3, 2, "ERR METRICS count must be > 0 and <= 2");
+    int end =
+        4 + (int) Numbers.requireBetween(args, 3, 1, 2, "ERR METRICS count must be > 0 and <= 2");
     if (end > args.count()) {
       throw new CommandException(
           "ERR METRICS count does not match number of metric types provided");
@@ -80,11 +81,18 @@ final class HotKeysCommands {
       if (i + 1 == args.count()) {
         throw Errors.syntax();
       } else if (args.is(i, "count")) {
-        count = positive(args, i + 1, 64, "ERR COUNT must be between 1 and 64");
+        count =
+            (int) Numbers.requireBetween(args, i + 1, 1, 64, "ERR COUNT must be between 1 and 64");
       } else if (args.is(i, "duration")) {
-        seconds = positive(args, i + 1, 1_000_000, "ERR DURATION must be between 1 and 1000000");
+        seconds =
+            (int)
+                Numbers.requireBetween(
+                    args, i + 1, 1, 1_000_000, "ERR DURATION must be between 1 and 1000000");
       } else if (args.is(i, "sample")) {
-        ratio = positive(args, i + 1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
+        ratio =
+            (int)
+                Numbers.requireBetween(
+                    args, i + 1, 1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
       } else if (args.is(i, "slots")) {
         if (connection.portKind().isProxied()) {
           throw new CommandException("ERR SLOTS parameter cannot be used in non-cluster mode");
@@ -110,29 +118,21 @@ final class HotKeysCommands {
     if (!slots.isEmpty()) {
       throw new CommandException("ERR SLOTS parameter already specified");
     }
-    int count = positive(args, countAt, Slots.COUNT, "ERR SLOTS count must be between 1 and 16384");
+    int count =
+        (int)
+            Numbers.requireBetween(
+                args, countAt, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and 16384");
     if (countAt + count >= args.count()) {
       throw new CommandException("ERR not enough slot numbers provided");
     }
     String invalid = "ERR Invalid or out of range slot";
     for (int i = countAt + 1; i <= countAt + count; i++) {
-      long slot = Numbers.requireLong(args, i, invalid);
-      if (slot < 0 || slot >= Slots.COUNT) {
-        throw new CommandException(invalid);
-      }
+      long slot = Numbers.requireBetween(args, i, 0, Slots.COUNT - 1, invalid);
       if (slots.get((int) slot)) {
         throw new CommandException("ERR duplicate slot number");
       }
       slots.set((int) slot);
     }
-  }
-
-  private static int positive(Arguments args, int argument, int max, String error) {
-    long number = Numbers.requireLong(args, argument, error);
-    if (number < 1 || number > max) {
-      throw new CommandException(error);
-    }
-    return (int) number;
   }
 
   /** HOTKEYS STOP: keeps the result. Replies with null if no measurement is active. */

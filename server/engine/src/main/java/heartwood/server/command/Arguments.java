@@ -1,6 +1,7 @@
 package heartwood.server.command;
 
 import heartwood.resp.Request;
+import heartwood.storage.history.Varint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -45,9 +46,9 @@ public final class Arguments implements Request {
   /** Writes a request at an offset and returns the offset after it. */
   public static int encode(Request request, byte[] target, int offset) {
     int count = request.count();
-    int position = putVarint(target, offset, count);
+    int position = Varint.put(target, offset, count);
     for (int i = 0; i < count; i++) {
-      position = putVarint(target, position, request.length(i));
+      position = Varint.put(target, position, request.length(i));
     }
     for (int i = 0; i < count; i++) {
       request.copyTo(i, target, position);
@@ -76,9 +77,9 @@ public final class Arguments implements Request {
       size += argument.length;
     }
     byte[] target = new byte[size];
-    int position = putVarint(target, 0, arguments.length);
+    int position = Varint.put(target, 0, arguments.length);
     for (byte[] argument : arguments) {
-      position = putVarint(target, position, argument.length);
+      position = Varint.put(target, position, argument.length);
     }
     for (byte[] argument : arguments) {
       System.arraycopy(argument, 0, target, position, argument.length);
@@ -199,17 +200,6 @@ public final class Arguments implements Request {
       }
     }
     return true;
-  }
-
-  private static int putVarint(byte[] target, int offset, int value) {
-    int rest = value;
-    int position = offset;
-    while (rest > 0x7f) {
-      target[position++] = (byte) (rest | 0x80);
-      rest >>>= 7;
-    }
-    target[position++] = (byte) rest;
-    return position;
   }
 
   private static int longVarint(byte[] source, int offset) {

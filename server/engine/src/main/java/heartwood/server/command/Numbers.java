@@ -78,10 +78,30 @@ public final class Numbers {
 
   /** A count of members to pop, which may be 0. */
   public static long requirePopCount(Arguments args, int argument) {
-    long count = requireLong(args, argument, Errors.NOT_POSITIVE);
-    if (count < 0) {
-      throw new CommandException(Errors.NOT_POSITIVE);
+    return requireAtLeast(args, argument, 0, Errors.NOT_POSITIVE);
+  }
+
+  /** A timeout in milliseconds, which may be 0. */
+  public static long requireTimeout(Arguments args, int argument) {
+    long millis = requireLong(args, argument, "ERR timeout is not an integer or out of range");
+    return requireRange(millis, 0, Long.MAX_VALUE, "ERR timeout is negative");
+  }
+
+  /** Gives the same error for a number that is too small and for what is no number. */
+  public static long requireAtLeast(Arguments args, int argument, long min, String error) {
+    return requireBetween(args, argument, min, Long.MAX_VALUE, error);
+  }
+
+  /** Gives the same error for a number outside the bounds and for what is no number. */
+  public static long requireBetween(
+      Arguments args, int argument, long min, long max, String error) {
+    return requireRange(requireLong(args, argument, error), min, max, error);
+  }
+
+  public static long requireRange(long value, long min, long max, String error) {
+    if (value < min || value > max) {
+      throw new CommandException(error);
     }
-    return count;
+    return value;
   }
 }

@@ -18,7 +18,7 @@ public enum WaitCommand {
 
     @Override
     public long timeoutMillis(Arguments args) {
-      return requireTimeoutMillis(args, 2);
+      return Numbers.requireTimeout(args, 2);
     }
 
     @Override
@@ -54,7 +54,7 @@ public enum WaitCommand {
 
     @Override
     public long timeoutMillis(Arguments args) {
-      return requireTimeoutMillis(args, 3);
+      return Numbers.requireTimeout(args, 3);
     }
 
     @Override
@@ -87,13 +87,4 @@ public enum WaitCommand {
 
   /** The error on a follower, where clients cannot write. */
   public abstract String refusalOfFollower();
-
-  static long requireTimeoutMillis(Arguments args, int argument) {
-    long millis =
-        Numbers.requireLong(args, argument, "ERR timeout is not an integer or out of range");
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    return millis;
-  }
 }

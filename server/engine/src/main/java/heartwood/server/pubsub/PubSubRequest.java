@@ -1,5 +1,6 @@
 package heartwood.server.pubsub;
 
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.name.GlobPattern;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -81,17 +82,11 @@ public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words
     return tally;
   }
 
-  private static byte[] bytesOf(ByteBuffer name) {
-    byte[] bytes = new byte[name.remaining()];
-    name.duplicate().get(bytes); // Other threads read the buffer too.
-    return bytes;
-  }
-
   private SubscriberCounts names(SubscriberRegistry hub, ChannelKind channelKind) {
     SubscriberCounts tally = new SubscriberCounts();
     GlobPattern pattern = words.isEmpty() ? null : new GlobPattern(words.get(0));
     for (ByteBuffer name : hub.names(channelKind)) {
-      if (pattern == null || pattern.matches(bytesOf(name))) {
+      if (pattern == null || pattern.matches(KeyLayout.bytes(name))) {
         tally.add(name, 1);
       }
     }

@@ -1,8 +1,7 @@
 package heartwood.server.users;
 
+import heartwood.server.keyspace.KeyLayout;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
@@ -25,11 +24,7 @@ public final class PasswordHash {
 
   /** The hash of a password that a client sends. */
   public static byte[] of(byte[] password) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(password);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // Every Java platform has SHA-256.
-    }
+    return KeyLayout.sha256(password);
   }
 
   /** The value as a hash. An empty value means no password, and stays empty. */

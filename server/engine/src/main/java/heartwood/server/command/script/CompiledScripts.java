@@ -1,6 +1,7 @@
 package heartwood.server.command.script;
 
 import heartwood.server.command.CommandException;
+import heartwood.server.keyspace.KeyLayout;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.function.Function;
@@ -44,9 +45,7 @@ final class CompiledScripts {
       throw new CommandException(
           "ERR script is too long: " + text.remaining() + " bytes, at most " + MAX_TEXT_BYTES);
     }
-    byte[] copy = new byte[text.remaining()];
-    text.get(text.position(), copy);
-    return copy;
+    return KeyLayout.bytes(text);
   }
 
   /**

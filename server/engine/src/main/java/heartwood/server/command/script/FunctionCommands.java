@@ -8,6 +8,7 @@ import heartwood.rdb.FunctionPayload;
 import heartwood.rdb.RdbException;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
@@ -244,12 +245,7 @@ final class FunctionCommands {
       reply.bulk("name");
       reply.bulk(function.name());
       reply.bulk("description");
-      byte[] description = function.description();
-      if (description == null) {
-        reply.nullBulk();
-      } else {
-        reply.bulk(description);
-      }
+      Bulks.orNull(reply, function.description());
       reply.bulk("flags");
       reply.set(Integer.bitCount(function.flags()));
       for (int bit = 0; bit < Script.FLAGS.size(); bit++) {

@@ -91,11 +91,7 @@ public final class SettingText {
 
   static long count(Arguments args) {
     String invalid = "ERR invalid number '" + args.text(3) + "': expected 0 or more";
-    long count = Numbers.requireLong(args, 3, invalid);
-    if (count < 0) {
-      throw new CommandException(invalid);
-    }
-    return count;
+    return Numbers.requireAtLeast(args, 3, 0, invalid);
   }
 
   static long blockSize(Arguments args) {

@@ -191,12 +191,7 @@ public final class MemberScan {
   }
 
   private static CopiedRow copy(ByteBuffer rawKey, ByteBuffer value) {
-    return new CopiedRow(copy(rawKey), copy(value));
-  }
-
-  private static ByteBuffer copy(ByteBuffer buffer) {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.get(buffer.position(), bytes);
-    return ByteBuffer.wrap(bytes);
+    return new CopiedRow(
+        ByteBuffer.wrap(KeyLayout.bytes(rawKey)), ByteBuffer.wrap(KeyLayout.bytes(value)));
   }
 }

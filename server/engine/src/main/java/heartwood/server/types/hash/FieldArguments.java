@@ -40,11 +40,7 @@ final class FieldArguments {
     if (argument >= args.count()) {
       throw new CommandException(error);
     }
-    long count = Numbers.requireLong(args, argument, error);
-    if (count < 1 || count > max) {
-      throw new CommandException(error);
-    }
-    return count;
+    return Numbers.requireBetween(args, argument, 1, max, error);
   }
 
   /** Whether an argument names a unit of time: EX, PX, EXAT or PXAT. */

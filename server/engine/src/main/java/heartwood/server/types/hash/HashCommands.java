@@ -3,6 +3,7 @@ package heartwood.server.types.hash;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
@@ -12,10 +13,10 @@ import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.command.data.common.RandomDraw;
 import heartwood.server.command.data.common.ScanOptions;
 import heartwood.server.command.data.common.SharedNotifications;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** Commands on hashes. */
 public final class HashCommands {
@@ -99,7 +100,9 @@ public final class HashCommands {
     byte[] field = args.bytes(2);
     ByteBuffer value = hash.get(field);
     long present =
-        value == null ? 0 : Numbers.requireLong(copy(value), Errors.HASH_VALUE_NOT_AN_INTEGER);
+        value == null
+            ? 0
+            : Numbers.requireLong(KeyLayout.bytes(value), Errors.HASH_VALUE_NOT_AN_INTEGER);
     long sum = Numbers.addOrThrow(present, increment);
     hash.putKeepingExpiry(field, Numbers.digits(sum));
     keyspace.events().ofKey(NotificationClass.HASH, "hincrby", hash.entry());
@@ -119,22 +122,16 @@ public final class HashCommands {
     LongDouble present =
         value == null
             ? LongDouble.ZERO
-            : LongDouble.parse(copy(value), mayBeHex, Errors.HASH_VALUE_NOT_A_FLOAT);
+            : LongDouble.parse(KeyLayout.bytes(value), mayBeHex, Errors.HASH_VALUE_NOT_A_FLOAT);
     byte[] sum = present.plus(increment).digits();
     hash.putKeepingExpiry(field, sum);
     keyspace.events().ofKey(NotificationClass.HASH, "hincrbyfloat", hash.entry());
     reply.bulk(sum);
   }
 
-  private static byte[] copy(ByteBuffer value) {
-    byte[] bytes = new byte[value.remaining()];
-    value.get(value.position(), bytes);
-    return bytes;
-  }
-
   /** HGET key field: replies with the value, or null. */
   private static void hget(Arguments args, Keyspace keyspace, ReplySink reply) {
-    bulkOrNull(reply, HashValue.open(keyspace, args.bytes(1)).get(args.bytes(2)));
+    Bulks.orNull(reply, HashValue.open(keyspace, args.bytes(1)).get(args.bytes(2)));
   }
 
   /**
@@ -144,15 +141,7 @@ public final class HashCommands {
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     reply.array(args.count() - 2);
     for (int i = 2; i < args.count(); i++) {
-      bulkOrNull(reply, hash.get(args.bytes(i)));
-    }
-  }
-
-  static void bulkOrNull(ReplySink reply, @Nullable ByteBuffer value) {
-    if (value == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(value);
+      Bulks.orNull(reply, hash.get(args.bytes(i)));
     }
   }
 
@@ -203,22 +192,15 @@ public final class HashCommands {
    */
   private static void hrandfield(Arguments args, Keyspace keyspace, ReplySink reply) {
     if (args.count() == 2) {
-      HashValue hash = HashValue.open(keyspace, args.bytes(1));
-      if (hash.exists()) {
-        hash.randomDistinct(1, (field, value) -> reply.bulk(field));
-      } else {
-        reply.nullBulk();
-      }
+      RandomDraw.replyOne(
+          HashValue.open(keyspace, args.bytes(1)), reply, (field, value) -> reply.bulk(field));
       return;
     }
     RandomDraw draw = RandomDraw.parse(args, "withvalues");
     boolean withValues = draw.hasOption();
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     long drawn = draw.outOf(hash.size());
-    if (drawn == 0) {
-      reply.array(0);
-      return;
-    }
+
     boolean inPairs = withValues && reply.version() == RespVersion.RESP3;
     HashValue.Visitor visitor =
         (field, value) -> {
@@ -231,11 +213,7 @@ public final class HashCommands {
           }
         };
     reply.array(Math.toIntExact(withValues && !inPairs ? drawn * 2 : drawn));
-    if (draw.mayRepeat()) {
-      hash.randomRepeated(drawn, visitor);
-    } else {
-      hash.randomDistinct(drawn, visitor);
-    }
+    draw.visit(hash, drawn, visitor);
   }
 
   /** HSCAN key cursor [MATCH pattern] [COUNT n] [NOVALUES]: replies with a cursor and fields. */
@@ -254,14 +232,12 @@ public final class HashCommands {
                 if (options.matches(field, keyspace.budget())) {
                   found.add(field);
                   if (!options.noValues()) {
-                    found.add(copy(value));
+                    found.add(KeyLayout.bytes(value));
                   }
                 }
               });
     }
-    reply.array(2);
-    reply.bulk(Long.toUnsignedString(next));
-    found.reply(reply);
+    found.replyAsPage(next, reply);
   }
 
   /** Reports that hash fields were deleted. Also reports the key's deletion if no field is left. */

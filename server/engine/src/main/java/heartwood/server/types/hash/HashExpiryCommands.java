@@ -2,10 +2,13 @@ package heartwood.server.types.hash;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.common.ExpiryCondition;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The expiry of hash fields. All times refer to the stamp of the log. A time in the past deletes
@@ -58,10 +61,10 @@ public final class HashExpiryCommands {
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     long expiry =
         FieldArguments.requireExpiry(args, 2, inSeconds, isAbsolute ? 0 : stampMillis, command);
-    Condition condition = Condition.of(args, 3);
+    ExpiryCondition condition = ExpiryCondition.at(args, 3);
     int first =
         FieldArguments.requireFields(
-            args, condition == Condition.NONE ? 3 : 4, FieldArguments.FIELD_COUNT_TOO_SMALL);
+            args, condition == null ? 3 : 4, FieldArguments.FIELD_COUNT_TOO_SMALL);
 
     reply.array(args.count() - first);
     long changed = 0;
@@ -79,12 +82,16 @@ public final class HashExpiryCommands {
   }
 
   private static long expire(
-      HashValue hash, byte[] field, long expiry, Condition condition, long expiredUntilMillis) {
+      HashValue hash,
+      byte[] field,
+      long expiry,
+      @Nullable ExpiryCondition condition,
+      long expiredUntilMillis) {
     long present = hash.expiry(field);
     if (present == HashValue.NO_FIELD) {
       return NO_FIELD;
     }
-    if (!condition.allows(present, expiry)) {
+    if (condition != null && !condition.allows(present, expiry)) {
       return NOT_ALLOWED;
     }
     if (expiry <= expiredUntilMillis) {
@@ -93,42 +100,6 @@ public final class HashExpiryCommands {
     }
     hash.setExpiry(field, expiry);
     return CHANGED;
-  }
-
-  /**
-   * The condition for a new expiry. A field without an expiry counts as expiring infinitely late,
-   * so GT is never met.
-   */
-  private enum Condition {
-    NONE,
-    NX,
-    XX,
-    GT,
-    LT;
-
-    static Condition of(Arguments args, int argument) {
-      if (args.is(argument, "nx")) {
-        return NX;
-      } else if (args.is(argument, "xx")) {
-        return XX;
-      } else if (args.is(argument, "gt")) {
-        return GT;
-      } else if (args.is(argument, "lt")) {
-        return LT;
-      }
-      return NONE;
-    }
-
-    boolean allows(long present, long wanted) {
-      boolean hasExpiry = present != KeyEntry.NO_EXPIRY;
-      return switch (this) {
-        case NONE -> true;
-        case NX -> !hasExpiry;
-        case XX -> hasExpiry;
-        case GT -> hasExpiry && wanted > present;
-        case LT -> !hasExpiry || wanted < present;
-      };
-    }
   }
 
   /** Converts an expiry to the time that a command replies with. */
@@ -211,7 +182,7 @@ public final class HashExpiryCommands {
     boolean isDeleted = false;
     for (int i = first; i < args.count(); i++) {
       byte[] field = args.bytes(i);
-      HashCommands.bulkOrNull(reply, hash.get(field));
+      Bulks.orNull(reply, hash.get(field));
       if (hasTime && expiry <= keyspace.clock().expiredUntilMillis()) {
         isDeleted |= hash.remove(field);
       } else if (hasTime || persists) {
@@ -238,7 +209,7 @@ public final class HashExpiryCommands {
     reply.array(args.count() - first);
     boolean isDeleted = false;
     for (int i = first; i < args.count(); i++) {
-      HashCommands.bulkOrNull(reply, hash.get(args.bytes(i)));
+      Bulks.orNull(reply, hash.get(args.bytes(i)));
       isDeleted |= hash.remove(args.bytes(i));
     }
     if (isDeleted) {

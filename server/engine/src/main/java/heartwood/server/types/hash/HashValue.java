@@ -7,8 +7,8 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PackedElements;
-import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.MemberScan;
+import heartwood.server.keyspace.collection.MemberValue;
 import heartwood.server.keyspace.collection.PackedLayout;
 import heartwood.server.keyspace.collection.SizeSample;
 import heartwood.storage.Row;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * A field whose expiry is at or before the stamp does not exist for commands. Its row stays until a
  * write replaces it or a sweep deletes it.
  */
-public final class HashValue implements Value {
+public final class HashValue extends MemberValue<HashValue.Visitor> {
   /** What {@link #expiry} returns for a field that does not exist. */
   public static final long NO_FIELD = -1;
 
@@ -58,16 +58,11 @@ public final class HashValue implements Value {
     void field(byte[] field, ByteBuffer value);
   }
 
-  private final Keyspace keyspace;
-  private final KeyEntry entry;
   private final FieldExpiries expiries;
-  private final PackedLayout packed;
 
   private HashValue(Keyspace keyspace, KeyEntry entry) {
-    this.keyspace = keyspace;
-    this.entry = entry;
+    super(keyspace, entry, KeyLayout.FIELD);
     this.expiries = new FieldExpiries(keyspace, entry);
-    this.packed = new PackedLayout(keyspace, entry);
   }
 
   /** The hash under a key, or an empty handle; throws WRONGTYPE. */
@@ -80,15 +75,8 @@ public final class HashValue implements Value {
     return new HashValue(keyspace, entry);
   }
 
-  public boolean exists() {
-    return entry.exists();
-  }
-
-  public KeyEntry entry() {
-    return entry;
-  }
-
   /** The number of fields. */
+  @Override
   public long size() {
     return entry.size() - expiries.countDue();
   }
@@ -217,8 +205,7 @@ public final class HashValue implements Value {
       throw new IllegalStateException("the field does not exist");
     }
     long storedExpiry = FieldExpiries.expiryOf(row);
-    byte[] value = new byte[valueOf(row).remaining()];
-    valueOf(row).get(value);
+    byte[] value = KeyLayout.bytes(valueOf(row));
     keyspace.writer().touch(entry);
     replaceExpiry(rawKey, storedExpiry, expiry);
     keyspace.writer().putElement(entry, rawKey, encode(rawKey, field, value, expiry));
@@ -251,6 +238,7 @@ public final class HashValue implements Value {
     return true;
   }
 
+  @Override
   public void forEach(Visitor visitor) {
     keyspace.budget().willVisit(entry.size());
     if (entry.isPacked()) {
@@ -260,34 +248,6 @@ public final class HashValue implements Value {
       }
     } else if (entry.exists()) {
       scan().all(each(visitor));
-    }
-  }
-
-  /** A page of HSCAN: visits at least {@code count} fields and returns the next cursor or 0. */
-  public long page(long cursor, long count, Visitor visitor) {
-    if (!entry.hasElementRows()) {
-      forEach(visitor); // One page, so no cursor outlives the layout.
-      return 0;
-    }
-    keyspace.budget().willVisit(Math.min(count, entry.size()));
-    return scan().page(cursor, count, each(visitor));
-  }
-
-  /** Visits {@code count} different fields drawn at random. Invariant: count <= size. */
-  public void randomDistinct(long count, Visitor visitor) {
-    if (entry.isPacked()) {
-      packed.randomDistinct(count, eachPacked(visitor));
-    } else {
-      scan().randomDistinct(count, size(), each(visitor));
-    }
-  }
-
-  /** Visits {@code count} random fields. A field may be drawn more than once. */
-  public void randomRepeated(long count, Visitor visitor) {
-    if (entry.isPacked()) {
-      packed.randomRepeated(count, eachPacked(visitor));
-    } else {
-      scan().randomRepeated(count, size(), each(visitor));
     }
   }
 
@@ -309,16 +269,19 @@ public final class HashValue implements Value {
     return entry.mayElementsExpire() ? "listpackex" : "listpack";
   }
 
-  private IntConsumer eachPacked(Visitor visitor) {
+  @Override
+  protected IntConsumer eachPacked(Visitor visitor) {
     PackedElements fields = entry.packed();
     return position -> visitor.field(fields.name(position), fields.value(position));
   }
 
-  private static MemberScan.Visitor each(Visitor visitor) {
+  @Override
+  protected MemberScan.Visitor each(Visitor visitor) {
     return (rawKey, row) -> visitor.field(fieldOf(rawKey, row), valueOf(row));
   }
 
-  private MemberScan scan() {
+  @Override
+  protected MemberScan scan() {
     boolean mayExpire = entry.expiringElements() > 0;
     return new MemberScan(
         keyspace,
@@ -338,10 +301,6 @@ public final class HashValue implements Value {
     }
     keyspace.clock().dependOn(expiry);
     return true;
-  }
-
-  private byte[] rawKey(byte[] field) {
-    return keyspace.layout().memberKey(entry.objectId(), KeyLayout.FIELD, field);
   }
 
   private @Nullable ByteBuffer row(byte[] rawKey, byte[] field) {
@@ -397,9 +356,5 @@ public final class HashValue implements Value {
   private static int afterExpiry(ByteBuffer row) {
     int position = row.position();
     return position + ((row.get(position) & FieldExpiries.HAS_EXPIRY) != 0 ? 9 : 1);
-  }
-
-  private static boolean isHashed(int rawLength) {
-    return KeyLayout.isHashed(rawLength, KeyLayout.MEMBER_HEAD);
   }
 }

@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.common.MultiPop;
 import heartwood.server.keyspace.Keyspace;
 
 /**
@@ -52,14 +53,14 @@ public final class BlockingListCommands {
   }
 
   private static BlockingRequest ofBlmpop(Arguments args) {
-    ListCommands.MultiPop pop = ListCommands.MultiPop.parse(args, 2);
+    MultiPop pop = MultiPop.parse(args, 2, "left", "right");
     return BlockingRequest.of(args, 1, 3, pop.keyCount(), ListType.LIST);
   }
 
   /** BLMPOP timeout numkeys key [key ...] LEFT|RIGHT [COUNT count]. */
   private static void blmpop(Arguments args, Keyspace keyspace, ReplySink reply) {
     ofBlmpop(args);
-    ListCommands.MultiPop.parse(args, 2).run(args, keyspace, reply);
+    ListCommands.popFirst(MultiPop.parse(args, 2, "left", "right"), args, keyspace, reply);
   }
 
   private static BlockingRequest ofBlmove(Arguments args) {

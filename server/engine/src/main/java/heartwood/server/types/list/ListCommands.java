@@ -6,6 +6,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.MultiPop;
 import heartwood.server.command.data.common.SharedNotifications;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
@@ -85,7 +86,7 @@ public final class ListCommands {
       throw Errors.wrongArgumentCount(end == ListEnd.LEFT ? "lpop" : "rpop");
     }
     boolean hasCount = args.count() == 3;
-    long count = hasCount ? requireAtLeast(args, 2, 0, Errors.NOT_POSITIVE) : 1;
+    long count = hasCount ? Numbers.requirePopCount(args, 2) : 1;
     ListValue list = ListValue.open(keyspace, args.bytes(1));
     if (!list.exists()) {
       if (hasCount) {
@@ -100,14 +101,6 @@ public final class ListCommands {
       list.drop(end, 1);
       tellPop(keyspace, list, end);
     }
-  }
-
-  static long requireAtLeast(Arguments args, int argument, long min, String error) {
-    long value = Numbers.requireLong(args, argument, error);
-    if (value < min) {
-      throw new CommandException(error);
-    }
-    return value;
   }
 
   static ByteBuffer outermost(ListValue list, ListEnd end) {
@@ -131,39 +124,20 @@ public final class ListCommands {
    * list, and an array of its elements; or null.
    */
   private static void lmpop(Arguments args, Keyspace keyspace, ReplySink reply) {
-    MultiPop.parse(args, 1).run(args, keyspace, reply);
+    popFirst(MultiPop.parse(args, 1, "left", "right"), args, keyspace, reply);
   }
 
-  /** The arguments of LMPOP, starting at numkeys. */
-  record MultiPop(int firstKey, int keyCount, ListEnd end, long count) {
-    static MultiPop parse(Arguments args, int numkeys) {
-      long keyCount = requireAtLeast(args, numkeys, 1, "ERR numkeys should be greater than 0");
-      if (keyCount >= args.count() - numkeys - 1) {
-        throw Errors.syntax();
+  static void popFirst(MultiPop pop, Arguments args, Keyspace keyspace, ReplySink reply) {
+    for (int i = pop.firstKey(); i < pop.firstKey() + pop.keyCount(); i++) {
+      ListValue list = ListValue.open(keyspace, args.bytes(i));
+      if (list.exists()) {
+        reply.array(2);
+        reply.bulk(args.slice(i));
+        popAll(keyspace, list, pop.isHigh() ? ListEnd.RIGHT : ListEnd.LEFT, pop.count(), reply);
+        return;
       }
-      int where = numkeys + 1 + (int) keyCount;
-      ListEnd end = requireEnd(args, where);
-      long count = 1;
-      if (args.count() == where + 3 && args.is(where + 1, "count")) {
-        count = requireAtLeast(args, where + 2, 1, "ERR count should be greater than 0");
-      } else if (args.count() > where + 1) {
-        throw Errors.syntax();
-      }
-      return new MultiPop(numkeys + 1, (int) keyCount, end, count);
     }
-
-    void run(Arguments args, Keyspace keyspace, ReplySink reply) {
-      for (int i = firstKey; i < firstKey + keyCount; i++) {
-        ListValue list = ListValue.open(keyspace, args.bytes(i));
-        if (list.exists()) {
-          reply.array(2);
-          reply.bulk(args.slice(i));
-          popAll(keyspace, list, end, count, reply);
-          return;
-        }
-      }
-      reply.nullArray();
-    }
+    reply.nullArray();
   }
 
   static ListEnd requireEnd(Arguments args, int argument) {

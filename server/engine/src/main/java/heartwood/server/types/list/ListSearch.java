@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
+import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -56,9 +57,9 @@ record ListSearch(long rank, long count, long maxLength) {
                   + " or use negative to start from the end of the list");
         }
       } else if (args.is(i, "count")) {
-        count = ListCommands.requireAtLeast(args, i + 1, 0, "ERR COUNT can't be negative");
+        count = Numbers.requireAtLeast(args, i + 1, 0, "ERR COUNT can't be negative");
       } else if (args.is(i, "maxlen")) {
-        maxLength = ListCommands.requireAtLeast(args, i + 1, 0, "ERR MAXLEN can't be negative");
+        maxLength = Numbers.requireAtLeast(args, i + 1, 0, "ERR MAXLEN can't be negative");
       } else {
         throw Errors.syntax();
       }

@@ -2,6 +2,7 @@ package heartwood.server.types.mixed;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.common.FoundBytes;
@@ -64,12 +65,7 @@ public final class SortCommands {
     reply.array(Math.toIntExact(count));
     for (byte[] element : elements) {
       for (SortPattern get : gets) {
-        ByteBuffer value = get.valueFor(element, keyspace);
-        if (value == null) {
-          reply.nullBulk();
-        } else {
-          reply.bulk(value);
-        }
+        Bulks.orNull(reply, get.valueFor(element, keyspace));
       }
     }
   }

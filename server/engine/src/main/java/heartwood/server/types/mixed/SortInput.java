@@ -3,6 +3,7 @@ package heartwood.server.types.mixed;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.list.ListType;
@@ -103,9 +104,7 @@ final class SortInput {
   }
 
   private void add(ByteBuffer view) {
-    byte[] element = new byte[view.remaining()];
-    view.get(view.position(), element);
-    add(element);
+    add(KeyLayout.bytes(view));
   }
 
   private void add(byte[] element) {
@@ -138,9 +137,7 @@ final class SortInput {
       return null;
     }
     bytes.add(view.remaining());
-    byte[] text = new byte[view.remaining()];
-    view.get(view.position(), text);
-    return text;
+    return KeyLayout.bytes(view);
   }
 
   /**

@@ -91,10 +91,7 @@ public final class SetAlgebraCommands {
 
   /** SINTERCARD numkeys key [key ...] [LIMIT limit]: replies with the size of the intersection. */
   private static void sintercard(Arguments args, Keyspace keyspace, ReplySink reply) {
-    long keys = Numbers.requireLong(args, 1, TOO_FEW_KEYS);
-    if (keys < 1) {
-      throw new CommandException(TOO_FEW_KEYS);
-    }
+    long keys = Numbers.requireAtLeast(args, 1, 1, TOO_FEW_KEYS);
     if (keys > args.count() - 2) {
       throw new CommandException(TOO_MANY_KEYS);
     }
@@ -114,10 +111,7 @@ public final class SetAlgebraCommands {
       if (!args.is(i, "limit") || i + 1 == args.count()) {
         throw Errors.syntax();
       }
-      limit = Numbers.requireLong(args, i + 1, NEGATIVE_LIMIT);
-      if (limit < 0) {
-        throw new CommandException(NEGATIVE_LIMIT);
-      }
+      limit = Numbers.requireAtLeast(args, i + 1, 0, NEGATIVE_LIMIT);
     }
     return limit;
   }

@@ -166,23 +166,14 @@ public final class SetCommands {
       throw Errors.syntax();
     }
     if (args.count() == 2) {
-      SetValue set = SetValue.open(keyspace, args.bytes(1));
-      if (set.exists()) {
-        set.randomDistinct(1, reply::bulk);
-      } else {
-        reply.nullBulk();
-      }
+      RandomDraw.replyOne(SetValue.open(keyspace, args.bytes(1)), reply, reply::bulk);
       return;
     }
     RandomDraw draw = RandomDraw.parse(args, "");
     SetValue set = SetValue.open(keyspace, args.bytes(1));
     long drawn = draw.outOf(set.size());
     reply.array((int) drawn);
-    if (drawn > 0 && draw.mayRepeat()) {
-      set.randomRepeated(drawn, reply::bulk);
-    } else if (drawn > 0) {
-      set.randomDistinct(drawn, reply::bulk);
-    }
+    draw.visit(set, drawn, reply::bulk);
   }
 
   /** SSCAN key cursor [MATCH pattern] [COUNT n]: replies with a cursor and members. */
@@ -203,8 +194,6 @@ public final class SetCommands {
                 }
               });
     }
-    reply.array(2);
-    reply.bulk(Long.toUnsignedString(next));
-    found.reply(reply);
+    found.replyAsPage(next, reply);
   }
 }

@@ -4,9 +4,9 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PackedElements;
-import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.BulkRemoval;
 import heartwood.server.keyspace.collection.MemberScan;
+import heartwood.server.keyspace.collection.MemberValue;
 import heartwood.server.keyspace.collection.PackedLayout;
 import heartwood.server.keyspace.collection.SizeSample;
 import heartwood.server.version.Feature;
@@ -46,7 +46,7 @@ import java.util.function.Predicate;
  * the set avoids tombstones itself, and replayed entries must do the same: a set that has lost many
  * more members than it still holds is rewritten under a new object id.
  */
-public final class SetValue implements Value {
+public final class SetValue extends MemberValue<Consumer<byte[]>> {
   static final byte MEMBER_KIND = 5;
   private static final int FORMAT = 1 << 4;
   private static final int HAS_FULL_MEMBER = 2;
@@ -69,14 +69,8 @@ public final class SetValue implements Value {
   /** The members of a page are copied, so a page is also limited in bytes. */
   private static final int PAGE_BYTES = 128 << 10;
 
-  private final Keyspace keyspace;
-  private final KeyEntry entry;
-  private final PackedLayout packed;
-
   private SetValue(Keyspace keyspace, KeyEntry entry) {
-    this.keyspace = keyspace;
-    this.entry = entry;
-    this.packed = new PackedLayout(keyspace, entry);
+    super(keyspace, entry, MEMBER_KIND);
     entry.detach(); // A walk reads the details, and the command may have written by then.
   }
 
@@ -94,20 +88,6 @@ public final class SetValue implements Value {
   public static SetValue over(Keyspace keyspace, KeyEntry entry) {
     entry.setAbsent();
     return new SetValue(keyspace, entry);
-  }
-
-  public boolean exists() {
-    return entry.exists();
-  }
-
-  /** The key that holds the set. */
-  public KeyEntry entry() {
-    return entry;
-  }
-
-  /** The number of members. */
-  public long size() {
-    return entry.size();
   }
 
   public boolean contains(byte[] member) {
@@ -290,8 +270,9 @@ public final class SetValue implements Value {
     }
   }
 
-  /** Whether the members are listed in the order of their rows. A small set has Redis' order. */
-  boolean isListedByHash() {
+  /** A small set has Redis' order. */
+  @Override
+  public boolean isListedByHash() {
     return entry.hasElementRows()
         && (!keyspace.has(Feature.SET_ORDER) || entry.isLarge() || hasText());
   }
@@ -327,6 +308,7 @@ public final class SetValue implements Value {
     } while (cursor != 0);
   }
 
+  @Override
   public void forEach(Consumer<byte[]> visitor) {
     keyspace.budget().willVisit(entry.size());
     if (isListedByHash()) {
@@ -336,33 +318,12 @@ public final class SetValue implements Value {
     }
   }
 
-  /** A page of SSCAN: visits at least {@code count} members and returns the next cursor or 0. */
-  public long page(long cursor, long count, Consumer<byte[]> visitor) {
-    if (!isListedByHash()) {
-      forEach(visitor); // One page, so no cursor outlives the order.
-      return 0;
-    }
-    keyspace.budget().willVisit(Math.min(count, entry.size()));
-    return scan().page(cursor, count, each(visitor));
-  }
-
-  /** Visits {@code count} different members drawn at random. Invariant: count <= size. */
+  @Override
   public void randomDistinct(long count, Consumer<byte[]> visitor) {
     if (count == size() && !isListedByHash()) {
       forEach(visitor);
-    } else if (entry.isPacked()) {
-      packed.randomDistinct(count, eachPacked(visitor));
     } else {
-      scan().randomDistinct(count, size(), each(visitor));
-    }
-  }
-
-  /** Visits {@code count} random members. A member may be drawn more than once. */
-  public void randomRepeated(long count, Consumer<byte[]> visitor) {
-    if (entry.isPacked()) {
-      packed.randomRepeated(count, eachPacked(visitor));
-    } else {
-      scan().randomRepeated(count, size(), each(visitor));
+      super.randomDistinct(count, visitor);
     }
   }
 
@@ -381,21 +342,15 @@ public final class SetValue implements Value {
     return hasText() ? "listpack" : "intset";
   }
 
-  private IntConsumer eachPacked(Consumer<byte[]> visitor) {
+  @Override
+  protected IntConsumer eachPacked(Consumer<byte[]> visitor) {
     PackedElements members = entry.packed();
     return position -> visitor.accept(members.name(position));
   }
 
-  private static MemberScan.Visitor each(Consumer<byte[]> visitor) {
+  @Override
+  protected MemberScan.Visitor each(Consumer<byte[]> visitor) {
     return (rawKey, row) -> visitor.accept(memberOf(rawKey, row));
-  }
-
-  private MemberScan scan() {
-    return new MemberScan(keyspace, entry.objectId(), MEMBER_KIND, MemberScan.EVERY);
-  }
-
-  private byte[] rawKey(byte[] member) {
-    return keyspace.layout().memberKey(entry.objectId(), MEMBER_KIND, member);
   }
 
   private boolean isStored(byte[] rawKey, byte[] member) {
@@ -424,9 +379,5 @@ public final class SetValue implements Value {
     return isHashed(rawKey.remaining())
         ? KeyLayout.bytes(row.slice(row.position() + 1, row.remaining() - 1))
         : KeyLayout.tail(rawKey, KeyLayout.MEMBER_HEAD);
-  }
-
-  private static boolean isHashed(int rawLength) {
-    return KeyLayout.isHashed(rawLength, KeyLayout.MEMBER_HEAD);
   }
 }

@@ -46,7 +46,7 @@ record StreamRequest(
       int more = args.count() - i - 1;
       if (args.is(i, "block") && more > 0) {
         timeout = ++i;
-        requireTimeout(args, timeout);
+        Numbers.requireTimeout(args, timeout);
       } else if (args.is(i, "count") && more > 0) {
         count = Numbers.requireLong(args, ++i);
       } else if (args.is(i, "group") && more > 1) {
@@ -77,15 +77,6 @@ record StreamRequest(
       }
     }
     throw Errors.syntax();
-  }
-
-  private static long requireTimeout(Arguments args, int argument) {
-    long millis =
-        Numbers.requireLong(args, argument, "ERR timeout is not an integer or out of range");
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    return millis;
   }
 
   private static long requireMinIdle(Arguments args, int argument) {
@@ -140,7 +131,7 @@ record StreamRequest(
         ? null
         : new BlockingRequest(
             timeout,
-            requireTimeout(args, timeout),
+            Numbers.requireTimeout(args, timeout),
             false,
             firstKey,
             keyCount,

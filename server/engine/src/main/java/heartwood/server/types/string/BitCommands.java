@@ -31,10 +31,7 @@ public final class BitCommands {
    */
   private static void setbit(Arguments args, Keyspace keyspace, ReplySink reply) {
     long offset = requireOffset(args);
-    long bit = Numbers.requireLong(args, 3, Errors.BIT_VALUE);
-    if (bit != 0 && bit != 1) {
-      throw new CommandException(Errors.BIT_VALUE);
-    }
+    long bit = Numbers.requireBetween(args, 3, 0, 1, Errors.BIT_VALUE);
     StringValue string = StringValue.open(keyspace, args.bytes(1));
     int shift = shift(offset);
     int former = string.byteAt(offset >>> 3);

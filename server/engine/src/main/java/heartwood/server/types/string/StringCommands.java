@@ -2,6 +2,7 @@ package heartwood.server.types.string;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
@@ -69,7 +70,7 @@ public final class StringCommands {
       write(keyspace, entry, args, 2, options, expiry);
     }
     if (options.get()) {
-      bulkOrNull(reply, former);
+      Bulks.orNull(reply, former);
     } else if (mayWrite) {
       reply.ok();
     } else {
@@ -105,7 +106,7 @@ public final class StringCommands {
     byte[] former = copyOrNull(StringValue.open(keyspace, entry));
     entry.setExpiry(KeyEntry.NO_EXPIRY);
     write(keyspace, entry, args, 2);
-    bulkOrNull(reply, former);
+    Bulks.orNull(reply, former);
   }
 
   /** GETDEL key: deletes the key, and replies with its string or null. */
@@ -115,7 +116,7 @@ public final class StringCommands {
     if (former != null) {
       delete(keyspace, string.entry());
     }
-    bulkOrNull(reply, former);
+    Bulks.orNull(reply, former);
   }
 
   /** DELEX key [condition operand]: replies 1 if it has deleted the key, otherwise 0. */
@@ -227,10 +228,7 @@ public final class StringCommands {
    * sets them all and replies 1, or 0 if any key fails the condition.
    */
   private static void msetex(Arguments args, Keyspace keyspace, ReplySink reply) {
-    long keyCount = Numbers.requireLong(args, 1, INVALID_KEY_COUNT);
-    if (keyCount < 1 || keyCount > Integer.MAX_VALUE) {
-      throw new CommandException(INVALID_KEY_COUNT);
-    }
+    long keyCount = Numbers.requireBetween(args, 1, 1, Integer.MAX_VALUE, INVALID_KEY_COUNT);
     if (2 + 2 * keyCount > args.count()) {
       throw new CommandException("ERR wrong number of key-value pairs");
     }
@@ -287,13 +285,5 @@ public final class StringCommands {
 
   private static byte @Nullable [] copyOrNull(StringValue string) {
     return string.exists() ? string.copy() : null;
-  }
-
-  private static void bulkOrNull(ReplySink reply, byte @Nullable [] value) {
-    if (value == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(value);
-    }
   }
 }

@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockingRequest;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.data.common.MultiPop;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.list.BlockingListCommands;
 
@@ -50,13 +51,13 @@ public final class BlockingSortedSetCommands {
   }
 
   private static BlockingRequest ofBzmpop(Arguments args) {
-    SortedSetPopCommands.MultiPop pop = SortedSetPopCommands.MultiPop.parse(args, 2);
+    MultiPop pop = MultiPop.parse(args, 2, "min", "max");
     return BlockingRequest.of(args, 1, 3, pop.keyCount(), SortedSetType.SORTED_SET);
   }
 
   /** BZMPOP timeout numkeys key [key ...] MIN|MAX [COUNT count]. */
   private static void bzmpop(Arguments args, Keyspace keyspace, ReplySink reply) {
     ofBzmpop(args);
-    SortedSetPopCommands.MultiPop.parse(args, 2).run(args, keyspace, reply);
+    SortedSetPopCommands.popFirst(MultiPop.parse(args, 2, "min", "max"), args, keyspace, reply);
   }
 }

@@ -136,23 +136,15 @@ public final class SortedSetCommands {
    */
   private static void zrandmember(Arguments args, Keyspace keyspace, ReplySink reply) {
     if (args.count() == 2) {
-      SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
-      if (set.exists()) {
-        set.randomDistinct(1, each -> reply.bulk(each.member()));
-      } else {
-        reply.nullBulk();
-      }
+      RandomDraw.replyOne(
+          SortedSetValue.open(keyspace, args.bytes(1)), reply, each -> reply.bulk(each.member()));
       return;
     }
     RandomDraw draw = RandomDraw.parse(args, "withscores");
     SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
     long drawn = draw.outOf(set.size());
     FoundMembers found = new FoundMembers(keyspace);
-    if (drawn > 0 && draw.mayRepeat()) {
-      set.randomRepeated(drawn, found::add);
-    } else if (drawn > 0) {
-      set.randomDistinct(drawn, found::add);
-    }
+    draw.visit(set, drawn, found::add);
     found.reply(reply, draw.hasOption());
   }
 
@@ -177,8 +169,6 @@ public final class SortedSetCommands {
                 }
               });
     }
-    reply.array(2);
-    reply.bulk(Long.toUnsignedString(next));
-    found.reply(reply);
+    found.replyAsPage(next, reply);
   }
 }

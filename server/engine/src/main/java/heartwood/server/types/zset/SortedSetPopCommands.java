@@ -3,16 +3,14 @@ package heartwood.server.types.zset;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.MultiPop;
 import heartwood.server.keyspace.Keyspace;
 
 /** Commands that remove the members with the lowest or highest scores. */
 final class SortedSetPopCommands {
-  private static final String TOO_FEW_KEYS = "ERR numkeys should be greater than 0";
-  private static final String TOO_FEW = "ERR count should be greater than 0";
 
   private SortedSetPopCommands() {}
 
@@ -56,53 +54,20 @@ final class SortedSetPopCommands {
    * exists, and replies with its key and the members, or with null.
    */
   private static void zmpop(Arguments args, Keyspace keyspace, ReplySink reply) {
-    MultiPop.parse(args, 1).run(args, keyspace, reply);
+    popFirst(MultiPop.parse(args, 1, "min", "max"), args, keyspace, reply);
   }
 
-  /** The arguments of ZMPOP, starting at numkeys. */
-  record MultiPop(int firstKey, int keyCount, boolean isMax, long count) {
-    static MultiPop parse(Arguments args, int numkeys) {
-      long keyCount = Numbers.requireLong(args, numkeys, TOO_FEW_KEYS);
-      if (keyCount < 1) {
-        throw new CommandException(TOO_FEW_KEYS);
+  static void popFirst(MultiPop pop, Arguments args, Keyspace keyspace, ReplySink reply) {
+    for (int i = pop.firstKey(); i < pop.firstKey() + pop.keyCount(); i++) {
+      SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(i));
+      if (set.exists()) {
+        FoundMembers popped = pop(set, pop.count(), pop.isHigh(), keyspace);
+        reply.array(2);
+        reply.bulk(args.bytes(i));
+        popped.replyPairs(reply);
+        return;
       }
-      if (keyCount > args.count() - numkeys - 2) {
-        throw Errors.syntax();
-      }
-      int where = numkeys + 1 + (int) keyCount;
-      boolean isMax = args.is(where, "max");
-      if (!isMax && !args.is(where, "min")) {
-        throw Errors.syntax();
-      }
-      return new MultiPop(numkeys + 1, (int) keyCount, isMax, requirePopCount(args, where + 1));
     }
-
-    void run(Arguments args, Keyspace keyspace, ReplySink reply) {
-      for (int i = firstKey; i < firstKey + keyCount; i++) {
-        SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(i));
-        if (set.exists()) {
-          FoundMembers popped = pop(set, count, isMax, keyspace);
-          reply.array(2);
-          reply.bulk(args.bytes(i));
-          popped.replyPairs(reply);
-          return;
-        }
-      }
-      reply.nullArray();
-    }
-  }
-
-  private static long requirePopCount(Arguments args, int from) {
-    if (args.count() == from) {
-      return 1;
-    }
-    if (args.count() != from + 2 || !args.is(from, "count")) {
-      throw Errors.syntax();
-    }
-    long count = Numbers.requireLong(args, from + 1, TOO_FEW);
-    if (count < 1) {
-      throw new CommandException(TOO_FEW);
-    }
-    return count;
+    reply.nullArray();
   }
 }

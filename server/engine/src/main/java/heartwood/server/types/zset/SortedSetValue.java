@@ -4,9 +4,9 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PackedElements;
-import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.BulkRemoval;
 import heartwood.server.keyspace.collection.MemberScan;
+import heartwood.server.keyspace.collection.MemberValue;
 import heartwood.server.keyspace.collection.PackedLayout;
 import heartwood.server.keyspace.collection.SizeSample;
 import heartwood.server.version.Feature;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A score is never NaN, and -0 is stored as 0.
  */
-public final class SortedSetValue implements Value {
+public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
   static final byte MEMBER_KIND = 6;
   private static final int FORMAT = 1 << 4;
   private static final int HAS_FULL_MEMBER = 2;
@@ -55,10 +55,7 @@ public final class SortedSetValue implements Value {
       Comparator.<ScoredMember>comparingDouble(each -> each.score() + 0.0) // -0.0 becomes 0.0
           .thenComparing(ScoredMember::member, Arrays::compareUnsigned);
 
-  private final Keyspace keyspace;
-  private final KeyEntry entry;
   private final ScoreTree order;
-  private final PackedLayout packed;
 
   /** A member's row key and score. Valid until the next write of the revision. */
   private record Lookup(byte[] member, byte[] rawKey, @Nullable Double score, long writeCount) {}
@@ -67,10 +64,8 @@ public final class SortedSetValue implements Value {
   private @Nullable Lookup lastLookup;
 
   private SortedSetValue(Keyspace keyspace, KeyEntry entry) {
-    this.keyspace = keyspace;
-    this.entry = entry;
+    super(keyspace, entry, MEMBER_KIND);
     this.order = new ScoreTree(keyspace, entry);
-    this.packed = new PackedLayout(keyspace, entry);
   }
 
   /** The sorted set under a key, or an empty handle; throws WRONGTYPE. */
@@ -87,20 +82,6 @@ public final class SortedSetValue implements Value {
   public static SortedSetValue over(Keyspace keyspace, KeyEntry entry) {
     entry.setAbsent();
     return new SortedSetValue(keyspace, entry);
-  }
-
-  public boolean exists() {
-    return entry.exists();
-  }
-
-  /** The key that holds the sorted set. */
-  public KeyEntry entry() {
-    return entry;
-  }
-
-  /** The number of members. */
-  public long size() {
-    return entry.size();
   }
 
   /** The score of a member, or null if it does not exist. */
@@ -393,40 +374,13 @@ public final class SortedSetValue implements Value {
   // Members without an order.
 
   /** Visits all members in no particular order. */
+  @Override
   public void forEach(Consumer<ScoredMember> visitor) {
     if (entry.isPacked()) {
       forEach(0, size(), false, visitor);
     } else if (entry.exists()) {
       keyspace.budget().willVisit(entry.size());
       scan().all(each(visitor));
-    }
-  }
-
-  /** A page of ZSCAN: visits at least {@code count} members and returns the next cursor or 0. */
-  public long page(long cursor, long count, Consumer<ScoredMember> visitor) {
-    if (!entry.hasElementRows()) {
-      forEach(visitor); // One page, so no cursor outlives the layout.
-      return 0;
-    }
-    keyspace.budget().willVisit(Math.min(count, entry.size()));
-    return scan().page(cursor, count, each(visitor));
-  }
-
-  /** Visits {@code count} different members drawn at random. Invariant: count <= size. */
-  public void randomDistinct(long count, Consumer<ScoredMember> visitor) {
-    if (entry.isPacked()) {
-      packed.randomDistinct(count, eachPacked(visitor));
-    } else {
-      scan().randomDistinct(count, size(), each(visitor));
-    }
-  }
-
-  /** Visits {@code count} random members. A member may be drawn more than once. */
-  public void randomRepeated(long count, Consumer<ScoredMember> visitor) {
-    if (entry.isPacked()) {
-      packed.randomRepeated(count, eachPacked(visitor));
-    } else {
-      scan().randomRepeated(count, size(), each(visitor));
     }
   }
 
@@ -442,7 +396,8 @@ public final class SortedSetValue implements Value {
     return entry.isLarge() ? "skiplist" : "listpack";
   }
 
-  private IntConsumer eachPacked(Consumer<ScoredMember> visitor) {
+  @Override
+  protected IntConsumer eachPacked(Consumer<ScoredMember> visitor) {
     PackedElements members = entry.packed();
     return position -> visitor.accept(memberAt(members, position));
   }
@@ -451,16 +406,9 @@ public final class SortedSetValue implements Value {
     return new ScoredMember(members.name(position), members.doubleValue(position));
   }
 
-  private static MemberScan.Visitor each(Consumer<ScoredMember> visitor) {
+  @Override
+  protected MemberScan.Visitor each(Consumer<ScoredMember> visitor) {
     return (rawKey, row) -> visitor.accept(new ScoredMember(memberOf(rawKey, row), scoreOf(row)));
-  }
-
-  private MemberScan scan() {
-    return new MemberScan(keyspace, entry.objectId(), MEMBER_KIND, MemberScan.EVERY);
-  }
-
-  private byte[] rawKey(byte[] member) {
-    return keyspace.layout().memberKey(entry.objectId(), MEMBER_KIND, member);
   }
 
   private static byte[] encode(byte[] rawKey, byte[] member, double score) {
@@ -487,9 +435,5 @@ public final class SortedSetValue implements Value {
     return isHashed(rawKey.remaining())
         ? KeyLayout.bytes(row.slice(row.position() + HEAD_BYTES, row.remaining() - HEAD_BYTES))
         : KeyLayout.tail(rawKey, KeyLayout.MEMBER_HEAD);
-  }
-
-  private static boolean isHashed(int rawLength) {
-    return KeyLayout.isHashed(rawLength, KeyLayout.MEMBER_HEAD);
   }
 }

@@ -26,10 +26,6 @@ public final class FoundKeys {
     keys.add(key);
   }
 
-  int count() {
-    return keys.size();
-  }
-
   /** Lets the caller change the order of the keys. */
   public void reorder(Consumer<List<byte[]>> order) {
     order.accept(keys);
@@ -37,18 +33,19 @@ public final class FoundKeys {
 
   public void reply(ReplySink reply) {
     reply.array(keys.size());
-    replyEach(reply);
+    keys.forEach(reply::bulk);
+  }
+
+  /** Replies with the cursor of the next page of a scan, and the keys. */
+  public void replyAsPage(long next, ReplySink reply) {
+    reply.array(2);
+    reply.bulk(Long.toUnsignedString(next));
+    reply(reply);
   }
 
   /** Replies with a set, which is an array in RESP2. */
   public void replyAsSet(ReplySink reply) {
     reply.set(keys.size());
-    replyEach(reply);
-  }
-
-  private void replyEach(ReplySink reply) {
-    for (byte[] key : keys) {
-      reply.bulk(key);
-    }
+    keys.forEach(reply::bulk);
   }
 }

@@ -1,9 +1,11 @@
 package heartwood.server.command.data.common;
 
+import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.keyspace.collection.MemberValue;
 
 /**
  * How many members HRANDFIELD, SRANDMEMBER and ZRANDMEMBER draw: {@code count [option]}. Immutable.
@@ -31,6 +33,24 @@ public record RandomDraw(long count, boolean mayRepeat, boolean hasOption) {
       throw new CommandException(Errors.OUT_OF_RANGE);
     }
     return new RandomDraw(Math.abs(count), count < 0, hasOption);
+  }
+
+  /** Visits as many random members of a value as {@link #outOf} has returned for it. */
+  public <V> void visit(MemberValue<V> value, long drawn, V visitor) {
+    if (drawn > 0 && mayRepeat) {
+      value.randomRepeated(drawn, visitor);
+    } else if (drawn > 0) {
+      value.randomDistinct(drawn, visitor);
+    }
+  }
+
+  /** Without a count: replies with one random member, or with null. */
+  public static <V> void replyOne(MemberValue<V> value, ReplySink reply, V replying) {
+    if (value.exists()) {
+      value.randomDistinct(1, replying);
+    } else {
+      reply.nullBulk();
+    }
   }
 
   /** The number of members to draw from a collection of the given size. */

@@ -1,7 +1,6 @@
 package heartwood.server.command.data.dump;
 
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.keyspace.KeyEntry;
@@ -51,10 +50,6 @@ record RestoreOptions(boolean mayReplace, boolean isTtlAbsolute) {
   }
 
   private static long require(Arguments args, int argument, long max, String error) {
-    long value = Numbers.requireLong(args, argument);
-    if (value < 0 || value > max) {
-      throw new CommandException(error);
-    }
-    return value;
+    return Numbers.requireRange(Numbers.requireLong(args, argument), 0, max, error);
   }
 }

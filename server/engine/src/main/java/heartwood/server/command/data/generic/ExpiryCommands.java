@@ -6,9 +6,12 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.data.common.ExpiryCondition;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * The expiry of keys. All times refer to the stamp of the log. A time in the past deletes the key
@@ -50,7 +53,7 @@ public final class ExpiryCommands {
       String command,
       boolean inSeconds,
       boolean isAbsolute) {
-    Condition condition = Condition.parse(args);
+    Set<ExpiryCondition> conditions = requireConditions(args);
     long stampMillis = keyspace.context().stampMillis();
     long expiry = Numbers.requireLong(args, 2);
     if (inSeconds) {
@@ -67,7 +70,10 @@ public final class ExpiryCommands {
     }
 
     KeyEntry entry = keyspace.find(args.bytes(1));
-    boolean mayWrite = entry.exists() && condition.allows(entry.expiry(), expiry);
+    boolean mayWrite = entry.exists();
+    for (ExpiryCondition each : conditions) {
+      mayWrite &= each.allows(entry.expiry(), expiry);
+    }
     if (mayWrite) {
       // 0 means no expiry, so times before 1970 become 1, which is in the past too.
       entry.setExpiry(Math.max(expiry, 1));
@@ -77,49 +83,23 @@ public final class ExpiryCommands {
     reply.integer(mayWrite ? 1 : 0);
   }
 
-  /** The condition for a new expiry. A key without an expiry counts as expiring infinitely late. */
-  private record Condition(boolean nx, boolean xx, boolean gt, boolean lt) {
-    static Condition parse(Arguments args) {
-      boolean nx = false;
-      boolean xx = false;
-      boolean gt = false;
-      boolean lt = false;
-      for (int i = 3; i < args.count(); i++) {
-        if (args.is(i, "nx")) {
-          nx = true;
-        } else if (args.is(i, "xx")) {
-          xx = true;
-        } else if (args.is(i, "gt")) {
-          gt = true;
-        } else if (args.is(i, "lt")) {
-          lt = true;
-        } else {
-          throw new CommandException("ERR Unsupported option " + args.text(i));
-        }
+  private static Set<ExpiryCondition> requireConditions(Arguments args) {
+    Set<ExpiryCondition> all = EnumSet.noneOf(ExpiryCondition.class);
+    for (int i = 3; i < args.count(); i++) {
+      ExpiryCondition condition = ExpiryCondition.at(args, i);
+      if (condition == null) {
+        throw new CommandException("ERR Unsupported option " + args.text(i));
       }
-      if (nx && (xx || gt || lt)) {
-        throw new CommandException(
-            "ERR NX and XX, GT or LT options at the same time are not compatible");
-      }
-      if (gt && lt) {
-        throw new CommandException("ERR GT and LT options at the same time are not compatible");
-      }
-      return new Condition(nx, xx, gt, lt);
+      all.add(condition);
     }
-
-    boolean allows(long present, long wanted) {
-      boolean hasExpiry = present != KeyEntry.NO_EXPIRY;
-      if (nx) {
-        return !hasExpiry;
-      }
-      if (xx && !hasExpiry) {
-        return false;
-      }
-      if (gt) {
-        return hasExpiry && wanted > present;
-      }
-      return !lt || !hasExpiry || wanted < present;
+    if (all.contains(ExpiryCondition.NX) && all.size() > 1) {
+      throw new CommandException(
+          "ERR NX and XX, GT or LT options at the same time are not compatible");
     }
+    if (all.contains(ExpiryCondition.GT) && all.contains(ExpiryCondition.LT)) {
+      throw new CommandException("ERR GT and LT options at the same time are not compatible");
+    }
+    return all;
   }
 
   /** PERSIST key: replies 1 if it removed an expiry. */

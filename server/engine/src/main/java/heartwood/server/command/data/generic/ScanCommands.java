@@ -2,6 +2,7 @@ package heartwood.server.command.data.generic;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
@@ -56,19 +57,12 @@ public final class ScanCommands {
                     found.add(key);
                   }
                 });
-    reply.array(2);
-    reply.bulk(Long.toUnsignedString(next));
-    found.reply(reply);
+    found.replyAsPage(next, reply);
   }
 
   /** RANDOMKEY: replies with a random key, or null if there is none. */
   private static void randomkey(Arguments args, Keyspace keyspace, ReplySink reply) {
-    byte[] key = keyspace.scan().random();
-    if (key == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(key);
-    }
+    Bulks.orNull(reply, keyspace.scan().random());
   }
 
   /** CLUSTER COUNTKEYSINSLOT slot. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
@@ -98,12 +99,7 @@ public final class ImportCommands {
 
   /** IMPORT STATUS: replies with the position, or null. */
   private static void status(Arguments args, Keyspace keyspace, ReplySink reply) {
-    byte[] position = keyspace.importMode().position();
-    if (position == null) {
-      reply.nullBulk();
-    } else {
-      reply.bulk(position);
-    }
+    Bulks.orNull(reply, keyspace.importMode().position());
   }
 
   private static void requireRunning(ImportMode mode) {

@@ -2,6 +2,7 @@ package heartwood.server.command.data.importing;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
+import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.data.dump.ValueDump;
 import heartwood.server.keyspace.KeyEntry;
@@ -40,11 +41,7 @@ final class ImportRead {
     reply.array(2 * found.size());
     for (Found each : found) {
       reply.integer(each.expiry());
-      if (each.payload() == null) {
-        reply.nullBulk();
-      } else {
-        reply.bulk(each.payload());
-      }
+      Bulks.orNull(reply, each.payload());
     }
   }
 

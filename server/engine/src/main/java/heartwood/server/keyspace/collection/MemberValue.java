@@ -1,0 +1,100 @@
+package heartwood.server.keyspace.collection;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Value;
+import java.util.function.IntConsumer;
+
+/**
+ * What the handles of hashes, sets and sorted sets share. The members are packed ({@link
+ * PackedLayout}), or have one row each in the order of their hashes ({@link MemberScan}). Confined
+ * to the thread of its keyspace, valid within one command.
+ *
+ * @param <V> receives the members of a walk
+ */
+public abstract class MemberValue<V> implements Value {
+  protected final Keyspace keyspace;
+  protected final KeyEntry entry;
+  protected final PackedLayout packed;
+  private final byte kind;
+
+  /**
+   * @param kind the kind of the members' rows
+   */
+  protected MemberValue(Keyspace keyspace, KeyEntry entry, byte kind) {
+    this.keyspace = keyspace;
+    this.entry = entry;
+    this.kind = kind;
+    this.packed = new PackedLayout(keyspace, entry);
+  }
+
+  /** Visits all members. */
+  public abstract void forEach(V visitor);
+
+  /** Makes a visitor take the positions of packed members. */
+  protected abstract IntConsumer eachPacked(V visitor);
+
+  /** Makes a visitor take rows. */
+  protected abstract MemberScan.Visitor each(V visitor);
+
+  public final boolean exists() {
+    return entry.exists();
+  }
+
+  /** The key that holds the value. */
+  public final KeyEntry entry() {
+    return entry;
+  }
+
+  /** The number of members. */
+  public long size() {
+    return entry.size();
+  }
+
+  /** Whether {@link #forEach} lists the members in the order of their rows. */
+  public boolean isListedByHash() {
+    return entry.hasElementRows();
+  }
+
+  /** A page of a scan: visits at least {@code count} members and returns the next cursor or 0. */
+  public final long page(long cursor, long count, V visitor) {
+    if (!isListedByHash()) {
+      forEach(visitor); // One page, so no cursor outlives the order.
+      return 0;
+    }
+    keyspace.budget().willVisit(Math.min(count, entry.size()));
+    return scan().page(cursor, count, each(visitor));
+  }
+
+  /** Visits {@code count} different members drawn at random. Invariant: count <= size. */
+  public void randomDistinct(long count, V visitor) {
+    if (entry.isPacked()) {
+      packed.randomDistinct(count, eachPacked(visitor));
+    } else {
+      scan().randomDistinct(count, size(), each(visitor));
+    }
+  }
+
+  /** Visits {@code count} random members. A member may be drawn more than once. */
+  public final void randomRepeated(long count, V visitor) {
+    if (entry.isPacked()) {
+      packed.randomRepeated(count, eachPacked(visitor));
+    } else {
+      scan().randomRepeated(count, size(), each(visitor));
+    }
+  }
+
+  protected MemberScan scan() {
+    return new MemberScan(keyspace, entry.objectId(), kind, MemberScan.EVERY);
+  }
+
+  protected final byte[] rawKey(byte[] member) {
+    return keyspace.layout().memberKey(entry.objectId(), kind, member);
+  }
+
+  /** Whether a raw key of this length holds only the hash of its member. */
+  protected static boolean isHashed(int rawLength) {
+    return KeyLayout.isHashed(rawLength, KeyLayout.MEMBER_HEAD);
+  }
+}
