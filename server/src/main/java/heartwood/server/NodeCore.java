@@ -17,6 +17,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.config.Sizing;
 import heartwood.server.directory.CheckpointSchedule;
 import heartwood.server.directory.DataQuota;
 import heartwood.server.directory.DiskSpace;
@@ -128,7 +129,7 @@ final class NodeCore {
     sockets = Sockets.ofThisMachine(NodeSettings.pollTime(config.current()));
     threads =
         NodeThreads.start(
-            name, sockets, NodeSettings.clientLoops(config.current()), this::onStateFailure);
+            name, sockets::group, Sizing.of(config.current()).clientLoops(), this::onStateFailure);
     Executor loop = threads.raftLoop();
     raftLoop = task -> loop.execute(() -> runOrFail(task));
     contacts = new PeerContacts(self.id(), data.configuration());
@@ -146,8 +147,8 @@ final class NodeCore {
     long seed = System.nanoTime() ^ data.identity().incarnation();
     engine = newEngine(nodeClock, seed);
     data.log().keepInJournal(() -> engine.state().applied().has(Feature.JOURNAL_PAYLOADS));
-    network = newNetwork();
-    node = newRaftNode(nodeClock, seed, gossip);
+    network = newNetwork(gossip);
+    node = newRaftNode(nodeClock, seed);
     engine.attachTo(node);
     checkpoints = newCheckpointSchedule();
     defrag =
@@ -240,7 +241,7 @@ final class NodeCore {
         this::onStateFailure);
   }
 
-  private NodeNetwork newNetwork() {
+  private NodeNetwork newNetwork(Supplier<PeerGossip> gossip) {
     return new NodeNetwork(
         data.identity(),
         self,
@@ -250,10 +251,12 @@ final class NodeCore {
         threads.clients(),
         threads.apply(),
         config,
-        engine::clusterVersion);
+        engine::clusterVersion,
+        peer -> node.unreachable(peer),
+        gossip);
   }
 
-  private RaftNode newRaftNode(NodeClock nodeClock, long seed, Supplier<PeerGossip> gossip) {
+  private RaftNode newRaftNode(NodeClock nodeClock, long seed) {
     return new RaftNode(
         self.id(),
         NodeSettings.raft(config.current()),
@@ -262,7 +265,7 @@ final class NodeCore {
         data.snapshots(engine.state(), this::onStateFailure),
         probe.state(engine.state()),
         data.configuration(),
-        probe.transport(network.transport(peer -> node.unreachable(peer), gossip)),
+        probe.transport(network.transport()),
         new NodeExecutors(
             raftLoop, threads.log(), threads.apply(), threads.snapshot(), threads.logReads()),
         new Listener(),
@@ -366,7 +369,7 @@ final class NodeCore {
     notifications.tick();
     network.tick();
     backups.tick(network.clients());
-    contacts.look(network::isConnected);
+    contacts.look(network.transport()::isConnected);
     transfer.giveWay(diskSpace.isLow());
   }
 
@@ -390,7 +393,7 @@ final class NodeCore {
   }
 
   private void follow(Configuration configuration) {
-    network.follow(configuration);
+    network.transport().follow(configuration);
     contacts.follow(configuration);
   }
 

@@ -22,14 +22,6 @@ final class NodeSettings {
 
   private NodeSettings() {}
 
-  /**
-   * The number of event loops for clients. With few processors it is 0, and the raft loop serves
-   * clients.
-   */
-  static int clientLoops(ServerConfig config) {
-    return Sizing.of(config).clientLoops();
-  }
-
   static NodeOptions raft(ServerConfig config) {
     int electionTimeoutTicks = config.get(Directives.ELECTION_TIMEOUT_MS) / TICK_MILLIS;
     int heartbeatTicks = Math.max(1, config.get(Directives.HEARTBEAT_MS) / TICK_MILLIS);

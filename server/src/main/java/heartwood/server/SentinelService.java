@@ -86,7 +86,7 @@ final class SentinelService {
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
     if (choice.look(configuration)) {
-      network.sendGossip();
+      network.transport().sendGossip();
     }
     NodeId node = choice.node();
     Member master = node == null ? null : configuration.member(node);

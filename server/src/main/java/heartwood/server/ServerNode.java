@@ -25,6 +25,7 @@ import heartwood.server.start.CannotStartException;
 import heartwood.server.start.FirstStart;
 import heartwood.server.start.PortGuide;
 import heartwood.server.start.StartCheck;
+import heartwood.server.threads.Daemons;
 import heartwood.server.trace.SpanSink;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileFault;
@@ -201,7 +202,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   void sendGossip() {
-    core.raftLoop.execute(core.network::sendGossip);
+    core.raftLoop.execute(core.network.transport()::sendGossip);
   }
 
   private void onGossip(NodeId from, PeerGossip received) {
@@ -402,8 +403,7 @@ public final class ServerNode implements AutoCloseable {
   private void onFailure(Throwable failure) {
     hasFailed = true;
     whyFailed = FileFault.told(failure);
-    Thread stopper = new Thread(() -> stopAfter(failure), "stopper");
-    stopper.setDaemon(true);
+    Thread stopper = Daemons.of("stopper", () -> stopAfter(failure));
     started.thenRun(stopper::start); // A start in progress would open ports behind the stopper.
   }
 

@@ -84,10 +84,6 @@ public final class SimNode implements SimDisk.Observer, NodeListener {
     return disk;
   }
 
-  boolean isUp() {
-    return raft != null;
-  }
-
   /** The core of the running process; null if the node is down. */
   @Nullable RaftCore core() {
     RaftNode node = raft;

@@ -8,8 +8,8 @@ import heartwood.server.config.ConfigChangeException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
-import heartwood.server.local.HeldWork;
 import heartwood.server.local.SharedPassword;
+import heartwood.server.threads.Daemons;
 import heartwood.server.users.PasswordChange;
 import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
@@ -123,11 +123,7 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            task -> {
-              Thread made = new Thread(task, self + "-password");
-              made.setDaemon(true);
-              return made;
-            },
+            Daemons.named(self + "-password"),
             new ThreadPoolExecutor
                 .DiscardPolicy()); // Drops changes after close(); peers will resend them.
     boolean isEdited = kept != null && !kept.configured().equals(configured);
@@ -371,13 +367,13 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
 
   @Override
   public boolean isAwaited(Connection connection) {
-    return HeldWork.of(connection).hasBegun(Awaited.class);
+    return connection.heldWork().hasBegun(Awaited.class);
   }
 
   @Override
   public void requireEverywhere(Connection connection) {
     synchronized (config) {
-      Awaited asked = HeldWork.of(connection).beginOnce(this::beginChange);
+      Awaited asked = connection.heldWork().beginOnce(this::beginChange);
       List<String> lacking = lacking(asked.change());
       if (!lacking.isEmpty() && System.nanoTime() - asked.sinceNanos() < CONFIRMATION_NANOS) {
         throw new HeldException();
@@ -418,12 +414,8 @@ public final class PasswordSharing implements SharedPassword, AutoCloseable {
   @Override
   public void close() {
     writer.shutdown();
-    try {
-      if (!writer.awaitTermination(WRITE_SECONDS, TimeUnit.SECONDS)) {
-        logger.warn("requirepass was not written to disk in time node={}", self);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Daemons.awaitEnd(writer, WRITE_SECONDS)) {
+      logger.warn("requirepass was not written to disk in time node={}", self);
     }
   }
 }

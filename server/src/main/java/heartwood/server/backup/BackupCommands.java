@@ -7,7 +7,6 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
-import heartwood.server.local.HeldWork;
 import heartwood.server.users.PasswordHash;
 import heartwood.storage.FileFault;
 import java.util.concurrent.CompletableFuture;
@@ -125,7 +124,7 @@ public final class BackupCommands {
 
   private static <T> T await(Connection connection, Supplier<CompletableFuture<T>> work) {
     try {
-      return HeldWork.of(connection).await(work);
+      return connection.heldWork().await(work);
     } catch (CompletionException e) {
       throw refusal(e);
     }

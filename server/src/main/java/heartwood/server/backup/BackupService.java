@@ -13,9 +13,9 @@ import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.ClientRegistry;
-import heartwood.server.local.HeldWork;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Applied;
 import java.time.Clock;
 import java.util.HashSet;
@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -81,8 +80,8 @@ public final class BackupService implements Backups, LogHold {
     this.diskSpace = diskSpace;
     this.config = config;
     this.clock = clock;
-    copier = HeldWork.thread(data.identity().nodeId() + "-backup-copy", IDLE_SECONDS);
-    reader = HeldWork.thread(data.identity().nodeId() + "-backup-read", IDLE_SECONDS);
+    copier = Daemons.worker(data.identity().nodeId() + "-backup-copy", IDLE_SECONDS);
+    reader = Daemons.worker(data.identity().nodeId() + "-backup-read", IDLE_SECONDS);
     copies = new StateCopies(data.files()::copy, state::durableIndex, copier, reader);
     file = new BackupStatusFile(data.directory(), data.identity().clusterId());
     saved = file.read();
@@ -242,10 +241,6 @@ public final class BackupService implements Backups, LogHold {
 
   private static void finish(ExecutorService thread) {
     thread.shutdown();
-    try {
-      thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.awaitEnd(thread, Long.MAX_VALUE);
   }
 }

@@ -7,9 +7,9 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,26 +56,64 @@ abstract class ValueType<T> {
     return later;
   }
 
+  /** Reads one word. */
+  @FunctionalInterface
+  private interface Parser<T> {
+    T parse(String word) throws ConfigException;
+  }
+
   /** A type whose values are a single word, as for most directives. */
-  private abstract static class OneWord<T> extends ValueType<T> {
-    OneWord(String placeholder) {
-      super(placeholder);
-    }
-
-    @Override
-    final boolean takesSeveralWords() {
-      return false;
-    }
-
-    @Override
-    final T parse(List<String> words) throws ConfigException {
-      if (words.size() != 1) {
-        throw new ConfigException("wrong number of arguments");
+  private static <T> ValueType<T> oneWord(
+      String placeholder, Parser<T> parser, Function<T, String> format) {
+    return new ValueType<>(placeholder) {
+      @Override
+      boolean takesSeveralWords() {
+        return false;
       }
-      return parse(words.get(0));
+
+      @Override
+      T parse(List<String> words) throws ConfigException {
+        if (words.size() != 1) {
+          throw new ConfigException("wrong number of arguments");
+        }
+        return parser.parse(words.get(0));
+      }
+
+      @Override
+      String format(T value) {
+        return format.apply(value);
+      }
+    };
+  }
+
+  private static <T> ValueType<T> oneWord(String placeholder, Parser<T> parser) {
+    return oneWord(placeholder, parser, String::valueOf);
+  }
+
+  /** A type with an element for each word that is not empty. */
+  private static class EachWord<T> extends ValueType<List<T>> {
+    private final Parser<T> parser;
+
+    EachWord(String placeholder, Parser<T> parser) {
+      super(placeholder);
+      this.parser = parser;
     }
 
-    abstract T parse(String word) throws ConfigException;
+    @Override
+    List<T> parse(List<String> words) throws ConfigException {
+      List<T> values = new ArrayList<>();
+      for (String word : words) {
+        if (!word.isEmpty()) {
+          values.add(parser.parse(word));
+        }
+      }
+      return List.copyOf(values);
+    }
+
+    @Override
+    String format(List<T> values) {
+      return String.join(" ", values.stream().map(String::valueOf).toList());
+    }
   }
 
   static ValueType<Integer> port() {
@@ -83,119 +121,85 @@ abstract class ValueType<T> {
   }
 
   static ValueType<Integer> integer(int min, int max) {
-    return new OneWord<>("N") {
-      @Override
-      Integer parse(String word) throws ConfigException {
-        return (int) requireLong(word, min, max);
-      }
-    };
+    return oneWord("N", word -> (int) requireLong(word, min, max));
   }
 
   /** A number that is not negative, for a directive whose released type is text. */
   static ValueType<String> digits() {
-    return new OneWord<>("N") {
-      @Override
-      String parse(String word) throws ConfigException {
-        return Long.toString(requireLong(word, 0, Long.MAX_VALUE));
-      }
-    };
+    return oneWord("N", word -> Long.toString(requireLong(word, 0, Long.MAX_VALUE)));
   }
 
   /** A positive number, or {@code auto}. */
   static ValueType<Integer> nodeNumber() {
-    return new OneWord<>("N|auto") {
-      @Override
-      Integer parse(String word) throws ConfigException {
-        return word.equalsIgnoreCase("auto")
-            ? Directives.AUTO
-            : (int) requireLong(word, 1, Integer.MAX_VALUE);
-      }
-
-      @Override
-      String format(Integer value) {
-        return value == Directives.AUTO ? "auto" : value.toString();
-      }
-    };
+    return oneWord(
+        "N|auto",
+        word ->
+            word.equalsIgnoreCase("auto")
+                ? Directives.AUTO
+                : (int) requireLong(word, 1, Integer.MAX_VALUE),
+        value -> value == Directives.AUTO ? "auto" : value.toString());
   }
 
   /** Sixteen hexadecimal digits, or nothing. */
   static ValueType<String> clusterIdentity() {
-    return new OneWord<>("HEX") {
-      @Override
-      String parse(String word) throws ConfigException {
-        if (!word.matches("([0-9a-fA-F]{16})?")) {
-          throw new ConfigException(
-              "'" + word + "' is not a cluster's identity (expected: 16 hexadecimal digits)");
-        }
-        return word;
-      }
-    };
+    return oneWord(
+        "HEX",
+        word -> {
+          if (!word.matches("([0-9a-fA-F]{16})?")) {
+            throw new ConfigException(
+                "'" + word + "' is not a cluster's identity (expected: 16 hexadecimal digits)");
+          }
+          return word;
+        });
   }
 
   /** Bytes, with the units of redis.conf: k = 1000, kb = 1024 and so on. */
   static ValueType<Long> memory(long min, long max) {
-    return new OneWord<>("BYTES") {
-      @Override
-      Long parse(String word) throws ConfigException {
-        long bytes = memoryValue(word);
-        requireRange(bytes, min, max);
-        return bytes;
-      }
-    };
+    return oneWord(
+        "BYTES",
+        word -> {
+          long bytes = memoryValue(word);
+          requireRange(bytes, min, max);
+          return bytes;
+        });
   }
 
   static ValueType<Boolean> yesNo() {
-    return new OneWord<>("yes|no") {
-      @Override
-      Boolean parse(String word) throws ConfigException {
-        if (word.equalsIgnoreCase("yes")) {
-          return true;
-        }
-        if (word.equalsIgnoreCase("no")) {
-          return false;
-        }
-        throw new ConfigException("argument must be 'yes' or 'no'");
-      }
-
-      @Override
-      String format(Boolean value) {
-        return value ? "yes" : "no";
-      }
-    };
+    return oneWord(
+        "yes|no",
+        word -> {
+          if (word.equalsIgnoreCase("yes")) {
+            return true;
+          }
+          if (word.equalsIgnoreCase("no")) {
+            return false;
+          }
+          throw new ConfigException("argument must be 'yes' or 'no'");
+        },
+        value -> value ? "yes" : "no");
   }
 
   static ValueType<String> choice(String... choices) {
-    return new OneWord<>(String.join("|", choices)) {
-      @Override
-      String parse(String word) throws ConfigException {
-        for (String choice : choices) {
-          if (choice.equalsIgnoreCase(word)) {
-            return choice;
+    return oneWord(
+        String.join("|", choices),
+        word -> {
+          for (String choice : choices) {
+            if (choice.equalsIgnoreCase(word)) {
+              return choice;
+            }
           }
-        }
-        throw new ConfigException(
-            "argument(s) must be one of the following: " + String.join(", ", choices));
-      }
-    };
+          throw new ConfigException(
+              "argument(s) must be one of the following: " + String.join(", ", choices));
+        });
   }
 
   static ValueType<String> text(String placeholder) {
-    return new OneWord<>(placeholder) {
-      @Override
-      String parse(String word) {
-        return word;
-      }
-    };
+    return oneWord(placeholder, word -> word);
   }
 
   /** A password, of which only the hash is kept. */
   static ValueType<String> passwordHash() {
-    return new OneWord<>("PASSWORD") {
-      @Override
-      String parse(String word) {
-        return PasswordHash.hashed(word);
-      }
-    };
+    return oneWord("PASSWORD", PasswordHash::hashed);
   }
 
   /** The words of each line of a repeated directive. CONFIG GET does not show them. */
@@ -239,36 +243,19 @@ abstract class ValueType<T> {
   }
 
   static ValueType<List<PublicHost>> publicHosts() {
-    return new ValueType<>("NAME[:PORT] …") {
-      @Override
-      List<PublicHost> parse(List<String> words) throws ConfigException {
-        List<PublicHost> hosts = new ArrayList<>();
-        for (String word : words) {
-          if (!word.isEmpty()) {
-            hosts.add(PublicHost.parse(word));
-          }
-        }
-        return List.copyOf(hosts);
-      }
-
-      @Override
-      String format(List<PublicHost> value) {
-        return String.join(" ", value.stream().map(PublicHost::toString).toList());
-      }
-    };
+    return new EachWord<>("NAME[:PORT] …", PublicHost::parse);
   }
 
   /** An HTTP or HTTPS address, or nothing. */
   static ValueType<String> httpUrl() {
-    return new OneWord<>("URL") {
-      @Override
-      String parse(String word) throws ConfigException {
-        if (word.isEmpty() || (word.matches("https?://.*") && hasHost(word))) {
-          return word;
-        }
-        throw new ConfigException("argument must be a URL that begins with http:// or https://");
-      }
-    };
+    return oneWord(
+        "URL",
+        word -> {
+          if (word.isEmpty() || (word.matches("https?://.*") && hasHost(word))) {
+            return word;
+          }
+          throw new ConfigException("argument must be a URL that begins with http:// or https://");
+        });
   }
 
   private static boolean hasHost(String url) {
@@ -281,36 +268,20 @@ abstract class ValueType<T> {
 
   /** The permission bits of a file, in octal. */
   static ValueType<Integer> permissions() {
-    return new OneWord<>("OCTAL") {
-      @Override
-      Integer parse(String word) throws ConfigException {
-        if (!word.matches("0*[0-7]{1,3}")) {
-          throw new ConfigException("argument must be an octal number between 0 and 777");
-        }
-        return Integer.parseInt(word, 8);
-      }
-
-      @Override
-      String format(Integer value) {
-        return Integer.toOctalString(value);
-      }
-    };
+    return oneWord(
+        "OCTAL",
+        word -> {
+          if (!word.matches("0*[0-7]{1,3}")) {
+            throw new ConfigException("argument must be an octal number between 0 and 777");
+          }
+          return Integer.parseInt(word, 8);
+        },
+        Integer::toOctalString);
   }
 
   /** Members of the cluster, on one line or on several. */
   static ValueType<List<MemberAddress>> members() {
-    return new ValueType<>("ID@HOST:REDIRECT:PROXY:PEER:ADMIN …") {
-      @Override
-      List<MemberAddress> parse(List<String> words) throws ConfigException {
-        List<MemberAddress> members = new ArrayList<>();
-        for (String word : words) {
-          if (!word.isEmpty()) {
-            members.add(MemberAddress.parse(word));
-          }
-        }
-        return Collections.unmodifiableList(members);
-      }
-
+    return new EachWord<>("ID@HOST:REDIRECT:PROXY:PEER:ADMIN …", MemberAddress::parse) {
       @Override
       boolean isList() {
         return true;
@@ -318,35 +289,17 @@ abstract class ValueType<T> {
 
       @Override
       List<MemberAddress> add(List<MemberAddress> earlier, List<MemberAddress> later) {
-        List<MemberAddress> all = new ArrayList<>(earlier);
-        all.addAll(later);
-        return Collections.unmodifiableList(all);
-      }
-
-      @Override
-      String format(List<MemberAddress> value) {
-        return String.join(" ", value.stream().map(MemberAddress::toString).toList());
+        return Stream.concat(earlier.stream(), later.stream()).toList();
       }
     };
   }
 
   /** Peers, separated by spaces or commas. */
   static ValueType<List<PeerAddress>> peers() {
-    return new ValueType<>("HOST:PORT …") {
+    return new EachWord<>("HOST:PORT …", PeerAddress::parse) {
       @Override
       List<PeerAddress> parse(List<String> words) throws ConfigException {
-        List<PeerAddress> peers = new ArrayList<>();
-        for (String word : String.join(" ", words).split("[\\s,]+", -1)) {
-          if (!word.isEmpty()) {
-            peers.add(PeerAddress.parse(word));
-          }
-        }
-        return Collections.unmodifiableList(peers);
-      }
-
-      @Override
-      String format(List<PeerAddress> value) {
-        return String.join(" ", value.stream().map(PeerAddress::toString).toList());
+        return super.parse(List.of(String.join(" ", words).split("[\\s,]+", -1)));
       }
     };
   }

@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
 import java.nio.file.Path;
@@ -104,14 +105,7 @@ public final class DiskSpace implements AutoCloseable {
     this.unwrittenBytes = unwrittenBytes;
     this.onChange = onChange;
     this.freePages = freePages;
-    this.thread =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread looker = new Thread(task, name + "-disk-space");
-              looker.setDaemon(true);
-              return looker;
-            });
+    this.thread = new ScheduledThreadPoolExecutor(1, Daemons.named(name + "-disk-space"));
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 

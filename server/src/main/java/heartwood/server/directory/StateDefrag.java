@@ -1,6 +1,7 @@
 package heartwood.server.directory;
 
 import heartwood.server.report.NodeStatistics.Defrag;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.storage.snapshot.DefragProgress;
@@ -63,15 +64,11 @@ public final class StateDefrag implements AutoCloseable {
       return false;
     }
     DefragProgress progress = new DefragProgress();
-    ended = CompletableFuture.runAsync(() -> run(progress), this::startThread);
+    ended =
+        CompletableFuture.runAsync(
+            () -> run(progress), task -> Daemons.start(node + "-defrag", task));
     running = progress;
     return true;
-  }
-
-  private void startThread(Runnable task) {
-    Thread thread = new Thread(task, node + "-defrag");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   private void run(DefragProgress progress) {

@@ -2,6 +2,7 @@ package heartwood.server.directory;
 
 import heartwood.server.directory.StateFiles.ScrubStep;
 import heartwood.server.report.NodeStatistics.Scrub;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.StorageException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -82,13 +83,7 @@ public final class StateScrub implements AutoCloseable {
     this.intervalSeconds = intervalSeconds;
     this.clockMillis = clockMillis;
     this.onFailure = onFailure;
-    this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread made = new Thread(task, node + "-scrub");
-              made.setDaemon(true);
-              return made;
-            });
+    this.thread = Executors.newSingleThreadScheduledExecutor(Daemons.named(node + "-scrub"));
   }
 
   public void start() {
@@ -168,12 +163,8 @@ public final class StateScrub implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
-    try {
-      if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        logger.warn("state scrub did not stop in time node={}", node);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Daemons.awaitEnd(thread, CLOSE_SECONDS)) {
+      logger.warn("state scrub did not stop in time node={}", node);
     }
   }
 }

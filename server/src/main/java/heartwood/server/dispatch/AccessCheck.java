@@ -18,6 +18,7 @@ import heartwood.server.command.spec.CommandFlag;
 import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.Outcome;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.pubsub.ChannelKind;
@@ -194,9 +195,7 @@ public final class AccessCheck {
     }
     for (ChannelKind kind : ChannelKind.values()) {
       for (ByteBuffer name : state.subscriptions().all(kind)) {
-        byte[] channel = new byte[name.remaining()];
-        name.duplicate().get(channel);
-        if (!user.mayListenTo(channel, kind == ChannelKind.PATTERN)) {
+        if (!user.mayListenTo(KeyLayout.bytes(name), kind == ChannelKind.PATTERN)) {
           return false;
         }
       }

@@ -17,6 +17,7 @@ import heartwood.server.command.script.ScriptThread;
 import heartwood.server.local.Exports;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.NodeStatistics.Disk;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
@@ -263,12 +264,6 @@ public final class NodeExports implements Exports, AutoCloseable {
       isStopping = true;
     }
     outputs.forEach(RawOutput::close);
-    try {
-      for (Thread each : threads) {
-        each.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.join(threads);
   }
 }

@@ -13,6 +13,7 @@ import heartwood.server.command.acl.UserLines;
 import heartwood.server.config.ConfigFile;
 import heartwood.server.config.Directives;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
 public final class AclFile {
   private final LiveConfig config;
   private final CommandTable table;
-  private final Executor worker = HeldWork.thread("acl-file", 0);
+  private final Executor worker = Daemons.worker("acl-file", 0);
 
   AclFile(LiveConfig config, CommandTable table) {
     this.config = config;
@@ -86,7 +87,8 @@ public final class AclFile {
   }
 
   private <T> T await(Connection connection, Callable<T> work) {
-    return HeldWork.of(connection)
+    return connection
+        .heldWork()
         .await(() -> CompletableFuture.supplyAsync(() -> run(work), worker));
   }
 

@@ -20,6 +20,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.keyspace.name.GlobPattern;
 import heartwood.server.report.NodeStatistics;
+import heartwood.server.threads.Daemons;
 import heartwood.server.users.PasswordHash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ final class ConfigCommands {
   private final SharedPassword password;
   private final Logins logins;
   private final ConfigRewrites rewrites;
-  private final Executor fileReader = HeldWork.thread("config-set", 0);
+  private final Executor fileReader = Daemons.worker("config-set", 0);
 
   ConfigCommands(NodeServices node) {
     this.config = node.config();
@@ -190,7 +191,8 @@ final class ConfigCommands {
       return;
     }
     Optional<ConfigChangeException> refusal =
-        HeldWork.of(connection)
+        connection
+            .heldWork()
             .await(() -> CompletableFuture.supplyAsync(() -> setFromFiles(values), fileReader));
     if (refusal.isPresent()) {
       throw refusal.get();

@@ -3,6 +3,7 @@ package heartwood.server.local;
 import heartwood.server.command.Connection;
 import heartwood.server.command.HeldException;
 import heartwood.server.config.LiveConfig;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigRewrites {
   private final LiveConfig config;
-  private final Executor worker = HeldWork.thread("config-rewrite", 0);
+  private final Executor worker = Daemons.worker("config-rewrite", 0);
 
   /** The rewrite that has been requested but has not begun. Guarded by this. */
   private @Nullable CompletableFuture<String> next;
@@ -31,7 +32,7 @@ final class ConfigRewrites {
    * @throws HeldException until the rewrite has ended
    */
   String failureFor(Connection connection) {
-    return HeldWork.of(connection).await(this::request);
+    return connection.heldWork().await(this::request);
   }
 
   private synchronized CompletableFuture<String> request() {

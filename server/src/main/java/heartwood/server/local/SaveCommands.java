@@ -44,12 +44,12 @@ final class SaveCommands {
 
   /** SAVE: replies when the file is durable. Only this client waits. */
   private void save(Arguments args, Connection connection, ReplySink reply) {
-    HeldWork.of(connection).await(() -> beginSave(connection));
+    connection.heldWork().await(() -> beginSave(connection));
     reply.ok();
   }
 
   private static boolean isSaving(Connection connection) {
-    return HeldWork.of(connection).hasBegun(CompletableFuture.class);
+    return connection.heldWork().hasBegun(CompletableFuture.class);
   }
 
   private CompletableFuture<Void> beginSave(Connection connection) {

@@ -6,6 +6,7 @@ import heartwood.resp.netty.FrameLimits;
 import heartwood.resp.netty.RespDecoder;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.PortKind;
+import heartwood.server.command.spec.AsciiWords;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.client.Outcome;
 import io.netty.buffer.ByteBuf;
@@ -284,7 +285,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   }
 
   private boolean take(ChannelHandlerContext ctx, SocketClient from, Request request) {
-    if (isWord(request, "post") || isWord(request, "host:")) {
+    if (AsciiWords.equal(request, 0, "post") || AsciiWords.equal(request, 0, "host:")) {
       logger.warn(
           "HTTP request on a Redis port (possible attack), connection closed client={}",
           from.address());
@@ -292,21 +293,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
       return true;
     }
     return context.dispatcher().dispatch(from, request) == Outcome.TAKEN;
-  }
-
-  /** Whether the command name is this word, ignoring case. The word is given in lower case. */
-  private static boolean isWord(Request request, String word) {
-    if (request.length(0) != word.length()) {
-      return false;
-    }
-    for (int i = 0; i < word.length(); i++) {
-      byte letter = request.byteAt(0, i);
-      int lower = letter >= 'A' && letter <= 'Z' ? letter + 'a' - 'A' : letter;
-      if (lower != word.charAt(i)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private void onProtocolError(ChannelHandlerContext ctx, SocketClient from, ProtocolException e) {

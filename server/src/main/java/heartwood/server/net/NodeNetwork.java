@@ -2,7 +2,6 @@ package heartwood.server.net;
 
 import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.log.PeerBindings;
-import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
 import heartwood.raft.message.NodeId;
@@ -59,7 +58,6 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All sockets of a node. The node calls the constructor, {@link #prepare} and {@link #listen}, in
@@ -85,7 +83,7 @@ public final class NodeNetwork {
   private final PeerFaults faults = new PeerFaults();
   private final IdentityHashMap<EventExecutor, LoopContext> contexts = new IdentityHashMap<>();
   private final List<Channel> listeners = new ArrayList<>();
-  private @Nullable NettyTransport transport;
+  private final NettyTransport transport;
   private ClientServer clients;
   private ClientServer sentinelClients;
   private PeerServer peerServer;
@@ -112,7 +110,9 @@ public final class NodeNetwork {
       EventLoopGroup clientLoops,
       Executor apply,
       LiveConfig config,
-      IntSupplier clusterVersion) {
+      IntSupplier clusterVersion,
+      Consumer<NodeId> onUnreachable,
+      Supplier<PeerGossip> gossip) {
     NodeTls tls = new NodeTls(identity.nodeId().toString(), config.current());
     config.prepareWith(tls::change);
     this.peers =
@@ -134,18 +134,7 @@ public final class NodeNetwork {
             () -> config.get(Directives.PEER_COMPRESSION).equals(Directives.LZ4),
             clusterVersion);
     this.config = config;
-    this.clients = null;
-    this.sentinelClients = null;
-    this.peerServer = null;
-  }
-
-  /**
-   * Makes the transport for Raft's messages.
-   *
-   * @param gossip the facts that this node tells its peers; called on the raft loop
-   */
-  public NettyTransport transport(Consumer<NodeId> onUnreachable, Supplier<PeerGossip> gossip) {
-    NettyTransport made =
+    this.transport =
         new NettyTransport(
             peers,
             raftLoop,
@@ -153,30 +142,14 @@ public final class NodeNetwork {
             gossip,
             new PubSubRequestLinks(raftLoop, apply),
             compressor);
-    transport = made;
-    return made;
+    this.clients = null;
+    this.sentinelClients = null;
+    this.peerServer = null;
   }
 
-  /** Takes a new configuration. On the raft loop. */
-  public void follow(Configuration configuration) {
-    NettyTransport links = transport;
-    if (links != null) {
-      links.follow(configuration);
-    }
-  }
-
-  private void heard(NodeId from) {
-    NettyTransport links = transport;
-    if (links != null) {
-      links.heard(from);
-    }
-  }
-
-  private void met(Member sender) {
-    NettyTransport links = transport;
-    if (links != null) {
-      links.met(sender);
-    }
+  /** The links to the peers. */
+  public NettyTransport transport() {
+    return transport;
   }
 
   /**
@@ -242,9 +215,9 @@ public final class NodeNetwork {
             onPart,
             table,
             isMember,
-            this::met,
+            transport::met,
             (from, message) -> {
-              heard(from);
+              transport.heard(from);
               onMessage.accept(from, message);
             },
             onGossip,
@@ -253,10 +226,7 @@ public final class NodeNetwork {
               return engine.exchange().answer(question);
             },
             responder);
-    NettyTransport links = transport;
-    if (links != null) {
-      engine.exchange().attachTo(links.questions());
-    }
+    engine.exchange().attachTo(transport.questions());
   }
 
   private LoopContext contextOf(EventExecutor loop) {
@@ -298,10 +268,7 @@ public final class NodeNetwork {
     if (self.peerPort() != 0 && NetworkRules.choosesReplicaPort(initial, self.host())) {
       replicaPort = listenOnChosenReplicaPort(new BindAddress(self.host(), false));
     }
-    NettyTransport links = transport;
-    if (links != null) {
-      raftLoop.execute(links::open);
-    }
+    raftLoop.execute(transport::open);
   }
 
   /** The kind of the port that the directive {@code port} names. */
@@ -475,37 +442,20 @@ public final class NodeNetwork {
     return true;
   }
 
-  /** Whether this node is connected to a peer. On the raft loop. */
-  public boolean isConnected(NodeId peer) {
-    NettyTransport links = transport;
-    return links != null && links.isConnected(peer);
-  }
-
   /** On the raft loop, once a tick. */
   public void tick() {
-    NettyTransport links = transport;
-    if (links != null) {
-      links.questions().tick();
-    }
+    transport.questions().tick();
     if (++ticks % TICKS_PER_CHECK == 0) {
       for (LoopContext context : contexts.values()) {
         context.loop().execute(context::tick);
       }
     }
     if (ticks % TICKS_PER_NEWS == 0) {
-      sendGossip();
+      transport.sendGossip();
     }
     if (ticks % TICKS_PER_LOOK_AT_CLIENTS == 0) {
       clients.look();
       sentinelClients.look();
-    }
-  }
-
-  /** Sends the peers the latest gossip at once. On the raft loop. */
-  public void sendGossip() {
-    NettyTransport links = transport;
-    if (links != null) {
-      links.sendGossip();
     }
   }
 
@@ -515,9 +465,8 @@ public final class NodeNetwork {
     peerServer.close();
     clients.forEach(Connection::close);
     sentinelClients.forEach(Connection::close);
-    NettyTransport links = transport;
-    if (links != null && !raftLoop.isShuttingDown()) {
-      raftLoop.execute(links::close);
+    if (!raftLoop.isShuttingDown()) {
+      raftLoop.execute(transport::close);
     }
     peers.tls().close();
   }

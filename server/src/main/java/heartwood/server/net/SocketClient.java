@@ -13,7 +13,6 @@ import heartwood.server.command.RawOutput;
 import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.client.HeldPushes;
 import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.net.tls.NodeTls;
 import heartwood.server.pubsub.Push;
 import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.Monitors.Monitor;
@@ -514,11 +513,6 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   @Override
   public boolean isUnixSocket() {
     return isUnixSocket;
-  }
-
-  @Override
-  public boolean isTls() {
-    return NodeTls.isTls(channel);
   }
 
   @Override

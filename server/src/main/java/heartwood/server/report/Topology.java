@@ -51,8 +51,8 @@ public record Topology(
   }
 
   /**
-   * Whether a member leads now. This differs from {@link #isOwner} during an election, because the
-   * slots always have an owner.
+   * Whether a member leads now. This differs from being the {@link #owner} during an election,
+   * because the slots always have an owner.
    */
   public boolean isLeader(ClusterMember member) {
     return isLed && member.id().equals(leader);
@@ -65,10 +65,6 @@ public record Topology(
   /** The member that has the slots: the leader, or this node before a leader is known. */
   public ClusterMember owner() {
     return require(ownerId());
-  }
-
-  public boolean isOwner(ClusterMember member) {
-    return member.id().equals(ownerId());
   }
 
   /** This node. */

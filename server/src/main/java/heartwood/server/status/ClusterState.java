@@ -8,6 +8,7 @@ import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeStatus;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadCounters;
+import heartwood.server.command.script.Sha1;
 import heartwood.server.config.Directives;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
@@ -25,8 +26,6 @@ import heartwood.server.report.Topology;
 import heartwood.storage.Applied;
 import heartwood.storage.Store;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,14 +95,8 @@ public final class ClusterState implements ClusterView {
 
   /** The id of a member for clients: 40 hex digits, which never change. */
   public static String redisId(long clusterId, String what) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-1")
-              .digest((clusterId + " " + what).getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
+    byte[] text = (clusterId + " " + what).getBytes(StandardCharsets.UTF_8);
+    return HexFormat.of().formatHex(Sha1.of(text, 0, text.length));
   }
 
   private RaftStatus.Reads reads() {

@@ -1,7 +1,6 @@
 package heartwood.server.threads;
 
 import heartwood.server.command.script.ScriptThread;
-import heartwood.server.net.socket.Sockets;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.concurrent.Executor;
@@ -9,6 +8,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -42,16 +43,20 @@ public record NodeThreads(
   private static final int READERS = 2;
 
   /**
+   * @param loops makes a named group of so many event loops
    * @param clientLoops the number of event loops for clients; with 0, the raft loop serves them
    * @param onApplyFailure called with a failure of the apply thread, which must stop the node
    */
   public static NodeThreads start(
-      String name, Sockets sockets, int clientLoops, Consumer<Throwable> onApplyFailure) {
-    EventLoopGroup raft = sockets.group(name + "-raft", 1);
+      String name,
+      BiFunction<String, Integer, EventLoopGroup> loops,
+      int clientLoops,
+      Consumer<Throwable> onApplyFailure) {
+    EventLoopGroup raft = loops.apply(name + "-raft", 1);
     return new NodeThreads(
         raft,
-        clientLoops == 0 ? raft : sockets.group(name + "-clients", clientLoops),
-        new SerialThread(task -> daemon(task, name + "-log"), SLOW_SYNC_NANOS),
+        clientLoops == 0 ? raft : loops.apply(name + "-clients", clientLoops),
+        new SerialThread(Daemons.named(name + "-log"), SLOW_SYNC_NANOS),
         new FailStopThread(task -> forScripts(task, name + "-apply"), onApplyFailure),
         single(name + "-snapshot"),
         single(name + "-log-reads"),
@@ -59,19 +64,12 @@ public record NodeThreads(
   }
 
   private static ExecutorService single(String name) {
-    return Executors.newSingleThreadExecutor(task -> daemon(task, name));
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    return daemon(new Thread(task, name));
+    return Executors.newSingleThreadExecutor(Daemons.named(name));
   }
 
   /** The apply thread and the readers run scripts. */
   private static Thread forScripts(Runnable task, String name) {
-    return daemon(new ScriptThread(task, name));
-  }
-
-  private static Thread daemon(Thread thread) {
+    Thread thread = new ScriptThread(task, name);
     thread.setDaemon(true);
     return thread;
   }
@@ -81,15 +79,7 @@ public record NodeThreads(
    * later.
    */
   public Executor applying() {
-    return task -> {
-      try {
-        apply.execute(task);
-      } catch (RejectedExecutionException e) {
-        if (!apply.isShutdown()) {
-          throw e;
-        }
-      }
-    };
+    return untilStopped(apply, apply::isShutdown);
   }
 
   /**
@@ -98,11 +88,15 @@ public record NodeThreads(
    */
   public Executor raftLoop() {
     EventLoop loop = raft.next();
+    return untilStopped(loop, loop::isShuttingDown);
+  }
+
+  private static Executor untilStopped(Executor executor, BooleanSupplier isStopped) {
     return task -> {
       try {
-        loop.execute(task);
+        executor.execute(task);
       } catch (RejectedExecutionException e) {
-        if (!loop.isShuttingDown()) {
+        if (!isStopped.getAsBoolean()) {
           throw e;
         }
       }
@@ -132,13 +126,8 @@ public record NodeThreads(
   }
 
   private static void awaitEnd(ExecutorService executor) {
-    try {
-      if (!executor.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-        executor.shutdownNow();
-      }
-    } catch (InterruptedException e) {
+    if (!Daemons.awaitEnd(executor, STOP_SECONDS)) {
       executor.shutdownNow();
-      Thread.currentThread().interrupt();
     }
   }
 }

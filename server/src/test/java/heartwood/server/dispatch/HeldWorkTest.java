@@ -2,7 +2,6 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.local.HeldWork;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,7 +58,6 @@ class HeldWorkTest {
     rig.engine
         .table()
         .connection(
-            name,
-            (args, client, reply) -> reply.simpleString(HeldWork.of(client).await(() -> work)));
+            name, (args, client, reply) -> reply.simpleString(client.heldWork().await(() -> work)));
   }
 }

@@ -3,11 +3,12 @@ package heartwood.server.local;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
+import heartwood.server.command.HeldWork;
 import heartwood.server.command.PortKind;
 import org.jspecify.annotations.Nullable;
 
 /** A connection without a socket. */
-public final class FakeConnection implements Connection, HeldWork.Owner {
+public final class FakeConnection implements Connection {
   private final HeldWork heldWork = new HeldWork();
   private final long id;
   private final PortKind portKind;
@@ -55,11 +56,6 @@ public final class FakeConnection implements Connection, HeldWork.Owner {
   @Override
   public PortKind portKind() {
     return portKind;
-  }
-
-  @Override
-  public boolean isTls() {
-    return false;
   }
 
   @Override

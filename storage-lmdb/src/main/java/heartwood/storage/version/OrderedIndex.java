@@ -292,12 +292,6 @@ final class OrderedIndex {
     return hasKey(place, key) ? place : before(place);
   }
 
-  /** The place of a key, or {@link #NOWHERE}. */
-  long placeOf(byte[] key) {
-    long place = find(key, word(key, 0), word(key, 8));
-    return hasKey(place, key) ? place : NOWHERE;
-  }
-
   private boolean hasKey(long place, byte[] key) {
     return slot(place) < countAt(directoryPlace(place)) && keyOrder.compare(key, row(place)) == 0;
   }

@@ -2,6 +2,7 @@ package heartwood.tests.chaos;
 
 import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.PrivateFiles;
 import heartwood.tests.chaos.FaultPlan.Fault;
 import heartwood.tests.history.HistoryChecker;
@@ -116,10 +117,7 @@ final class ChaosRun {
     for (int number = 0; number < options.clientCount(); number++) {
       ChaosClient client =
           new ChaosClient(number, rig::memberAddresses, workload, recorder, options.seed());
-      Thread thread = new Thread(client, "client-" + number);
-      thread.setDaemon(true);
-      thread.start();
-      threads.add(thread);
+      threads.add(Daemons.start("client-" + number, client));
       clients.add(client);
     }
     long forMillis = options.duration().toMillis();

@@ -2,6 +2,7 @@ package heartwood.tests.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import heartwood.server.threads.Daemons;
 import heartwood.storage.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -114,10 +115,6 @@ final class SmallDisks implements AutoCloseable {
   @Override
   public void close() {
     unmountAll();
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException e) {
-      // The JVM is ending, so the shutdown hook does this.
-    }
+    Daemons.tryRemoveHook(atExit);
   }
 }

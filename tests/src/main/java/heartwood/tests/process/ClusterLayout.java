@@ -1,14 +1,14 @@
 package heartwood.tests.process;
 
 import heartwood.server.config.MemberAddress;
+import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The directories and ports of a new cluster's nodes. Immutable. */
@@ -58,6 +58,11 @@ public final class ClusterLayout {
 
   /** Like {@link #create}, but each node also has an admin port. */
   public static ClusterLayout withAdminPorts(int nodeCount, String... moreFlags) {
+    return withAdminPorts(node -> "127.0.0.1", nodeCount, moreFlags);
+  }
+
+  private static ClusterLayout withAdminPorts(
+      IntFunction<String> hosts, int nodeCount, String... moreFlags) {
     ClusterLayout layout = create(nodeCount, moreFlags);
     List<Integer> adminPorts = FreePorts.find(nodeCount);
     List<MemberAddress> members =
@@ -66,7 +71,7 @@ public final class ClusterLayout {
                 member ->
                     new MemberAddress(
                         member.id(),
-                        member.host(),
+                        hosts.apply(member.id()),
                         member.redirectPort(),
                         member.proxyPort(),
                         member.peerPort(),
@@ -93,22 +98,9 @@ public final class ClusterLayout {
    * The nodes resolve them by this hosts file alone, and never ask DNS.
    */
   public static ClusterLayout withHostNames(Path hostsFile, int nodeCount, String... moreFlags) {
-    ClusterLayout layout = withAdminPorts(nodeCount, moreFlags);
-    List<MemberAddress> members =
-        layout.members.stream()
-            .map(
-                member ->
-                    new MemberAddress(
-                        member.id(),
-                        "n" + member.id() + ".test",
-                        member.redirectPort(),
-                        member.proxyPort(),
-                        member.peerPort(),
-                        member.adminPort()))
-            .toList();
-    List<String> flags = new ArrayList<>(layout.moreFlags);
+    List<String> flags = new ArrayList<>(List.of(moreFlags));
     flags.addAll(List.of("--peer-insecure", "yes", "-Djdk.net.hosts.file=" + hostsFile));
-    return new ClusterLayout(layout.directory, true, members, layout.peerPorts, flags, List.of());
+    return withAdminPorts(node -> "n" + node + ".test", nodeCount, flags.toArray(String[]::new));
   }
 
   private static Path temporaryDirectory() {
@@ -233,15 +225,8 @@ public final class ClusterLayout {
 
   /** Deletes all files of the nodes, unless the directory is kept. No node may be running. */
   public void delete() {
-    if (!isTemporary) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (isTemporary) {
+      Directories.delete(directory);
     }
   }
 }

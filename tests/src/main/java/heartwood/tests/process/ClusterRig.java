@@ -1,15 +1,14 @@
 package heartwood.tests.process;
 
-import heartwood.resp.Bytes;
-import heartwood.resp.Reply;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.threads.Daemons;
 import heartwood.server.version.ClusterVersion;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -182,26 +181,10 @@ public final class ClusterRig implements AutoCloseable {
       return Map.of();
     }
     try (RawConnection connection = RawConnection.open(address(node).redirectPort(), ANSWER)) {
-      return linesOf(connection.call("INFO", section));
+      return Words.infoFields(connection.call("INFO", section));
     } catch (IOException e) {
       return Map.of();
     }
-  }
-
-  /** The fields of an answer to INFO. */
-  static Map<String, String> linesOf(Reply reply) {
-    Bytes text =
-        reply instanceof Reply.BulkString bulk
-            ? bulk.value()
-            : ((Reply.VerbatimString) reply).text();
-    Map<String, String> lines = new HashMap<>();
-    for (String line : text.utf8().lines().toList()) {
-      int colon = line.indexOf(':');
-      if (colon > 0) {
-        lines.put(line.substring(0, colon), line.substring(colon + 1));
-      }
-    }
-    return lines;
   }
 
   /** The node that reports itself as leader, with the highest term; 0 if there is none. */
@@ -410,10 +393,6 @@ public final class ClusterRig implements AutoCloseable {
   public void close() {
     killAll();
     layout.delete();
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException e) {
-      // The JVM is shutting down, and the hook has already run.
-    }
+    Daemons.tryRemoveHook(atExit);
   }
 }

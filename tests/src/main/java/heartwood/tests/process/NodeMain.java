@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import heartwood.server.threads.Daemons;
 import heartwood.tools.Main;
 import java.io.IOException;
 import java.util.stream.Stream;
@@ -15,9 +16,7 @@ public final class NodeMain {
 
   /** Runs until a signal stops the node or it fails. */
   public static void main(String[] flags) {
-    Thread watch = new Thread(NodeMain::endWithParent, "parent");
-    watch.setDaemon(true);
-    watch.start();
+    Daemons.start("parent", NodeMain::endWithParent);
     Main.main(Stream.concat(Stream.of("server"), Stream.of(flags)).toArray(String[]::new));
   }
 

@@ -101,7 +101,7 @@ final class NodeProcess {
     Process leaving = process;
     if (leaving != null) {
       // Process.destroy() would also close the node's standard input. It would then end at once.
-      signal("-TERM");
+      signal("TERM");
       awaitEnd(leaving);
       process = null;
     }
@@ -120,12 +120,12 @@ final class NodeProcess {
   }
 
   void pause() {
-    signal("-STOP");
+    signal("STOP");
     isPaused = true;
   }
 
   void resume() {
-    signal("-CONT");
+    signal("CONT");
     isPaused = false;
   }
 
@@ -134,16 +134,7 @@ final class NodeProcess {
     if (target == null) {
       throw new IllegalStateException("node " + address.id() + " does not run");
     }
-    try {
-      int code = new ProcessBuilder("kill", signal, "" + target.pid()).start().waitFor();
-      if (code != 0) {
-        throw new IllegalStateException("kill " + signal + " " + target.pid() + ": " + code);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    heartwood.tools.cluster.NodeProcess.signal(target.toHandle(), signal);
   }
 
   /** Whether the rig started it and has neither ended nor paused it. */

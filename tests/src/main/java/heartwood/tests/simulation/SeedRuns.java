@@ -1,5 +1,6 @@
 package heartwood.tests.simulation;
 
+import heartwood.server.threads.Daemons;
 import heartwood.simulation.Coverage;
 import heartwood.simulation.SeededRun;
 import heartwood.simulation.Simulation;
@@ -71,10 +72,7 @@ final class SeedRuns {
   void run(int threadCount) throws InterruptedException {
     List<Thread> threads = new ArrayList<>();
     for (int number = 1; number < threadCount; number++) {
-      Thread thread = new Thread(this::work, "seeds-" + number);
-      thread.setDaemon(true);
-      thread.start();
-      threads.add(thread);
+      threads.add(Daemons.start("seeds-" + number, this::work));
     }
     work();
     for (Thread thread : threads) {

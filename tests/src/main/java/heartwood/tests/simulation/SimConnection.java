@@ -197,11 +197,6 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
   }
 
   @Override
-  public boolean isTls() {
-    return false;
-  }
-
-  @Override
   public String address() {
     return "client:" + id;
   }

@@ -1,5 +1,6 @@
 package heartwood.tests.simulation;
 
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.storage.Table;
 import heartwood.storage.TableCursor;
 import heartwood.storage.Tables;
@@ -59,8 +60,7 @@ final class TablesFile {
   }
 
   private static void write(ByteBuffer buffer, DataOutputStream out) throws IOException {
-    byte[] bytes = new byte[buffer.remaining()];
-    buffer.duplicate().get(bytes);
+    byte[] bytes = KeyLayout.bytes(buffer);
     out.writeInt(bytes.length);
     out.write(bytes);
   }

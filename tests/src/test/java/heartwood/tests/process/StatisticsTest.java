@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import heartwood.resp.Reply;
 import heartwood.tests.rig.LocalCluster;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -58,7 +59,7 @@ class StatisticsTest {
   }
 
   private static String keyspace(RawConnection connection) throws IOException {
-    return ClusterRig.linesOf(connection.call("INFO", "keyspace")).getOrDefault("db0", "");
+    return Words.infoFields(connection.call("INFO", "keyspace")).getOrDefault("db0", "");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package heartwood.tools.backup;
 
 import heartwood.server.command.Timeline;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.tools.backup.NodeSource.Refusal;
 import heartwood.tools.client.RejectedException;
@@ -173,9 +174,7 @@ public final class ArchiveCommand implements Callable<Integer> {
                 return false;
               }
             });
-    Thread thread = new Thread(task, "base-backup");
-    thread.setDaemon(true);
-    thread.start();
+    Daemons.start("base-backup", task);
     return task;
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tools.bench;
 
+import heartwood.storage.history.Varint;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -111,13 +112,9 @@ final class EtcdClient extends ChannelInboundHandlerAdapter {
   }
 
   private static void field(ByteBuf message, int tag, byte[] bytes) {
-    message.writeByte(tag);
-    int rest = bytes.length;
-    while (rest > 0x7f) {
-      message.writeByte((rest & 0x7f) | 0x80);
-      rest >>>= 7;
-    }
-    message.writeByte(rest).writeBytes(bytes);
+    byte[] length = new byte[Varint.MAX_BYTES];
+    message.writeByte(tag).writeBytes(length, 0, Varint.put(length, 0, bytes.length));
+    message.writeBytes(bytes);
   }
 
   private void answered(ChannelHandlerContext context, String error) {

@@ -99,8 +99,7 @@ final class LoadRun {
       }
       return group.submit(() -> result(nanos, before)).get();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.failed("interrupted");
+      throw Failure.interrupted();
     } catch (ExecutionException e) {
       throw new IllegalStateException("the result cannot be read", e);
     } finally {

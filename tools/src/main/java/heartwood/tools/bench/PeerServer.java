@@ -185,8 +185,7 @@ final class PeerServer extends StartedServer {
       String leader = status.path("leader").asText("0");
       return !leader.equals("0") && leader.equals(status.path("header").path("member_id").asText());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.failed("interrupted");
+      throw Failure.interrupted();
     }
   }
 

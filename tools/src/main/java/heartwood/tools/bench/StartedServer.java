@@ -2,6 +2,7 @@ package heartwood.tools.bench;
 
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Waiting;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -102,12 +102,7 @@ abstract class StartedServer implements Target, AutoCloseable {
       if (System.nanoTime() - deadline > 0) {
         throw Failure.failed(name + " did not " + action + " within " + TIMEOUT.toSeconds() + " s");
       }
-      try {
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw Failure.failed("interrupted");
-      }
+      Waiting.pause(POLL_MILLIS);
     }
   }
 

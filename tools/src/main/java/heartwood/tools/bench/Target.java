@@ -3,6 +3,7 @@ package heartwood.tools.bench;
 import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,11 +36,7 @@ interface Target {
   default Reply call(String... words) {
     String subject = name() + ": " + String.join(" ", words) + ": ";
     try (RedisClient client = new RedisClient(client().withTimeout(Duration.ofMinutes(1)))) {
-      Reply reply = client.call(words);
-      if (reply instanceof Reply.SimpleError error) {
-        throw Failure.failed(subject + error.message());
-      }
-      return reply;
+      return Words.requireNoError(client.call(words));
     } catch (IOException e) {
       throw Failure.failed(subject + e.getMessage());
     }
@@ -47,12 +44,7 @@ interface Target {
 
   /** A numeric field of INFO; NaN if the server has no such field. */
   default double info(String section, String field) {
-    String text = call("INFO", section) instanceof Reply.BulkString info ? info.value().utf8() : "";
-    return text.lines()
-        .filter(line -> line.startsWith(field + ":"))
-        .mapToDouble(line -> Double.parseDouble(line.substring(field.length() + 1)))
-        .findFirst()
-        .orElse(Double.NaN);
+    return Double.parseDouble(Words.infoFields(call("INFO", section)).getOrDefault(field, "NaN"));
   }
 
   /** A server that was running already. Immutable. */

@@ -1,6 +1,7 @@
 package heartwood.tools.cli;
 
 import heartwood.resp.Reply;
+import heartwood.tools.client.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +43,7 @@ final class DocHints {
     elements(fields.get("arguments")).forEach(argument -> arguments.add(hint(fields(argument))));
     docs.put(
         name.replace('|', ' ').toLowerCase(Locale.ROOT),
-        new Doc(text(fields.get("summary")), arguments));
+        new Doc(Words.textOrEmpty(fields.get("summary")), arguments));
     Reply subcommands = fields.get("subcommands");
     if (subcommands != null) {
       fields(subcommands).forEach((child, doc) -> add(docs, child, fields(doc)));
@@ -103,20 +104,20 @@ final class DocHints {
   }
 
   private static String hint(Map<String, Reply> argument) {
-    String name = text(argument.get("display_text"));
+    String name = Words.textOrEmpty(argument.get("display_text"));
     if (name.isEmpty()) {
-      name = text(argument.get("name"));
+      name = Words.textOrEmpty(argument.get("name"));
     }
-    String token = text(argument.get("token"));
+    String token = Words.textOrEmpty(argument.get("token"));
     String hint =
-        switch (text(argument.get("type"))) {
+        switch (Words.textOrEmpty(argument.get("type"))) {
           case "pure-token" -> "";
           case "oneof" -> String.join("|", hints(argument));
           case "block" -> String.join(" ", hints(argument));
           default -> name;
         };
     hint = token.isEmpty() ? hint : (token + " " + hint).trim();
-    List<String> flags = elements(argument.get("flags")).stream().map(DocHints::text).toList();
+    List<String> flags = elements(argument.get("flags")).stream().map(Words::textOrEmpty).toList();
     if (flags.contains("multiple")) {
       hint = hint + " [" + hint + " ...]";
     }
@@ -132,11 +133,11 @@ final class DocHints {
   private static Map<String, Reply> fields(@Nullable Reply reply) {
     Map<String, Reply> fields = new HashMap<>();
     if (reply instanceof Reply.MapReply map) {
-      map.entries().forEach(entry -> fields.put(text(entry.key()), entry.value()));
+      map.entries().forEach(entry -> fields.put(Words.textOrEmpty(entry.key()), entry.value()));
     } else {
       List<Reply> elements = elements(reply);
       for (int i = 0; i + 1 < elements.size(); i += 2) {
-        fields.put(text(elements.get(i)), elements.get(i + 1));
+        fields.put(Words.textOrEmpty(elements.get(i)), elements.get(i + 1));
       }
     }
     return fields;
@@ -147,12 +148,5 @@ final class DocHints {
       return array.elements();
     }
     return reply instanceof Reply.SetReply set ? set.elements() : List.of();
-  }
-
-  private static String text(@Nullable Reply reply) {
-    if (reply instanceof Reply.BulkString string) {
-      return string.value().utf8();
-    }
-    return reply instanceof Reply.SimpleString string ? string.text() : "";
   }
 }

@@ -47,7 +47,7 @@ final class JsonReply {
     } else if (reply instanceof Reply.Null) {
       return null;
     }
-    return text(reply);
+    return new String(RawText.scalar(reply), UTF_8);
   }
 
   private static List<@Nullable Object> list(List<Reply> elements) {
@@ -59,22 +59,5 @@ final class JsonReply {
   /** JSON has no infinity, so such a number becomes a string. */
   private static Object number(double value) {
     return Double.isFinite(value) ? new BigDecimal(DoubleText.of(value)) : DoubleText.of(value);
-  }
-
-  private static String text(Reply reply) {
-    if (reply instanceof Reply.SimpleString string) {
-      return string.text();
-    } else if (reply instanceof Reply.SimpleError error) {
-      return error.message();
-    } else if (reply instanceof Reply.BulkError error) {
-      return error.message().utf8();
-    } else if (reply instanceof Reply.BulkString string) {
-      return string.value().utf8();
-    } else if (reply instanceof Reply.VerbatimString string) {
-      return string.text().utf8();
-    } else if (reply instanceof Reply.BigNumber number) {
-      return number.digits();
-    }
-    throw new AssertionError(reply);
   }
 }

@@ -2,7 +2,6 @@ package heartwood.tools.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import heartwood.resp.DoubleText;
 import heartwood.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -98,30 +97,20 @@ final class PrettyText {
   }
 
   private void value(Reply reply) {
-    if (reply instanceof Reply.SimpleString string) {
-      text(string.text());
-    } else if (reply instanceof Reply.SimpleError error) {
-      text("(error) " + error.message());
-    } else if (reply instanceof Reply.BulkError error) {
-      text("(error) ");
-      out.writeBytes(error.message().toArray());
-    } else if (reply instanceof Reply.BulkString string) {
+    if (reply instanceof Reply.BulkString string) {
       text(string.value().toString());
-    } else if (reply instanceof Reply.VerbatimString string) {
-      out.writeBytes(string.text().toArray());
-    } else if (reply instanceof Reply.IntegerReply integer) {
-      text("(integer) " + integer.value());
-    } else if (reply instanceof Reply.DoubleReply number) {
-      text("(double) " + DoubleText.of(number.value()));
-    } else if (reply instanceof Reply.BigNumber number) {
-      text(number.digits());
-    } else if (reply instanceof Reply.BooleanReply bool) {
-      text(bool.value() ? "(true)" : "(false)");
+      return;
+    }
+    if (RawText.isError(reply)) {
+      text("(error) ");
+    } else if (reply instanceof Reply.IntegerReply) {
+      text("(integer) ");
+    } else if (reply instanceof Reply.DoubleReply) {
+      text("(double) ");
     } else if (reply instanceof Reply.Null) {
       text("(nil)");
-    } else {
-      throw new AssertionError(reply);
     }
+    out.writeBytes(RawText.scalar(reply));
   }
 
   private void text(String text) {

@@ -35,7 +35,8 @@ final class RawText {
     } else if (reply instanceof Reply.Attributed attributed) {
       append(attributed.reply());
     } else {
-      value(reply);
+      out.writeBytes(scalar(reply));
+      text(isError(reply) ? "\n" : "");
     }
   }
 
@@ -55,29 +56,39 @@ final class RawText {
     }
   }
 
-  private void value(Reply reply) {
-    if (reply instanceof Reply.SimpleString string) {
-      text(string.text());
-    } else if (reply instanceof Reply.SimpleError error) {
-      text(error.message() + "\n");
-    } else if (reply instanceof Reply.BulkError error) {
-      out.writeBytes(error.message().toArray());
-      text("\n");
-    } else if (reply instanceof Reply.BulkString string) {
-      out.writeBytes(string.value().toArray());
+  /** The text of a reply that has no elements, without any decoration. */
+  static byte[] scalar(Reply reply) {
+    if (reply instanceof Reply.BulkString string) {
+      return string.value().toArray();
     } else if (reply instanceof Reply.VerbatimString string) {
-      out.writeBytes(string.text().toArray());
-    } else if (reply instanceof Reply.IntegerReply integer) {
-      text(String.valueOf(integer.value()));
-    } else if (reply instanceof Reply.DoubleReply number) {
-      text(DoubleText.of(number.value()));
-    } else if (reply instanceof Reply.BigNumber number) {
-      text(number.digits());
-    } else if (reply instanceof Reply.BooleanReply bool) {
-      text(bool.value() ? "(true)" : "(false)");
-    } else if (!(reply instanceof Reply.Null)) {
-      throw new AssertionError(reply);
+      return string.text().toArray();
+    } else if (reply instanceof Reply.BulkError error) {
+      return error.message().toArray();
     }
+    return words(reply).getBytes(UTF_8);
+  }
+
+  private static String words(Reply reply) {
+    if (reply instanceof Reply.SimpleString string) {
+      return string.text();
+    } else if (reply instanceof Reply.SimpleError error) {
+      return error.message();
+    } else if (reply instanceof Reply.IntegerReply integer) {
+      return String.valueOf(integer.value());
+    } else if (reply instanceof Reply.DoubleReply number) {
+      return DoubleText.of(number.value());
+    } else if (reply instanceof Reply.BigNumber number) {
+      return number.digits();
+    } else if (reply instanceof Reply.BooleanReply bool) {
+      return bool.value() ? "(true)" : "(false)";
+    } else if (reply instanceof Reply.Null) {
+      return "";
+    }
+    throw new AssertionError(reply);
+  }
+
+  static boolean isError(Reply reply) {
+    return reply instanceof Reply.SimpleError || reply instanceof Reply.BulkError;
   }
 
   private void text(String text) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartwood.resp.Reply;
 import heartwood.tools.console.Failure;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +41,14 @@ public final class Words {
     return reply instanceof Reply.SimpleError error ? error.message() : null;
   }
 
+  /** Returns a reply, but throws the message of an error reply. */
+  public static Reply requireNoError(Reply reply) throws IOException {
+    if (reply instanceof Reply.SimpleError error) {
+      throw new IOException(error.message());
+    }
+    return reply;
+  }
+
   public static byte[] bytes(Reply reply) {
     if (reply instanceof Reply.BulkString bulk) {
       return bulk.value().toArray();
@@ -51,6 +60,16 @@ public final class Words {
     return reply instanceof Reply.SimpleString simple
         ? simple.text()
         : new String(bytes(reply), UTF_8);
+  }
+
+  /** The text of a string of any kind; empty for another reply. */
+  public static String textOrEmpty(@Nullable Reply reply) {
+    if (reply instanceof Reply.VerbatimString string) {
+      return string.text().utf8();
+    }
+    return reply instanceof Reply.BulkString || reply instanceof Reply.SimpleString
+        ? text(reply)
+        : "";
   }
 
   public static long number(Reply reply) {
@@ -81,7 +100,7 @@ public final class Words {
   /** The fields in a reply to INFO. */
   public static Map<String, String> infoFields(Reply reply) {
     Map<String, String> fields = new LinkedHashMap<>();
-    for (String line : text(reply).lines().toList()) {
+    for (String line : textOrEmpty(reply).lines().toList()) {
       int colon = line.indexOf(':');
       if (colon > 0) {
         fields.put(line.substring(0, colon), line.substring(colon + 1));

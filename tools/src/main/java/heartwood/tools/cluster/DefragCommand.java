@@ -2,12 +2,12 @@ package heartwood.tools.cluster;
 
 import static heartwood.tools.console.Progress.bytesText;
 
-import heartwood.resp.Reply;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ToolRights;
+import heartwood.tools.client.Words;
 import heartwood.tools.console.ExitCode;
 import heartwood.tools.console.Failure;
 import heartwood.tools.console.Progress;
@@ -96,7 +96,7 @@ public final class DefragCommand implements Callable<Integer> {
 
   private void defragment(ClientOptions node) {
     try (RedisClient client = new RedisClient(node.withTimeout(PATIENCE))) {
-      call(client, "RAFT", "DEFRAG");
+      Words.requireNoError(client.call("RAFT", "DEFRAG"));
       Map<String, String> info = awaitEnd(client);
       if (!"ok".equals(info.get("defrag_last_status"))) {
         throw Failure.failed(node.address() + ": " + info.get("defrag_last_error"));
@@ -136,14 +136,7 @@ public final class DefragCommand implements Callable<Integer> {
   }
 
   private static Map<String, String> info(RedisClient client) throws IOException {
-    return MemberStatus.fields(call(client, "INFO", "server", "persistence", "history"));
-  }
-
-  private static Reply call(RedisClient client, String... words) throws IOException {
-    Reply reply = client.call(words);
-    if (reply instanceof Reply.SimpleError error) {
-      throw new IOException(error.message());
-    }
-    return reply;
+    return Words.infoFields(
+        Words.requireNoError(client.call("INFO", "server", "persistence", "history")));
   }
 }

@@ -8,11 +8,11 @@ import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.ToolRights;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
+import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -94,8 +94,8 @@ final class LocalCluster {
     ClientOptions address = files.client(node).withTimeout(ASK_TIMEOUT);
     await(
         List.of(node),
-        "node " + node.number() + " does not answer",
-        () -> Optional.of(MemberStatus.ask(address)).filter(MemberStatus::isReachable));
+        () -> "node " + node.number() + " does not answer",
+        () -> MemberStatus.ask(address).isReachable());
   }
 
   private void requireFreePorts(NodeFiles node) {
@@ -116,11 +116,11 @@ final class LocalCluster {
     ClientOptions address = files.client(node);
     await(
         List.of(node),
-        "node " + number + " has not found a leader",
+        () -> "node " + number + " has not found a leader",
         () -> {
           MemberStatus status = MemberStatus.ask(address.withTimeout(ASK_TIMEOUT));
           new ClusterStatus(List.of(status), files.numbers()).requireLogin();
-          return status.hasLeader() ? Optional.of(status) : Optional.empty();
+          return status.hasLeader();
         });
   }
 
@@ -165,14 +165,16 @@ final class LocalCluster {
   }
 
   private MemberStatus awaitLeader(List<NodeFiles> started) {
-    return await(
+    List<MemberStatus> found = new ArrayList<>();
+    await(
         started,
-        "no leader",
+        () -> "no leader",
         () -> {
           ClusterStatus status = ClusterStatus.of(files).requireLogin();
           MemberStatus leader = StatusCommand.requireRights(status, files.clients()).leader();
-          return leader != null && serves(leader) ? Optional.of(leader) : Optional.empty();
+          return leader != null && serves(leader) && found.add(leader);
         });
+    return found.get(0);
   }
 
   /**
@@ -189,22 +191,6 @@ final class LocalCluster {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  private interface Attempt {
-    Optional<MemberStatus> make();
-  }
-
-  private MemberStatus await(List<NodeFiles> started, String complaint, Attempt attempt) {
-    List<MemberStatus> result = new ArrayList<>();
-    await(
-        started,
-        () -> complaint,
-        () -> {
-          attempt.make().ifPresent(result::add);
-          return !result.isEmpty();
-        });
-    return result.get(0);
   }
 
   /**
@@ -246,16 +232,7 @@ final class LocalCluster {
                 + files.directory()
                 + "/node-*/node.log.");
       }
-      pause();
-    }
-  }
-
-  private static void pause() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.failed("interrupted");
+      Waiting.pause(POLL_MILLIS);
     }
   }
 
@@ -332,8 +309,7 @@ final class LocalCluster {
     } catch (TimeoutException | ExecutionException e) {
       return !process.isAlive();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.failed("interrupted");
+      throw Failure.interrupted();
     }
   }
 }

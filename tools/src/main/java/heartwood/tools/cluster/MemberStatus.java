@@ -7,9 +7,9 @@ import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.client.RejectedException;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -52,7 +52,7 @@ record MemberStatus(
         String locked = options.password().isEmpty() ? WANTS_PASSWORD : REFUSES_PASSWORD;
         return unreachable(options, isLocked ? locked : error.message(), isLocked);
       }
-      return of(options.host(), options.port(), fields(reply));
+      return of(options.host(), options.port(), Words.infoFields(reply));
     } catch (IOException e) {
       return unreachable(options, FileFault.told(e), RejectedException.isCauseOf(e));
     }
@@ -65,20 +65,13 @@ record MemberStatus(
       if (!(reply instanceof Reply.Array array) || array.elements().size() != 2) {
         return null;
       }
-      String port = text(array.elements().get(1));
+      String port = Words.textOrEmpty(array.elements().get(1));
       return port.matches("[1-9]\\d{0,4}")
           ? options.at(options.host(), Integer.parseInt(port)).address()
           : null;
     } catch (IOException e) {
       return null; // The request for INFO will show the reason.
     }
-  }
-
-  private static String text(Reply reply) {
-    if (reply instanceof Reply.BulkString string) {
-      return string.value().utf8();
-    }
-    return reply instanceof Reply.VerbatimString string ? string.text().utf8() : "";
   }
 
   static MemberStatus unreachable(ClientOptions options, String problem, boolean isLocked) {
@@ -164,18 +157,6 @@ record MemberStatus(
   static long number(Map<String, String> fields, String name) {
     String text = fields.getOrDefault(name, "");
     return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
-  }
-
-  /** The fields of a reply to INFO. */
-  static Map<String, String> fields(Reply info) {
-    Map<String, String> fields = new HashMap<>();
-    for (String line : text(info).lines().toList()) {
-      int colon = line.indexOf(':');
-      if (colon > 0) {
-        fields.put(line.substring(0, colon), line.substring(colon + 1));
-      }
-    }
-    return fields;
   }
 
   boolean isReachable() {

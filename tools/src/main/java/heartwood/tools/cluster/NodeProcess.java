@@ -120,7 +120,7 @@ public final class NodeProcess {
   }
 
   /** Sends a signal for which Java has no method. */
-  static void signal(ProcessHandle process, String name) {
+  public static void signal(ProcessHandle process, String name) {
     try {
       // The shell has kill built in. Small systems lack the program.
       Process kill =
@@ -131,8 +131,7 @@ public final class NodeProcess {
     } catch (IOException e) {
       throw Failure.failed("kill -" + name + " " + process.pid() + ": " + FileFault.told(e));
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.failed("interrupted");
+      throw Failure.interrupted();
     }
   }
 

@@ -23,6 +23,12 @@ public final class Failure extends RuntimeException {
     return new Failure(ExitCode.UNHEALTHY, message);
   }
 
+  /** For a caught {@link InterruptedException}. Sets the thread's interrupt again. */
+  public static Failure interrupted() {
+    Thread.currentThread().interrupt();
+    return failed("interrupted");
+  }
+
   public int exitCode() {
     return exitCode;
   }

@@ -3,6 +3,7 @@ package heartwood.tools.console;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
@@ -126,11 +127,7 @@ public final class OutputFile implements Output {
   public void close() throws IOException {
     channel.close();
     Files.deleteIfExists(partial);
-    try {
-      Runtime.getRuntime().removeShutdownHook(cleaner);
-    } catch (IllegalStateException e) {
-      return; // The process is ending, and the hook runs anyway.
-    }
+    Daemons.tryRemoveHook(cleaner);
   }
 
   private final class SyncingStream extends OutputStream {

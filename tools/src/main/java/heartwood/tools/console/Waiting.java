@@ -1,5 +1,6 @@
 package heartwood.tools.console;
 
+import heartwood.server.threads.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,9 +19,7 @@ public final class Waiting {
   /** Runs a step on the calling thread, while another thread reports. */
   public static <T, E extends Exception> T during(String label, Step<T, E> step) throws E {
     CompletableFuture<Boolean> cleared = new CompletableFuture<>();
-    Thread reporter = new Thread(() -> report(label, cleared), "progress");
-    reporter.setDaemon(true);
-    reporter.start();
+    Thread reporter = Daemons.start("progress", () -> report(label, cleared));
     try {
       return step.run();
     } finally {
@@ -37,6 +36,15 @@ public final class Waiting {
       }
     } finally {
       cleared.complete(true);
+    }
+  }
+
+  /** Sleeps between two attempts. An interrupt ends the command. */
+  public static void pause(long millis) {
+    try {
+      TimeUnit.MILLISECONDS.sleep(millis);
+    } catch (InterruptedException e) {
+      throw Failure.interrupted();
     }
   }
 }

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.storage.PrivateFiles;
 import heartwood.tools.client.ClientOptions;
@@ -63,8 +64,8 @@ final class ReplicationLink implements AutoCloseable {
 
   private final ClientOptions options;
   private final Spool spool;
-  private final Thread receiver = new Thread(this::receiveAll, "import-receiver");
-  private final Thread acknowledger = new Thread(this::acknowledgeAll, "import-acknowledger");
+  private final Thread receiver = Daemons.of("import-receiver", this::receiveAll);
+  private final Thread acknowledger = Daemons.of("import-acknowledger", this::acknowledgeAll);
   private volatile @Nullable RespConnection connection;
   private volatile boolean isStreaming;
   private volatile boolean isClosed;
@@ -80,8 +81,6 @@ final class ReplicationLink implements AutoCloseable {
   ReplicationLink(ClientOptions options, Spool spool) {
     this.options = options;
     this.spool = spool;
-    receiver.setDaemon(true);
-    acknowledger.setDaemon(true);
     receiver.start();
     acknowledger.start();
   }
@@ -249,11 +248,7 @@ final class ReplicationLink implements AutoCloseable {
     if (server != null) {
       server.close();
     }
-    try {
-      LockSupport.unpark(receiver);
-      receiver.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    LockSupport.unpark(receiver);
+    Daemons.join(List.of(receiver));
   }
 }

@@ -1,6 +1,7 @@
 package heartwood.tools.importing;
 
 import heartwood.resp.Reply;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.console.ExitCode;
@@ -98,10 +99,6 @@ final class WayOut implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(onSignal);
-    } catch (IllegalStateException e) {
-      return; // The JVM is shutting down, and the hook runs.
-    }
+    Daemons.tryRemoveHook(onSignal);
   }
 }

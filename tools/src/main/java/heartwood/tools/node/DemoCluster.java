@@ -6,26 +6,24 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.HeapShare;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
+import heartwood.storage.Directories;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
 import heartwood.tools.cluster.ClusterFiles;
 import heartwood.tools.cluster.NodeFiles;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Several nodes in this JVM, with real TCP connections and LMDB. One thread starts it; the shutdown
@@ -34,7 +32,6 @@ import java.util.stream.Stream;
 final class DemoCluster implements AutoCloseable {
 
   private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(20);
-  private static final Pattern CLOCK_OFFSET = Pattern.compile("raft_clock_offset_ms:(-?\\d+)");
   private static final int MAX_OFFSET_MILLIS = 1000;
   private static final int POLL_MILLIS = 20;
 
@@ -162,10 +159,8 @@ final class DemoCluster implements AutoCloseable {
   }
 
   private static long clockOffsetMillis(RedisClient client) throws IOException {
-    String info =
-        client.call("INFO", "raft") instanceof Reply.BulkString text ? text.value().utf8() : "";
-    Matcher offset = CLOCK_OFFSET.matcher(info);
-    return offset.find() ? Math.abs(Long.parseLong(offset.group(1))) : 0;
+    Map<String, String> raft = Words.infoFields(client.call("INFO", "raft"));
+    return Math.abs(Long.parseLong(raft.getOrDefault("raft_clock_offset_ms", "0")));
   }
 
   /** The position of the leader, or -1. */
@@ -206,11 +201,9 @@ final class DemoCluster implements AutoCloseable {
   }
 
   private static void delete(Path directory) {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (IOException e) {
+    try {
+      Directories.delete(directory);
+    } catch (UncheckedIOException e) {
       System.err.println("cannot delete " + directory + ": " + FileFault.told(e));
     }
   }

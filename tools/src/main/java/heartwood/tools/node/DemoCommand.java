@@ -3,6 +3,7 @@ package heartwood.tools.node;
 import heartwood.server.AdjustableClock;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.threads.Daemons;
 import heartwood.tools.cli.LineEditor;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
@@ -110,9 +111,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static void startLoad(DemoCluster cluster) {
     List<Integer> ports = cluster.nodes().stream().map(ServerNode::proxyPort).toList();
-    Thread load = new Thread(new SampleLoad(ports), "load");
-    load.setDaemon(true);
-    load.start();
+    Daemons.start("load", new SampleLoad(ports));
   }
 
   private void stay(RedisClient client) throws IOException, InterruptedException {

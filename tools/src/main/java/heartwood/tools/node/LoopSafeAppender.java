@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import heartwood.server.threads.Daemons;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,7 +29,7 @@ final class LoopSafeAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private final Queue<ILoggingEvent> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queuedCount = new AtomicInteger();
   private final AtomicLong droppedCount = new AtomicLong();
-  private final Thread writer = new Thread(this::writeUntilStopped, "log-lines");
+  private final Thread writer = Daemons.of("log-lines", this::writeUntilStopped);
 
   /** Held while lines are written. An event loop never takes it. */
   private final Object writing = new Object();
@@ -44,7 +45,6 @@ final class LoopSafeAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   @Override
   public void start() {
     super.start();
-    writer.setDaemon(true);
     writer.start();
   }
 

@@ -1,8 +1,8 @@
 package heartwood.tools.node;
 
-import heartwood.resp.Reply;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
+import heartwood.tools.client.Words;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,9 +54,7 @@ final class SampleLoad implements Runnable {
       String shelf = "stock:" + random.nextInt(SHELF_COUNT);
       String item = "item-" + random.nextInt(ITEM_COUNT);
       String pieces = "" + (1 + random.nextInt(MAX_PIECES));
-      if (client.call("HSET", shelf, item, pieces) instanceof Reply.SimpleError error) {
-        throw new IOException(error.message());
-      }
+      Words.requireNoError(client.call("HSET", shelf, item, pieces));
       client.call("HGETALL", shelf);
       TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS));
     }

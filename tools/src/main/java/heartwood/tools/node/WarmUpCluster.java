@@ -7,6 +7,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
@@ -148,15 +149,9 @@ final class WarmUpCluster implements AutoCloseable {
     try {
       delete();
     } finally {
-      removeHook();
-    }
-  }
-
-  private void removeHook() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException stopping) {
-      deleteAndExit();
+      if (!Daemons.tryRemoveHook(atExit)) {
+        deleteAndExit();
+      }
     }
   }
 }

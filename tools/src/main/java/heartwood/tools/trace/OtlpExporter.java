@@ -1,6 +1,7 @@
 package heartwood.tools.trace;
 
 import heartwood.server.BuildInfo;
+import heartwood.server.threads.Daemons;
 import heartwood.server.trace.Span;
 import heartwood.server.trace.SpanSink;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
@@ -49,7 +50,7 @@ public final class OtlpExporter implements SpanSink, AutoCloseable {
   private final Queue<Span> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queuedCount = new AtomicInteger();
   private final AtomicLong droppedCount = new AtomicLong();
-  private final Thread sender = new Thread(this::sendUntilClosed, "traces");
+  private final Thread sender = Daemons.of("traces", this::sendUntilClosed);
   private volatile boolean isClosed;
 
   // Confined to the sender.
@@ -81,7 +82,6 @@ public final class OtlpExporter implements SpanSink, AutoCloseable {
             .put("service.version", BuildInfo.CURRENT.version())
             .build();
     OtlpExporter exporter = new OtlpExporter(collector, resource);
-    exporter.sender.setDaemon(true);
     exporter.sender.start();
     return exporter;
   }

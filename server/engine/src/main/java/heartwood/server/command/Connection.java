@@ -35,9 +35,6 @@ public interface Connection extends Caller {
   /** Any thread. */
   PortKind portKind();
 
-  /** Any thread. */
-  boolean isTls();
-
   /**
    * Whether the client uses the Unix socket. Both addresses are {@code path:0} then. Any thread.
    */
@@ -67,6 +64,8 @@ public interface Connection extends Caller {
 
   /** The settings that commands read and change. The same object for the connection's life. */
   ClientState state();
+
+  HeldWork heldWork();
 
   /** Sends the lines of MONITOR until {@link #leaveModes}. Only a socket can receive them. */
   default void beginMonitoring() {

@@ -7,9 +7,9 @@ import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.HeldWork;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.client.InFlightCommands.Lane;
-import heartwood.server.local.HeldWork;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.NoResult;
 import java.util.concurrent.Executor;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link InternalQuery} and its {@link Transaction}. The transport extends it. Confined to the
  * client's event loop.
  */
-public abstract class DispatchedClient implements Client, HeldWork.Owner {
+public abstract class DispatchedClient implements Client {
   private final InFlightCommands inFlight = new InFlightCommands(this);
   private final BlockedState blocked = new BlockedState();
   private final InternalQuery query = new InternalQuery();
@@ -286,7 +286,6 @@ public abstract class DispatchedClient implements Client, HeldWork.Owner {
     return userState;
   }
 
-  @Override
   public HeldWork heldWork() {
     return heldWork;
   }

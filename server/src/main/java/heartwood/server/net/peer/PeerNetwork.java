@@ -8,11 +8,8 @@ import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.tls.NodeTls;
 import heartwood.server.version.ClusterVersion;
 import io.netty.channel.Channel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -62,27 +59,14 @@ public record PeerNetwork(
         sockets,
         silenceMillis,
         clusterVersion,
-        idleThreads(identity.nodeId() + "-joiner", 1, Integer.MAX_VALUE),
-        idleThreads(identity.nodeId() + "-binder", 1, MAX_WAITING_BINDINGS),
+        Sockets.idleThreads(identity.nodeId() + "-joiner", 1, 1, Integer.MAX_VALUE),
+        Sockets.idleThreads(identity.nodeId() + "-binder", 1, 1, MAX_WAITING_BINDINGS),
         new HostResolver(
             InetAddress::getByName,
-            idleThreads(identity.nodeId() + "-resolver", RESOLVER_THREADS, Integer.MAX_VALUE)),
+            Sockets.idleThreads(
+                identity.nodeId() + "-resolver", RESOLVER_THREADS, 1, Integer.MAX_VALUE)),
         tls,
         faults);
-  }
-
-  /** Threads that end when they have nothing to do, and start again when needed. */
-  private static Executor idleThreads(String name, int count, int maxWaitingTasks) {
-    ThreadPoolExecutor thread =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(maxWaitingTasks),
-            new DefaultThreadFactory(name, true));
-    thread.allowCoreThreadTimeOut(true);
-    return thread;
   }
 
   /**

@@ -7,6 +7,7 @@ import heartwood.server.founding.Probe;
 import heartwood.server.founding.ProbeFormat;
 import heartwood.server.net.tls.ProbeTls;
 import heartwood.server.net.tls.TlsFailures;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.FileFault;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,9 +50,7 @@ public final class ProbeClient {
             arrived.put(peer, exchange(peer, frame, tls));
             pending.countDown();
           };
-      Thread thread = new Thread(exchange, "probe-" + peer);
-      thread.setDaemon(true);
-      thread.start();
+      Daemons.start("probe-" + peer, exchange);
     }
     pending.await(ROUND_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     Map<PeerAddress, Answer> answers = new LinkedHashMap<>();

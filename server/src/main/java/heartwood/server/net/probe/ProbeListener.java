@@ -5,6 +5,7 @@ import heartwood.server.config.BindAddress;
 import heartwood.server.founding.Answer;
 import heartwood.server.founding.ProbeFormat;
 import heartwood.server.net.tls.ProbeTls;
+import heartwood.server.threads.Daemons;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -57,10 +58,7 @@ public final class ProbeListener implements AutoCloseable {
       }
       throw e;
     }
-    Thread thread = new Thread(() -> serve(socket), "probe-listener");
-    thread.setDaemon(true);
-    thread.start();
-    threads.put(socket, thread);
+    threads.put(socket, Daemons.start("probe-listener", () -> serve(socket)));
   }
 
   private void serve(ServerSocket socket) {
@@ -82,12 +80,6 @@ public final class ProbeListener implements AutoCloseable {
     for (ServerSocket socket : threads.keySet()) {
       socket.close();
     }
-    try {
-      for (Thread thread : threads.values()) {
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Daemons.join(threads.values());
   }
 }

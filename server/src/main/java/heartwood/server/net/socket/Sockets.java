@@ -38,6 +38,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Chooses the kind of sockets for this machine: epoll if it has that, otherwise NIO. Immutable. */
 public record Sockets(
@@ -189,5 +192,23 @@ public record Sockets(
       ioHandler().prepareToDestroy();
       return super.confirmShutdown();
     }
+  }
+
+  /**
+   * Threads for work that would block an event loop. They end when idle, and start again when
+   * needed.
+   */
+  public static ThreadPoolExecutor idleThreads(
+      String name, int count, int idleSeconds, int maxWaitingTasks) {
+    ThreadPoolExecutor threads =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            idleSeconds,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(maxWaitingTasks),
+            new DefaultThreadFactory(name, true));
+    threads.allowCoreThreadTimeOut(true);
+    return threads;
   }
 }

@@ -5,6 +5,7 @@ import heartwood.server.config.NetworkRules;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.config.TlsDirectives;
 import heartwood.server.config.TlsMode;
+import heartwood.server.net.socket.Sockets;
 import heartwood.server.report.TlsStatus;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -70,27 +70,17 @@ public final class NodeTls implements AutoCloseable {
             new DefaultThreadFactory(node + "-tls", true),
             new ThreadPoolExecutor.DiscardPolicy());
     int processors = Runtime.getRuntime().availableProcessors();
-    clientHandshakes = idleThreads(node + "-handshakes", Math.max(1, processors / 2));
-    peerHandshakes = idleThreads(node + "-peer-handshakes", 1);
+    clientHandshakes =
+        Sockets.idleThreads(
+            node + "-handshakes", Math.max(1, processors / 2), RELOAD_SECONDS, Integer.MAX_VALUE);
+    // Each connection has at most one task in a queue.
+    peerHandshakes =
+        Sockets.idleThreads(node + "-peer-handshakes", 1, RELOAD_SECONDS, Integer.MAX_VALUE);
     try {
       install(load(config, true));
     } catch (UnusableTlsException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
-  }
-
-  /** Each connection has at most one task in the queue. */
-  private static ThreadPoolExecutor idleThreads(String name, int count) {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            RELOAD_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory(name, true));
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
   }
 
   /** Why a node cannot start with these settings and files; null if it can. Blocks. */

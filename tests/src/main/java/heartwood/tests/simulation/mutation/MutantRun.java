@@ -1,5 +1,6 @@
 package heartwood.tests.simulation.mutation;
 
+import heartwood.storage.Directories;
 import heartwood.tools.Main;
 import java.io.File;
 import java.io.IOException;
@@ -9,12 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Simulates a mutant in its own JVM. Confined to one thread. */
 public final class MutantRun {
@@ -71,7 +70,7 @@ public final class MutantRun {
         new MutantCompiler(root).compile(mutant, directory);
         return simulate(mutant, directory);
       } finally {
-        delete(directory);
+        Directories.delete(directory);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -128,13 +127,5 @@ public final class MutantRun {
     words.addAll(List.of("simulate", "--seeds", Long.toString(seeds)));
     words.addAll(List.of("--mode", mutant.mode().word()));
     return words;
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 }
