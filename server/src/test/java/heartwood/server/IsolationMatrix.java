@@ -74,6 +74,10 @@ final class IsolationMatrix implements AutoCloseable {
   private static final Pattern REFUSAL =
       Pattern.compile("NOPERM|wrong number|unknown (sub)?command|cluster support disabled");
   private static final String OPERATOR = "secret-user";
+
+  /** Writes and flushes the user's keys. It has no mark, because the user may see their authors. */
+  private static final String LOADER = "loader";
+
   private static final String SCRIPT = "return(1)";
   private static final String PONG = "$4\r\npong\r\n$3\r\nend\r\n";
 
@@ -101,6 +105,7 @@ final class IsolationMatrix implements AutoCloseable {
       }
     }
     first.send("default", List.of("ACL SETUSER " + OPERATOR + " on >x ~* &* +@all"));
+    first.send("default", List.of("ACL SETUSER " + LOADER + " on >x ~* &* +@all"));
     first.send(OPERATOR, List.of("ACL SETUSER default off"));
     for (Port port : cluster.all()) {
       if (port.kind() != Kind.HTTP) {
@@ -226,7 +231,8 @@ final class IsolationMatrix implements AutoCloseable {
 
   /** Creates everything that a command could harm, or repairs it. */
   private void prepare() throws IOException {
-    List<String> old = new ArrayList<>(List.of("IMPORT END", "FLUSHALL"));
+    as(LOADER, List.of("IMPORT END", "FLUSHALL"));
+    List<String> old = new ArrayList<>();
     old.add("CONFIG SET history-max-versions-per-key 0");
     old.add("CONFIG SET history-exclude-pattern " + Harm.SHOWS_SETTING.mark);
     old.add("SCRIPT LOAD " + SCRIPT);
@@ -235,10 +241,10 @@ final class IsolationMatrix implements AutoCloseable {
             .formatted(TenantRequests.NAME, Harm.SHOWS_FUNCTION.mark));
     old.add("TIMELINE PIN " + TenantRequests.NAME + " now");
     old.add("TIMELINE PIN " + Harm.SHOWS_PIN.mark + " now");
-    old.addAll(TenantRequests.writes("app:", "1"));
     old.addAll(TenantRequests.writes("b:", "" + Harm.SHOWS_OLD_VALUE.mark));
     old.add("SET b:" + Harm.SHOWS_KEY_NAME.mark + " v");
     asOperator(old);
+    as(LOADER, TenantRequests.writes("app:", "1"));
     requests.aimAt("@" + asOperator(List.of("TIMELINE NOW")).split("\r\n:", -1)[1]);
     asOperator(TenantRequests.removals("b:", "" + Harm.SHOWS_OLD_VALUE.mark));
     asOperator(TenantRequests.writes("b:", "" + Harm.SHOWS_VALUE.mark));
@@ -268,7 +274,7 @@ final class IsolationMatrix implements AutoCloseable {
           all.add("ECHO next-harm");
           all.addAll(commands);
         });
-    String[] replies = asOperator(all).split("next-harm", -1);
+    String[] replies = as(LOADER, all).split("next-harm", -1);
     Map<Harm, String> answers = new EnumMap<>(Harm.class);
     questions.keySet().forEach(harm -> answers.put(harm, replies[answers.size() + 1]));
     String ofOtherNode =
@@ -280,7 +286,11 @@ final class IsolationMatrix implements AutoCloseable {
   }
 
   private String asOperator(List<String> commands) throws IOException {
-    return cluster.port(1, Kind.PROXY).send(OPERATOR, commands);
+    return as(OPERATOR, commands);
+  }
+
+  private String as(String user, List<String> commands) throws IOException {
+    return cluster.port(1, Kind.PROXY).send(user, commands);
   }
 
   /** Returns whether any bystander was disturbed. */

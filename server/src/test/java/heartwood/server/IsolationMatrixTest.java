@@ -107,6 +107,8 @@ class IsolationMatrixTest {
               null,
               "AT, TIMELINE RESOLVE, TIMELINE PIN",
               "names of pins are shared, so that an operator can name a moment for everyone"),
+          new Exemption(
+              null, "HISTORY, XREAD, XRANGE", "the authors of a key are a part of its history"),
           new Exemption(null, "", "all keys share one history"),
           new Exemption(null, "", "limits belong to the cluster, and not to a user"));
 
