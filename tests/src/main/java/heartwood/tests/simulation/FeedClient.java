@@ -157,7 +157,7 @@ final class FeedClient extends SimClient implements SimPeer {
 
   private static String bulkOf(Iterator<String> words) {
     words.next();
-    return words.next();
+    return words.hasNext() ? words.next() : ""; // An empty last word was stripped from the reply.
   }
 
   private void leave(SimConnection from) {
