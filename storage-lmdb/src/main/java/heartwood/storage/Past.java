@@ -1,6 +1,7 @@
 package heartwood.storage;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The history of a {@link Store}: each row as it was at every revision since the horizon, with the
@@ -70,6 +71,14 @@ public interface Past {
    * @throws IllegalArgumentException when {@code after} is below the horizon
    */
   Changes changes(long after, long to);
+
+  /**
+   * The keys {@code from <= key < to} of the rows that were visible at some revision from {@code
+   * first} to {@code last}, in their order, and at most {@code max} of them.
+   *
+   * @throws IllegalArgumentException when {@code first} is below the horizon
+   */
+  List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max);
 
   /** Iterates over the versions of one row. A new iterator starts before the first version. */
   interface Versions extends AutoCloseable {

@@ -33,6 +33,9 @@ final class HelpCommands {
       List.of(
           "AS copies the old value of one key to a new key. Its only option is DRYRUN.",
           "UNTIL undoes only the changes up to that time. Keys that were written later are skipped.",
+          "    ONCONFLICT KEEP|RESTORE|MERGE says what happens to such keys. MERGE restores their"
+              + " unwritten parts.",
+          "    BY and CLIENT undo only the writes of a user, or of clients whose names match.",
           "MATCH and DB do one page. They reply with the number of changed keys, the next cursor,"
               + " and their revision.",
           "    Repeat the command with CURSOR until the cursor is 0, or let 'heartwood rewind' do"
@@ -40,6 +43,7 @@ final class HelpCommands {
           "    WITHKEYS adds the result of each key. ONLYREWOUND takes only keys that a REWIND wrote"
               + " last.",
           "    WITHMISSING also adds the keys whose history was trimmed, purged or excluded.",
+          "    EXCLUDE leaves out the keys that match a pattern.",
           "    DB needs UNTIL, DRYRUN, or CONFIRM with the last revision that you have seen.");
 
   private HelpCommands() {}

@@ -181,6 +181,19 @@ final class Layers {
     return merge(sources, from, to, isForward);
   }
 
+  /**
+   * Scans the keys of all rows that were visible at a revision or later, and some more. A key may
+   * come twice. The cursor has no values.
+   */
+  Cursor scanKeys(byte[] from, byte[] to, long since) {
+    List<RowSource> sources = new ArrayList<>();
+    addOverlays(sources, overlay -> overlay.historyCursor(revision));
+    sources.add(new TableSource(reader.cursor(current), revision));
+    runs.walks(since).forEach(walk -> sources.add(new RunSource(walk)));
+    sources.replaceAll(KeySource::new);
+    return merge(sources, from, to, true);
+  }
+
   private void addOverlays(List<RowSource> sources, Function<Overlay, RowSource> cursorOf) {
     if (!active.isEmpty()) {
       sources.add(cursorOf.apply(active));

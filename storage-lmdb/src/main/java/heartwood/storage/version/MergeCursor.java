@@ -201,7 +201,7 @@ final class MergeCursor implements Cursor {
     return false;
   }
 
-  private static byte[] bytesOf(ByteBuffer key) {
+  static byte[] bytesOf(ByteBuffer key) {
     byte[] bytes = new byte[key.remaining()];
     key.get(key.position(), bytes);
     return bytes;

@@ -7,6 +7,9 @@ import heartwood.storage.Row;
 import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.StampList;
 import heartwood.storage.history.StampList.Stamp;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the history of a store from its layers. Confined to the thread of those layers. */
@@ -126,6 +129,25 @@ final class StorePast implements Past {
   public Versions versions(byte[] key, long from, long to) {
     requireKept(from);
     return new RowVersions(layers, key, from, to);
+  }
+
+  @Override
+  public List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max) {
+    requireKept(first);
+    List<byte[]> keys = new ArrayList<>();
+    byte[] previous = null;
+    try (Cursor rows = layers.scanKeys(from, to, first)) {
+      while (keys.size() < max && rows.next()) {
+        byte[] key = MergeCursor.bytesOf(rows.key());
+        try (Versions versions = versions(key, first, last)) {
+          if (!Arrays.equals(key, previous) && versions.next()) {
+            keys.add(key);
+          }
+        }
+        previous = key;
+      }
+    }
+    return keys;
   }
 
   @Override

@@ -114,6 +114,7 @@ final class Tally {
     return switch (outcome) {
       case RESTORED -> isPreview ? "to restore" : "restored";
       case DELETED -> isPreview ? "to delete (they did not exist)" : "deleted";
+      case MERGED -> isPreview ? "to merge" : "merged";
       case UNCHANGED -> "already have the old value";
       case EXPIRED -> "not restored (the old value has expired)";
       case SKIPPED -> "kept (written after the interval)";

@@ -44,11 +44,13 @@ public final class MomentCheck {
       for (int i = time + 1; i < args.count(); i++) {
         if (args.is(i, "until")) {
           check(args, i + 1);
+        } else if (SlicedRewind.isDamageOption(args, i) || args.is(i, "exclude")) {
+          i++; // A user or a pattern may be named UNTIL too.
         }
       }
       return;
     }
-    int end = args.count() - (args.is(args.count() - 1, "dryrun") ? 2 : 1);
+    int end = SlicedRewind.lastMomentOf(args, true);
     int time = args.is(end - 1, "until") ? end - 2 : end;
     if (time > 2 && args.is(time - 1, "to")) {
       if (!args.text(time).startsWith("~")) {

@@ -35,6 +35,25 @@ public final class SlicedRewind {
     return commandId == REWIND || commandId == BEGIN || commandId == SLICE;
   }
 
+  /** Whether an argument is one of the options that describe the damage. Each takes one word. */
+  public static boolean isDamageOption(Arguments rewind, int argument) {
+    return rewind.is(argument, "onconflict")
+        || rewind.is(argument, "by")
+        || rewind.is(argument, "client");
+  }
+
+  /**
+   * The position of the last moment in a REWIND of named keys. Keys may look like options, so the
+   * options are found from the end.
+   */
+  public static int lastMomentOf(Arguments rewind, boolean mayDescribeDamage) {
+    int last = rewind.count() - (rewind.is(rewind.count() - 1, "dryrun") ? 2 : 1);
+    while (mayDescribeDamage && last > 4 && isDamageOption(rewind, last - 1)) {
+      last -= 2;
+    }
+    return last;
+  }
+
   /** The request that begins a REWIND. */
   public static Arguments begin(Request rewind, JobLimits limits) {
     ByteBuffer bytes =

@@ -108,7 +108,7 @@ public final class FieldExpiries {
     List<byte[]> due = due(budgetFields);
     keyspace.writer().touch(entry);
     for (byte[] rawKey : due) {
-      keyspace.writer().deleteElement(entry, KeyLayout.fieldKeyOf(rawKey));
+      keyspace.writer().deleteExpiredElement(entry, KeyLayout.fieldKeyOf(rawKey));
       keyspace.writer().deleteElement(entry, rawKey);
     }
     leftOut(due.size());

@@ -35,6 +35,9 @@ public final class KeyEntry {
   /** Whether the "expired" and "new" events of this key, if any, were already emitted. */
   boolean isAnnounced;
 
+  /** Whether it is a value that no key has yet: see {@link KeyWriter#draft}. */
+  boolean isDraft;
+
   long storedExpiry = NO_EXPIRY;
   long storedGoneAt = NO_EXPIRY;
   long storedFirstElementExpiry = NO_EXPIRY;
@@ -131,7 +134,7 @@ public final class KeyEntry {
   }
 
   /** Encodes this entry as a directory row. */
-  byte[] encode() {
+  public byte[] encode() {
     byte[] encoded = MetadataRow.encodeHead(this);
     copyPayload(0, encoded, encoded.length - payloadLength, payloadLength);
     return encoded;

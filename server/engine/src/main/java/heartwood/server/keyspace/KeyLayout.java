@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  *              44 │ 04 or 05 │ name … │ 00                     → see FunctionLibraries
  *   JOB        45 │ 01 │ id 8                                  → see Job
  *              45 │ 02 │ id 8 │ part 4
+ *              45 │ 02 │ id 8 │ 7F or above │ …                → see ElementJournals
  *   USER       46 │ …                                          → see UserRows
  *   ONCE       47 or 48 │ …                                    → see OnceTokens
  *   AUTHOR     49 │ number 4                                   → see AuthorTable

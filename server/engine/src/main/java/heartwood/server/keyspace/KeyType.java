@@ -1,5 +1,7 @@
 package heartwood.server.keyspace;
 
+import java.util.List;
+
 /**
  * A type of values, as the keyspace and its history see it. Each type is one constant, so {@code
  * ==} compares types. The subinterface {@code DataType} adds commands and payloads. Stateless.
@@ -17,6 +19,11 @@ public interface KeyType {
   /** Compares two values of this type that have objects, for a rewind. */
   default ValueComparison.Result compare(ValueComparison values) {
     return values.compareRows();
+  }
+
+  /** The beginning of a value, for a report of conflicts. None if only its size is shown. */
+  default List<byte[]> excerpt(Keyspace keyspace, KeyEntry entry, int maxParts, int maxBytes) {
+    return List.of();
   }
 
   /** About how many element rows a value of this size has. It limits the pages of a rewind. */

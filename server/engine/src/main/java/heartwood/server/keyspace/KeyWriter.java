@@ -6,7 +6,9 @@ import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.version.Feature;
 import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
+import heartwood.storage.Row;
 import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ public final class KeyWriter {
   /** Objects that the current revision has created and then dropped. */
   private final List<Long> temporary = new ArrayList<>();
 
+  private final ElementJournals journals;
   private @Nullable BusiestKeys busiestKeys;
 
   private long writeCount;
@@ -54,6 +57,7 @@ public final class KeyWriter {
 
   KeyWriter(Keyspace keyspace) {
     this.keyspace = keyspace;
+    this.journals = new ElementJournals(keyspace);
   }
 
   /** From now on, counts the bytes that each key writes. */
@@ -117,6 +121,7 @@ public final class KeyWriter {
   void discard() {
     pending = null;
     grown.clear();
+    journals.reload();
     expiredKeys.discard();
     expiredFields.discard();
   }
@@ -207,10 +212,33 @@ public final class KeyWriter {
   }
 
   /**
+   * Opens a value that a job builds for a key, and that no client sees. Types change it like any
+   * entry, but only its elements are written. The job keeps its row, and {@link #adopt}s it at
+   * last.
+   *
+   * @param row from {@link KeyEntry#encode}, or empty for a value that does not exist yet
+   */
+  public KeyEntry draft(KeyEntry of, byte[] row) {
+    KeyEntry draft =
+        row.length == 0
+            ? new KeyEntry(of.key, of.rawKey, of.counts)
+            : keyspace.decode(of.key, of.rawKey, of.counts, new Row(0, ByteBuffer.wrap(row)), 0);
+    draft.isDraft = true;
+    return draft;
+  }
+
+  public ElementJournals journals() {
+    return journals;
+  }
+
+  /**
    * Writes an entry's changes to the store: its row, the expiry indexes, the counts and the dead
    * queue.
    */
   public void save(KeyEntry entry) {
+    if (entry.isDraft) {
+      return;
+    }
     keyspace.importMode().requireWritable();
     if (pending == entry) {
       pending = null;
@@ -366,7 +394,7 @@ public final class KeyWriter {
 
   /** Announces writes to the elements of a key. Its directory row is saved with them. */
   public void touch(KeyEntry entry) {
-    if (pending != entry) {
+    if (pending != entry && !entry.isDraft) {
       flush();
       announce(entry, true, false);
       pending = entry;
@@ -384,6 +412,7 @@ public final class KeyWriter {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
+    journals.onWrite(rawKey);
     count(entry, rawKey.length + value.length);
     requireRoom();
   }
@@ -401,13 +430,20 @@ public final class KeyWriter {
   }
 
   public void deleteElement(KeyEntry entry, byte[] rawKey) {
+    deleteExpiredElement(entry, rawKey);
+    journals.onWrite(rawKey);
+  }
+
+  /** Deletes an element although no client has asked for that. */
+  void deleteExpiredElement(KeyEntry entry, byte[] rawKey) {
     writeCount++;
     keyspace.writes().delete(rawKey, isElementKept(entry, rawKey));
     count(entry, rawKey.length);
   }
 
   private boolean isElementKept(KeyEntry entry, byte[] rawKey) {
-    return entry.isMoved() || keyspace.history().isFormerKept(entry, rawKey, keyspace.reads());
+    return !entry.isDraft
+        && (entry.isMoved() || keyspace.history().isFormerKept(entry, rawKey, keyspace.reads()));
   }
 
   /** Writes a row that belongs to no key. */

@@ -66,7 +66,7 @@ public final class ValueComparison {
       return Result.DIFFERENT;
     }
     if (!is.hasObject()) {
-      return Result.of(is.payload().equals(was.payload()));
+      return Result.of(!is.exists() || is.payload().equals(was.payload()));
     }
     if (is.objectId() == was.objectId() && is.version() == was.version()) {
       return Result.SAME; // The key was not written since, so it can only lack expired fields.

@@ -132,6 +132,9 @@ public enum Feature {
   /** REWIND can list the keys whose history is missing. */
   MISSING_KEYS(4),
 
+  /** REWIND can merge, and can undo the writes of one author. */
+  MERGING_REWIND(4),
+
   /** The error for an invalid moment suggests the right form. */
   MOMENT_HINTS(4),
 

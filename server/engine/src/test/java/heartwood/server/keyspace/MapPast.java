@@ -171,6 +171,16 @@ final class MapPast implements Past {
   }
 
   @Override
+  public List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max) {
+    NavigableMap<byte[], Write> rows = new TreeMap<>(Arrays::compareUnsigned);
+    writes.forEach(write -> rows.put(write.key, write));
+    return rows.subMap(from, to).keySet().stream()
+        .filter(key -> versions(key, first, last).next())
+        .limit(max)
+        .toList();
+  }
+
+  @Override
   public Changes changes(long after, long to) {
     require(after);
     List<Write> listed = new ArrayList<>();

@@ -2,11 +2,11 @@ package heartwood.server.keyspace.collection;
 
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
-import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PackedElements;
 import heartwood.server.keyspace.ValueComparison;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * values are packed ({@link PackedLayout}). Others have a row for each member, under {@link
  * KeyLayout#memberKey}, whose first byte holds flags.
  */
-public interface MemberType extends KeyType {
+public interface MemberType extends UnitType {
   /** Receives the members of a walk. The value is in its packed form, and valid during the call. */
   @FunctionalInterface
   interface Visitor {
@@ -79,5 +79,41 @@ public interface MemberType extends KeyType {
   /** Whether a purge follows packed values to their former names in cluster version 3 already. */
   default boolean purgesFormerNames() {
     return false;
+  }
+
+  // A merge. Each member is a unit.
+
+  /** The member in a row. */
+  byte[] nameIn(ByteBuffer rawKey, ByteBuffer row);
+
+  /** What a report of conflicts calls a member. */
+  default String unitKind() {
+    return "member";
+  }
+
+  @Override
+  default byte firstUnitKind() {
+    return memberKind();
+  }
+
+  @Override
+  default byte lastUnitKind() {
+    return memberKind();
+  }
+
+  @Override
+  default Unit unitIn(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row) {
+    ByteBuffer value = ByteBuffer.wrap(KeyLayout.bytes(valueIn(row)));
+    return new Unit(unitKind(), nameIn(rawKey, row), List.of(value), expiryIn(row));
+  }
+
+  default Unit unitIn(PackedElements packed, int position) {
+    ByteBuffer value = ByteBuffer.wrap(valueIn(packed, position));
+    return new Unit(unitKind(), packed.name(position), List.of(value), KeyEntry.NO_EXPIRY);
+  }
+
+  @Override
+  default List<ByteBuffer> shownContent(Unit unit) {
+    return List.of(ByteBuffer.wrap(shown(unit.content().get(0).array())));
   }
 }

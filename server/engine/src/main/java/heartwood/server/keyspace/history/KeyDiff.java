@@ -10,11 +10,14 @@ import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.MomentGuard;
+import heartwood.server.keyspace.Namespaces;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +104,8 @@ public final class KeyDiff {
 
   private Visitor visitor = (key, change, type, from, to) -> true;
   private @Nullable MissingKeys missing;
+  private @Nullable Predicate<byte[]> transients;
+  private List<Namespaces.Span> spans = List.of();
   private boolean hasRoom;
   private long visitedRows;
 
@@ -156,6 +161,17 @@ public final class KeyDiff {
     missing = new MissingKeys(present, first, second, missingVisitor);
   }
 
+  /**
+   * Makes the pages also visit the keys that were written in between, but exist at neither moment.
+   * Such a key comes once for each flush that it has outlived or followed.
+   *
+   * @param transientVisitor returning false ends the page as soon as possible
+   */
+  public void visitTransient(Predicate<byte[]> transientVisitor) {
+    transients = transientVisitor;
+    spans = Namespaces.spans(past, present.databases().selected(), firstRevision, secondRevision);
+  }
+
   /** Whether the database has no key at either moment, not even one without history. */
   public boolean isEmpty() {
     return Stream.of(first.databases(), second.databases())
@@ -173,6 +189,7 @@ public final class KeyDiff {
   /** Whether the page at a cursor takes the first way. */
   private boolean readsChanges(long cursor) {
     return isOneNamespace
+        || (transients != null && (cursor & 1) == 0)
         || (missing != null && (cursor & 1) == 0 && (cursor != 0 || missing.mayExist()));
   }
 
@@ -223,6 +240,40 @@ public final class KeyDiff {
     hasRoom &= missing == null || missing.offer(rawKey, revision);
   }
 
+  private void offerTransient(ByteBuffer changed, long revision) {
+    if (transients == null || spans.stream().noneMatch(span -> isOf(span.namespace(), changed))) {
+      return;
+    }
+    byte[] rawKey = KeyLayout.bytes(changed);
+    if (!isLastChange(rawKey, revision)) {
+      return;
+    }
+    byte[] key = nameOf(rawKey, revision);
+    if (key != null && isAbsent(first, key) && isAbsent(second, key)) {
+      hasRoom &= transients.test(key);
+    }
+  }
+
+  /** The name in a change; null if it is long, and history must not show its row. */
+  private byte @Nullable [] nameOf(byte[] rawKey, long revision) {
+    if (!KeyLayout.isHashed(rawKey.length, KeyLayout.DIRECTORY_HEAD)) {
+      return KeyLayout.tail(ByteBuffer.wrap(rawKey), KeyLayout.DIRECTORY_HEAD);
+    }
+    for (long at = revision; at >= revision - 1; at--) {
+      Keyspace then = present.at(at, 0);
+      byte[] key = keyAt(then, rawKey);
+      if (key != null) {
+        return isHidden(then, rawKey, key) ? null : key;
+      }
+    }
+    return null;
+  }
+
+  private static boolean isAbsent(Keyspace moment, byte[] key) {
+    byte[] rawKey = moment.layout().directoryKey(namespaceOf(moment), key);
+    return !isHidden(moment, rawKey, key) && visible(moment, rawKey) == null;
+  }
+
   private boolean isFull(long count) {
     return visitedRows >= count || !hasRoom;
   }
@@ -254,6 +305,7 @@ public final class KeyDiff {
           return INSIDE_REVISION | ofLast << REVISION_BITS | gaps.distance(firstRevision, last);
         }
         visitedRows++;
+        offerTransient(changes.key(), last);
         if (isOf(namespaceOf(second), changes.key()) || isOf(namespaceOf(first), changes.key())) {
           byte[] rawKey = KeyLayout.bytes(changes.key());
           offerMissing(rawKey, last);

@@ -2,6 +2,7 @@ package heartwood.server.keyspace.history;
 
 import heartwood.server.keyspace.FloorReason;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.event.DestructiveWrites;
@@ -33,13 +34,36 @@ public final class KeyRewinder {
     /** Likewise, see {@link FloorReason#PURGED}. */
     PURGED,
     /** Likewise, see {@link FloorReason#EXCLUDED}. */
-    EXCLUDED
+    EXCLUDED,
+    /** Some units of the key have their old values again, and the others stay. */
+    MERGED;
+
+    /** Whether the key was changed. */
+    public boolean isWrite() {
+      return this == RESTORED || this == DELETED || this == MERGED;
+    }
   }
 
   /**
+   * The result for one key. Only the undo of a {@link Damage} knows more than the first two parts.
+   *
    * @param origin the revision that had written the old value; 0 if there was none
+   * @param type of the old value, or else of the present one
+   * @param conflicts the units that were damaged and then written again
+   * @param loss how many elements stay damaged
+   * @param isRecreated whether it has conflicts, and clients created it after the damage removed it
    */
-  public record Result(Outcome outcome, long origin) {}
+  public record Result(
+      Outcome outcome,
+      long origin,
+      @Nullable KeyType type,
+      long conflicts,
+      long loss,
+      boolean isRecreated) {
+    Result(Outcome outcome, long origin) {
+      this(outcome, origin, null, 0, 0, false);
+    }
+  }
 
   /**
    * The most that a rewind writes for a key in addition to its name and payload: its directory row,

@@ -62,7 +62,7 @@ public final class LaterWrites {
     return last[0];
   }
 
-  private static boolean isSweep(Keyspace keyspace, HistoryEvent event) {
+  static boolean isSweep(Keyspace keyspace, HistoryEvent event) {
     return keyspace.has(Feature.ONLY_CLIENTS_WRITE)
         && KeyHistory.firstOperationOf(keyspace, event.revision()) == ExpirySweep.OPERATION;
   }

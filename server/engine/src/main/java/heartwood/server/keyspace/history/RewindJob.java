@@ -1,5 +1,8 @@
 package heartwood.server.keyspace.history;
 
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyCopy;
 import heartwood.server.keyspace.KeyEntry;
@@ -28,14 +31,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   dry run 1 │ lists keys 1 │ cursor 8 │ until 8 │ confirmed revision 8 │ first stamp 8 │
- *   number of keys 4 │ next key 4
+ *   number of keys 4 │ next key 4 │ only with a damage: credit 8 │ see {@link Damage}
  * </pre>
+ *
+ * <p>In the undo of a damage, each key also has a {@link KeyUndo}. Its part then begins with a
+ * flag, the key's name and the progress of that undo.
  */
 public final class RewindJob {
   /** Stands for a cursor or a revision that the command does not have. */
   public static final long NONE = -1;
 
   private static final int HEAD_BYTES = 42;
+
+  /** A merge that is this many doubled slices behind its writers gives up. */
+  private static final int MAX_DEBT = 32;
 
   /**
    * What a command asks for.
@@ -57,12 +66,22 @@ public final class RewindJob {
    * @param listsKeys whether the reply of a page names its keys
    * @param cursor the cursor of the next page, for the reply; or {@link #NONE}
    * @param untilRevision keys that were written after it keep their values; or {@link #NONE}
+   * @param damage null if the command names no author and no policy for conflicts
    */
-  public record Mode(boolean isDryRun, boolean listsKeys, long cursor, long untilRevision) {}
+  public record Mode(
+      boolean isDryRun,
+      boolean listsKeys,
+      long cursor,
+      long untilRevision,
+      @Nullable Damage damage) {}
+
+  /** The result for a key. */
+  public record KeyResult(byte[] key, KeyRewinder.Result result) {}
 
   private final Keyspace keyspace;
   private final Job job;
   private final Mode mode;
+  private final Damage.Operations operations;
   private final KeyRewinder rewinding;
 
   /** The stamp of the first slice. Fields that had expired by then are not copied. */
@@ -76,6 +95,12 @@ public final class RewindJob {
   /** The key at which the next slice begins. */
   private int next;
 
+  /**
+   * The slices that did other work, less those that only caught up with writers. Below 0 the
+   * writers are about as fast as the job, so each slice is twice as large as the one before.
+   */
+  private long credit;
+
   /** The last moment that was opened. Most keys of a job have the same one. */
   private @Nullable Keyspace lastMoment;
 
@@ -83,12 +108,14 @@ public final class RewindJob {
       Keyspace keyspace,
       Job job,
       Mode mode,
+      Damage.Operations operations,
       long confirmedRevision,
       long firstStampMillis,
       int keyCount) {
     this.keyspace = keyspace;
     this.job = job;
     this.mode = mode;
+    this.operations = operations;
     this.confirmedRevision = confirmedRevision;
     this.firstStampMillis = firstStampMillis;
     this.targets = new RewindTarget[keyCount];
@@ -96,7 +123,8 @@ public final class RewindJob {
   }
 
   /** Begins a job in the selected database. */
-  public static RewindJob begin(Keyspace keyspace, Plan plan, JobLimits limits) {
+  public static RewindJob begin(
+      Keyspace keyspace, Plan plan, JobLimits limits, Damage.Operations operations) {
     long oldest = keyspace.lastRevision();
     for (Keyspace moment : plan.moments()) {
       oldest = Math.min(oldest, moment.context().revision());
@@ -106,6 +134,7 @@ public final class RewindJob {
             keyspace,
             Job.begin(keyspace, oldest, limits),
             plan.mode(),
+            operations,
             plan.confirmedRevision(),
             keyspace.context().stampMillis(),
             plan.keys().size() + plan.missing().size());
@@ -115,7 +144,11 @@ public final class RewindJob {
       CommandContext then = plan.moments().get(i).context();
       Phase phase =
           plan.mode().isDryRun() || named.add(ByteBuffer.wrap(key)) ? Phase.NEW : Phase.REPEATED;
-      begun.targets[i] = new RewindTarget(key, then.revision(), then.stampMillis(), phase);
+      RewindTarget target = new RewindTarget(key, then.revision(), then.stampMillis(), phase);
+      if (plan.mode().damage() != null && phase == Phase.NEW) {
+        target.undo = new KeyUndo(begun.pastOf(key), begun.placeOf(i));
+      }
+      begun.targets[i] = target;
     }
     for (int i = 0; i < plan.missing().size(); i++) {
       begun.targets[plan.keys().size() + i] = RewindTarget.of(plan.missing().get(i));
@@ -124,21 +157,26 @@ public final class RewindJob {
   }
 
   /** The job with an id, whose database must be selected; null if it is not running. */
-  public static @Nullable RewindJob find(Keyspace keyspace, long id) {
+  public static @Nullable RewindJob find(Keyspace keyspace, long id, Damage.Operations operations) {
     Job job = Job.find(keyspace, id);
     if (job == null) {
       return null;
     }
     ByteBuffer head = job.storedBytes();
+    ByteBuffer rest = head.duplicate().position(HEAD_BYTES);
+    long credit = rest.hasRemaining() ? rest.getLong() : 0;
+    Damage damage = rest.hasRemaining() ? Damage.decode(rest) : null;
     RewindJob found =
         new RewindJob(
             keyspace,
             job,
-            new Mode(head.get() == 1, head.get() == 1, head.getLong(), head.getLong()),
+            new Mode(head.get() == 1, head.get() == 1, head.getLong(), head.getLong(), damage),
+            operations,
             head.getLong(),
             head.getLong(),
             head.getInt());
     found.next = head.getInt();
+    found.credit = credit;
     return found;
   }
 
@@ -177,16 +215,45 @@ public final class RewindJob {
    * @throws BelowFloorException if an old value was purged or trimmed
    */
   public boolean advance() {
-    Slice slice = job.slice();
+    Slice slice = job.slice((int) Math.max(0, -credit));
     int first = next;
     // The keys of earlier slices come last. Clients may have written them since.
     for (int i = 0; i < targets.length; i++) {
       next = (first + i) % targets.length;
-      if (!prepare(target(next), slice)) {
+      RewindTarget target = target(next);
+      KeyUndo undo = target.undo;
+      if (!(undo == null ? prepare(target, slice) : prepare(target, undo, slice))) {
+        account(undo);
         return false;
       }
     }
-    return !slice.isOverdrawn();
+    return mode.damage() != null || !slice.isOverdrawn();
+  }
+
+  /** Counts a slice that has ended at a key. */
+  private void account(@Nullable KeyUndo undo) {
+    if (undo == null || !undo.isCatchingUp()) {
+      credit += mode.damage() == null ? 0 : 1;
+    } else if (--credit < -MAX_DEBT) {
+      undo.giveUp();
+      credit = 0;
+    }
+  }
+
+  /** A key that loses its history is reported, so that it cannot stop the undo of the others. */
+  private boolean prepare(RewindTarget target, KeyUndo undo, Slice slice) {
+    try {
+      boolean isDecided = undo.advance(slice);
+      if (undo.isMerging() && target.phase() != Phase.NEW) {
+        target.reset(job, Phase.NEW);
+      }
+      return isDecided && (undo.wholeMoment() == null || prepare(target, slice));
+    } catch (BelowFloorException e) {
+      undo.close();
+      target.undo = null;
+      target.reset(job, Phase.valueOf(e.reason().name()));
+      return true;
+    }
   }
 
   private boolean prepare(RewindTarget target, Slice slice) {
@@ -211,21 +278,33 @@ public final class RewindJob {
 
   /** Once true, this stays true in later slices. */
   private boolean isKept(RewindTarget target) {
+    if (mode.damage() != null) {
+      return target.undo != null && target.undo.isKept();
+    }
     return mode.untilRevision() != NONE
         && !target.isMissing()
         && LaterWrites.exist(keyspace, target.key, mode.untilRevision());
   }
 
   /** Switches all keys and ends the job. {@link #advance} must have just returned true. */
-  public List<KeyRewinder.Result> finish() {
+  public List<KeyResult> finish() {
     boolean[] areKept = new boolean[targets.length];
     for (int i = 0; i < targets.length; i++) {
       areKept[i] = isKept(target(i)); // History is read before any key is written.
     }
-    List<KeyRewinder.Result> results = new ArrayList<>();
+    List<KeyResult> results = new ArrayList<>();
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = target(i);
-      results.add(rewind(target, areKept[i]));
+      KeyRewinder.Result result =
+          mode.damage() == null || target.isMissing()
+              ? rewind(target, areKept[i])
+              : undo(target, areKept[i]);
+      if (result != null) {
+        results.add(new KeyResult(target.key, result));
+      } else if (mode.cursor() == NONE) {
+        results.add(
+            new KeyResult(target.key, new KeyRewinder.Result(KeyRewinder.Outcome.UNCHANGED, 0)));
+      }
       if (target.objectId() != KeyEntry.NO_OBJECT) {
         job.drop(target.objectId()); // The key was skipped, or its old value has expired.
       }
@@ -233,6 +312,15 @@ public final class RewindJob {
     job.end(targets.length);
     keyspace.destructiveWrites().endRewind(job.id());
     return results;
+  }
+
+  /** Null if the key was named before, or if the author has not written it. */
+  private KeyRewinder.@Nullable Result undo(RewindTarget target, boolean isKept) {
+    KeyUndo undo = target.undo;
+    if (undo == null) {
+      return null;
+    }
+    return undo.wholeMoment() == null ? undo.finish() : undo.ofWhole(rewind(target, isKept));
   }
 
   private KeyRewinder.Result rewind(RewindTarget target, boolean isKept) {
@@ -268,15 +356,32 @@ public final class RewindJob {
   private void save(boolean goesOn) {
     for (int i = 0; i < targets.length; i++) {
       RewindTarget target = targets[i];
-      if (target != null && target.isChanged()) {
+      if (target != null && mode.damage() != null) {
+        job.savePart(i, encodeWithUndo(target));
+      } else if (target != null && target.isChanged()) {
         job.savePart(i, target.encode());
       }
     }
-    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
+    StateWriter rest = new StateWriter();
+    if (mode.damage() != null) {
+      mode.damage().encode(rest.number(credit));
+    }
+    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES + rest.toBuffer().remaining());
     head.put((byte) (mode.isDryRun() ? 1 : 0)).put((byte) (mode.listsKeys() ? 1 : 0));
     head.putLong(mode.cursor()).putLong(mode.untilRevision());
     head.putLong(confirmedRevision).putLong(firstStampMillis);
-    job.save(head.putInt(targets.length).putInt(next).flip(), goesOn);
+    job.save(head.putInt(targets.length).putInt(next).put(rest.toBuffer()).flip(), goesOn);
+  }
+
+  private static Job.Part encodeWithUndo(RewindTarget target) {
+    KeyUndo undo = target.undo;
+    StateWriter out = new StateWriter().flag(undo != null);
+    if (undo != null) {
+      undo.save(out.bytes(target.key));
+    }
+    Job.Part whole = target.encode();
+    long objectId = undo != null && undo.isMerging() ? undo.draftObjectId() : whole.objectId();
+    return new Job.Part(objectId, out.rest(whole.bytes()).toBuffer());
   }
 
   /** The name of the key with this number. */
@@ -287,13 +392,30 @@ public final class RewindJob {
   private RewindTarget target(int number) {
     RewindTarget target = targets[number];
     if (target == null) {
-      target = RewindTarget.decode(job.part(number));
+      Job.Part part = job.part(number);
+      ByteBuffer in = part.bytes();
+      KeyUndo undo =
+          mode.damage() != null && StateWriter.flagIn(in)
+              ? new KeyUndo(pastOf(StateWriter.bytesIn(in)), placeOf(number), in)
+              : null;
+      target = RewindTarget.decode(part, undo);
       targets[number] = target;
     }
     return target;
   }
 
+  private KeyPast pastOf(byte[] key) {
+    return new KeyPast(keyspace, requireNonNull(mode.damage()), operations, key);
+  }
+
+  private KeyMerge.Place placeOf(int number) {
+    return new KeyMerge.Place(job, number, mode.isDryRun());
+  }
+
   private Keyspace momentOf(RewindTarget target) {
+    if (target.undo != null) {
+      return requireNonNull(target.undo.wholeMoment());
+    }
     Keyspace moment = lastMoment;
     if (moment == null
         || moment.context().revision() != target.revision

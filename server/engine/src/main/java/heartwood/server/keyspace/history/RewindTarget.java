@@ -65,6 +65,9 @@ final class RewindTarget {
 
   final long stampMillis;
 
+  /** Only in the undo of a {@link Damage}. It chooses the moment, and may merge the key instead. */
+  @Nullable KeyUndo undo;
+
   private Phase phase;
 
   /** Identify the current value when the comparison began. */
@@ -92,7 +95,7 @@ final class RewindTarget {
     return new RewindTarget(missing.name(), 0, 0, Phase.valueOf(missing.reason().name()));
   }
 
-  static RewindTarget decode(Job.Part part) {
+  static RewindTarget decode(Job.Part part, @Nullable KeyUndo undo) {
     ByteBuffer bytes = part.bytes();
     int first = bytes.get();
     Phase phase = PHASES[first & ~HAS_SOURCE];
@@ -113,7 +116,8 @@ final class RewindTarget {
     target.leftOutFields = leftOutFields;
     target.position = position;
     target.source = source;
-    target.objectId = part.objectId();
+    target.objectId = undo != null && undo.isMerging() ? KeyEntry.NO_OBJECT : part.objectId();
+    target.undo = undo;
     target.isChanged = false;
     return target;
   }
@@ -193,6 +197,16 @@ final class RewindTarget {
     }
     become(Phase.COPIED);
     return true;
+  }
+
+  /** Forgets the comparison and the copy. */
+  void reset(Job job, Phase next) {
+    if (objectId != KeyEntry.NO_OBJECT) {
+      job.drop(objectId);
+    }
+    objectId = KeyEntry.NO_OBJECT;
+    leftOutFields = 0;
+    become(next);
   }
 
   /** Gives the finished copy to the key. */

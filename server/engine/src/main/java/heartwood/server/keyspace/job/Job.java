@@ -6,6 +6,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.Slice;
+import heartwood.storage.Cursor;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -117,9 +118,14 @@ public final class Job {
   }
 
   /** The work that this revision may do. */
-  public Slice slice() {
-    return new Slice(
-        Math.min(limits.sliceBytes(), keyspace.meter().budgetBytes() / SLICES_IN_BUDGET));
+  public Slice slice(int doublings) {
+    return new Slice(sliceBytes(doublings));
+  }
+
+  /** The bytes of a slice that was doubled some times, as far as the budget allows. */
+  public long sliceBytes(int doublings) {
+    long bytes = (long) limits.sliceBytes() << Math.min(doublings, Integer.SIZE - 1);
+    return Math.min(bytes, keyspace.meter().budgetBytes() / SLICES_IN_BUDGET);
   }
 
   public Part part(int number) {
@@ -160,6 +166,17 @@ public final class Job {
     for (int i = 0; i < partCount; i++) {
       keyspace.writer().deleteRow(KeyLayout.jobKey(id, i));
     }
-    keyspace.writer().deleteRow(KeyLayout.jobKey(id));
+    if (hasParts()) {
+      save(ByteBuffer.allocate(0), false); // The sweep removes a journal that is no longer needed.
+    } else {
+      keyspace.writer().deleteRow(KeyLayout.jobKey(id));
+    }
+  }
+
+  private boolean hasParts() {
+    try (Cursor rows =
+        keyspace.reads().scan(KeyLayout.jobKey(id, 0), KeyLayout.jobKey(id + 1, 0))) {
+      return rows.next();
+    }
   }
 }

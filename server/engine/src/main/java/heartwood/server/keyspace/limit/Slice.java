@@ -22,6 +22,11 @@ public final class Slice {
     return new Slice(Long.MAX_VALUE);
   }
 
+  /** A slice for about this many short rows. */
+  public static Slice ofRows(long count) {
+    return new Slice(ROW_BYTES * count);
+  }
+
   /** Counts a row. Returns false if the row must wait for the next slice. */
   public boolean tryTakeRow(long keyAndValueBytes) {
     return tryTake(ROW_BYTES + keyAndValueBytes);
@@ -42,12 +47,17 @@ public final class Slice {
     return true;
   }
 
+  /** Counts work that is done already, even if it is more than the slice has left. */
+  public void takeRows(long count, long bytes) {
+    takenBytes += ROW_BYTES * count + bytes;
+  }
+
   /** Whether it has refused some work. */
   public boolean isUsedUp() {
     return isUsedUp;
   }
 
-  /** Whether its only row was larger than the slice. */
+  /** Whether it has done more work than it allows. */
   public boolean isOverdrawn() {
     return takenBytes > maxBytes;
   }

@@ -13,6 +13,7 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.collection.Unit;
 import java.nio.ByteBuffer;
 
 /** The type of hashes. Their members are fields, which may expire. */
@@ -72,6 +73,28 @@ public enum HashType implements DataType, MemberType {
   @Override
   public boolean purgesFormerNames() {
     return true;
+  }
+
+  @Override
+  public byte[] nameIn(ByteBuffer rawKey, ByteBuffer row) {
+    return HashValue.fieldOf(rawKey, row);
+  }
+
+  @Override
+  public String unitKind() {
+    return "field";
+  }
+
+  @Override
+  public boolean putUnit(
+      Keyspace keyspace, KeyEntry draft, Unit unit, Keyspace then, KeyEntry source) {
+    HashValue.open(keyspace, draft).put(unit.name(), unit.content().get(0).array(), unit.expiry());
+    return true;
+  }
+
+  @Override
+  public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
+    HashValue.open(keyspace, draft).remove(unit.name());
   }
 
   @Override

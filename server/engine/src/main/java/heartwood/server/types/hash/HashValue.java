@@ -335,7 +335,7 @@ public final class HashValue extends MemberValue<HashValue.Visitor> {
     return row;
   }
 
-  private static byte[] fieldOf(ByteBuffer rawKey, ByteBuffer row) {
+  static byte[] fieldOf(ByteBuffer rawKey, ByteBuffer row) {
     if (!isHashed(rawKey.remaining())) {
       return KeyLayout.tail(rawKey, KeyLayout.MEMBER_HEAD);
     }

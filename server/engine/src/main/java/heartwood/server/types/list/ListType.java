@@ -6,9 +6,12 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The type of lists. */
 public enum ListType implements DataType {
@@ -38,6 +41,19 @@ public enum ListType implements DataType {
   @Override
   public ValueComparison.Result compare(ValueComparison values) {
     return ListValue.compare(values);
+  }
+
+  @Override
+  public List<byte[]> excerpt(Keyspace keyspace, KeyEntry entry, int maxParts, int maxBytes) {
+    List<byte[]> parts = new ArrayList<>();
+    ListValue.open(keyspace, entry)
+        .forEach(
+            0,
+            Math.min(entry.size(), maxParts),
+            each ->
+                parts.add(
+                    KeyLayout.bytes(each.slice().limit(Math.min(each.remaining(), maxBytes)))));
+    return parts;
   }
 
   @Override

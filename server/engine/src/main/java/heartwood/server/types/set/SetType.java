@@ -10,7 +10,9 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.PackedElements;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.collection.Unit;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The type of sets. In history, each member has the value "1". */
@@ -70,6 +72,28 @@ public enum SetType implements DataType, MemberType {
   @Override
   public boolean hasStayed(long sizeBefore, long sizeAfter, BooleanSupplier hasSameValue) {
     return true;
+  }
+
+  @Override
+  public byte[] nameIn(ByteBuffer rawKey, ByteBuffer row) {
+    return SetValue.memberOf(rawKey, row);
+  }
+
+  @Override
+  public List<ByteBuffer> shownContent(Unit unit) {
+    return List.of();
+  }
+
+  @Override
+  public boolean putUnit(
+      Keyspace keyspace, KeyEntry draft, Unit unit, Keyspace then, KeyEntry source) {
+    SetValue.open(keyspace, draft).add(unit.name());
+    return true;
+  }
+
+  @Override
+  public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
+    SetValue.open(keyspace, draft).remove(unit.name());
   }
 
   @Override

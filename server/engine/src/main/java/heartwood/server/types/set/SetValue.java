@@ -375,7 +375,7 @@ public final class SetValue extends MemberValue<Consumer<byte[]>> {
     return row;
   }
 
-  private static byte[] memberOf(ByteBuffer rawKey, ByteBuffer row) {
+  static byte[] memberOf(ByteBuffer rawKey, ByteBuffer row) {
     return isHashed(rawKey.remaining())
         ? KeyLayout.bytes(row.slice(row.position() + 1, row.remaining() - 1))
         : KeyLayout.tail(rawKey, KeyLayout.MEMBER_HEAD);

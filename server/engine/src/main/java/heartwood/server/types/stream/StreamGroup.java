@@ -116,7 +116,7 @@ public final class StreamGroup {
     keyspace.meter().collect((long) OPEN_BYTES + row.key().remaining() + row.value().remaining());
   }
 
-  private static StreamGroup decode(
+  static StreamGroup decode(
       Keyspace keyspace, StreamValue stream, ByteBuffer rawKey, ByteBuffer row) {
     ByteBuffer value = row.slice();
     byte format = value.get();
@@ -275,6 +275,7 @@ public final class StreamGroup {
   public StreamConsumer addConsumer(byte[] consumerName) {
     StreamConsumer added = new StreamConsumer(consumerName);
     added.seen(now());
+    onPartChanged();
     return keep(added);
   }
 
@@ -320,6 +321,10 @@ public final class StreamGroup {
     }
     consumers.remove(ByteBuffer.wrap(consumer.name()));
     stream.deleteRow(consumerKey(consumer.name()));
+    if (keyspace.has(Feature.MERGING_REWIND)) {
+      onPartChanged();
+      save();
+    }
     return pendingCount;
   }
 
@@ -394,6 +399,7 @@ public final class StreamGroup {
       StreamConsumer consumer,
       long deliveredMillis,
       long deliveryCount) {
+    onPartChanged();
     StreamConsumer owner = was == null || was.isReleased() ? null : ownerOf(was);
     if (owner != consumer || !index.contains(consumer, id)) {
       if (owner != null) {
@@ -424,6 +430,7 @@ public final class StreamGroup {
     if (was != null && !was.isReleased()) {
       takeFrom(ownerOf(was), id);
     }
+    onPartChanged();
     deliveries.turnOn();
     deliveries.put(
         new PendingEntry(id, new byte[0], 0, deliveryCount, true, PendingEntry.NOT_INDEXED), was);
@@ -464,6 +471,12 @@ public final class StreamGroup {
     }
     deliveries.remove(pending);
     pendingRows.delete(pending.id());
+    onPartChanged();
+  }
+
+  /** A merge finds the writes of a group in the history of the group's own row. */
+  private void onPartChanged() {
+    isChanged |= keyspace.has(Feature.MERGING_REWIND);
   }
 
   private void takeFrom(StreamConsumer owner, StreamId id) {

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 final class StreamLayout {
-  private static final byte ENTRY = 8;
+  static final byte ENTRY = 8;
   static final byte GROUP = 9;
   static final byte CONSUMER = 11;
   static final byte PENDING = 12;

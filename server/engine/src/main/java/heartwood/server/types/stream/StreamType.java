@@ -9,9 +9,13 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The type of streams, with their consumer groups. */
-public enum StreamType implements DataType {
+public enum StreamType implements DataType, UnitType {
   STREAM;
 
   @Override
@@ -40,6 +44,43 @@ public enum StreamType implements DataType {
   public ValueComparison.Result compare(ValueComparison values) {
     boolean hasSameHead = values.is().payload().equals(values.was().payload());
     return hasSameHead ? values.compareRows() : ValueComparison.Result.DIFFERENT;
+  }
+
+  @Override
+  public byte firstUnitKind() {
+    return StreamLayout.ENTRY;
+  }
+
+  @Override
+  public byte lastUnitKind() {
+    return StreamLayout.GROUP;
+  }
+
+  @Override
+  public Unit unitIn(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row) {
+    return StreamUnits.decode(keyspace, entry, rawKey, row);
+  }
+
+  @Override
+  public List<ByteBuffer> shownContent(Unit unit) {
+    return StreamUnits.shown(unit);
+  }
+
+  @Override
+  public boolean putUnit(
+      Keyspace keyspace, KeyEntry draft, Unit unit, Keyspace then, KeyEntry source) {
+    return StreamUnits.put(StreamValue.open(keyspace, draft), unit, StreamValue.open(then, source));
+  }
+
+  @Override
+  public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
+    StreamUnits.remove(StreamValue.open(keyspace, draft), unit);
+  }
+
+  @Override
+  public void finishDraft(Keyspace keyspace, KeyEntry draft, KeyEntry before, KeyEntry now) {
+    StreamValue.open(keyspace, draft)
+        .succeed(StreamValue.open(keyspace, before), StreamValue.open(keyspace, now));
   }
 
   @Override

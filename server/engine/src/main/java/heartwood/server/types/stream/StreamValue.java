@@ -13,6 +13,7 @@ import heartwood.storage.Cursor;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -236,6 +237,36 @@ public final class StreamValue implements Value {
     }
     putRow(StreamLayout.entryKey(entry.objectId(), id), StreamEntry.encode(head.add(id), parts));
     save(size() + 1);
+  }
+
+  /** Gives an entry other parts. Returns false if there is no such entry. */
+  boolean replace(StreamId id, List<ByteBuffer> parts) {
+    StreamEntry found = find(id);
+    if (found != null) {
+      putRow(StreamLayout.entryKey(entry.objectId(), id), StreamEntry.encode(found.place(), parts));
+    }
+    return found != null;
+  }
+
+  /**
+   * Prepares a merged stream to replace the present one. It will hand out no id that this one or
+   * the old one has used, and it keeps the present idempotent ids.
+   */
+  void succeed(StreamValue old, StreamValue present) {
+    if (!exists() && !present.exists()) {
+      return;
+    }
+    create();
+    setPast(
+        Collections.max(List.of(head.last, old.head.last, present.head.last)),
+        present.head.entriesAdded + Math.max(0, size() - present.size()),
+        present.head.highestDeleted);
+    if (present.head.idempotentIds != null) {
+      long object = present.entry.objectId();
+      byte[] from = KeyLayout.elementPosition(object, StreamLayout.IDEMPOTENT_ID);
+      new KeyCopy(keyspace, keyspace.reads()).copyElements(object, from, entry);
+      save(present.head.idempotentIds);
+    }
   }
 
   /** Deletes an entry and returns whether it existed. */

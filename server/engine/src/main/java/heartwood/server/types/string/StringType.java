@@ -13,6 +13,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.history.ScalarType;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The type of strings, which also hold counters, bitmaps and HyperLogLogs. */
@@ -62,6 +63,12 @@ public enum StringType implements DataType, ScalarType {
   @Override
   public byte[] bytesOf(Keyspace keyspace, KeyEntry entry) {
     return StringValue.open(keyspace, entry).copy();
+  }
+
+  @Override
+  public List<byte[]> excerpt(Keyspace keyspace, KeyEntry entry, int maxParts, int maxBytes) {
+    return List.of(
+        StringValue.open(keyspace, entry).range(0, (int) Math.min(entry.size(), maxBytes)));
   }
 
   @Override

@@ -13,6 +13,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
 import heartwood.server.keyspace.collection.BulkRemoval;
 import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.collection.Unit;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,23 @@ public enum SortedSetType implements DataType, MemberType {
     return sizeBefore > BulkRemoval.MANY_ELEMENTS
         && sizeAfter < sizeBefore
         && hasSameValue.getAsBoolean();
+  }
+
+  @Override
+  public byte[] nameIn(ByteBuffer rawKey, ByteBuffer row) {
+    return SortedSetValue.memberOf(rawKey, row);
+  }
+
+  @Override
+  public boolean putUnit(
+      Keyspace keyspace, KeyEntry draft, Unit unit, Keyspace then, KeyEntry source) {
+    SortedSetValue.open(keyspace, draft).put(unit.name(), unit.content().get(0).getDouble(0));
+    return true;
+  }
+
+  @Override
+  public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
+    SortedSetValue.open(keyspace, draft).remove(unit.name());
   }
 
   @Override

@@ -431,7 +431,7 @@ public final class SortedSetValue extends MemberValue<Consumer<ScoredMember>> {
     return row.getDouble(row.position() + 1);
   }
 
-  private static byte[] memberOf(ByteBuffer rawKey, ByteBuffer row) {
+  static byte[] memberOf(ByteBuffer rawKey, ByteBuffer row) {
     return isHashed(rawKey.remaining())
         ? KeyLayout.bytes(row.slice(row.position() + HEAD_BYTES, row.remaining() - HEAD_BYTES))
         : KeyLayout.tail(rawKey, KeyLayout.MEMBER_HEAD);

@@ -5,6 +5,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
 import heartwood.server.command.RewindAsForm;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.history.Damage;
 import heartwood.server.keyspace.history.RewindJob;
 import heartwood.server.keyspace.history.RewindJob.Mode;
 import heartwood.server.keyspace.history.RewindJob.Plan;
@@ -15,7 +16,8 @@ import java.util.List;
 final class RewindAs {
   private RewindAs() {}
 
-  static RewindJob begin(Arguments args, Keyspace keyspace, JobLimits limits) {
+  static RewindJob begin(
+      Arguments args, Keyspace keyspace, JobLimits limits, Damage.Operations operations) {
     byte[] key = args.bytes(RewindAsForm.KEY);
     byte[] newKey = args.bytes(RewindAsForm.NEW_KEY);
     List<Keyspace> moments = RewindCommand.moments(args, RewindAsForm.TIME, 1, keyspace);
@@ -23,9 +25,9 @@ final class RewindAs {
       throw new CommandException("ERR no such key at that moment");
     }
     requireAbsent(keyspace, newKey);
-    Mode mode = new Mode(RewindAsForm.isDryRun(args), true, RewindJob.NONE, RewindJob.NONE);
+    Mode mode = new Mode(RewindAsForm.isDryRun(args), true, RewindJob.NONE, RewindJob.NONE, null);
     Plan plan = new Plan(List.of(newKey), moments, List.of(), mode, RewindJob.NONE);
-    RewindJob job = RewindJob.begin(keyspace, plan, limits);
+    RewindJob job = RewindJob.begin(keyspace, plan, limits, operations);
     job.copyFrom(key);
     return job;
   }

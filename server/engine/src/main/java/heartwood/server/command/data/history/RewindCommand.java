@@ -10,10 +10,12 @@ import heartwood.server.command.Numbers;
 import heartwood.server.command.RedisText;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionMeter;
 import heartwood.server.keyspace.event.DestructiveWrites.Undo;
+import heartwood.server.keyspace.history.Damage;
 import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.history.KeyDiff;
 import heartwood.server.keyspace.history.KeyHistory;
@@ -21,9 +23,11 @@ import heartwood.server.keyspace.history.KeyRewinder;
 import heartwood.server.keyspace.history.LaterWrites;
 import heartwood.server.keyspace.history.MissingKeys;
 import heartwood.server.keyspace.history.RewindJob;
+import heartwood.server.keyspace.history.RewindJob.KeyResult;
 import heartwood.server.keyspace.history.RewindJob.Mode;
 import heartwood.server.keyspace.history.RewindJob.Plan;
 import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,7 +36,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.IntFunction;
 
 /**
  * REWIND: restores keys to old values, as a new revision. The word TO decides between its forms:
@@ -48,6 +51,11 @@ public final class RewindCommand {
   /** The most rows that one revision writes for several named keys. */
   private static final long MAX_ROWS_OF_KEYS = 100_000;
 
+  /**
+   * The undo of a damage may write another small value than the old one, and stores its progress.
+   */
+  private static final int UNDO_BYTES = 8 << 10;
+
   private static final int MAX_VERSIONS_BACK = 1000;
   private static final String TOO_MANY_VERSIONS =
       "ERR more than " + KeyHistory.MAX_VERSIONS + " versions to read: ";
@@ -56,19 +64,22 @@ public final class RewindCommand {
 
   public static void register(CommandTable table) {
     table.write("rewind", RewindCommand::rewind);
-    RewindSlices.register(table);
+    Damage.Operations operations = new TableOperations(table);
+    RewindSlices.register(table, operations);
+    DamageCommands.register(table, operations);
   }
 
   /** Rewinds in one revision, as leaders log it before cluster version 3. */
   private static void rewind(Arguments args, Keyspace keyspace, ReplySink reply) {
     Plan plan = plan(args, keyspace, false);
     KeyRewinder rewinding = new KeyRewinder(keyspace, plan.mode().isDryRun());
-    List<KeyRewinder.Result> results = new ArrayList<>();
+    List<KeyResult> results = new ArrayList<>();
     for (int i = 0; i < plan.keys().size(); i++) {
-      results.add(rewinding.rewind(plan.keys().get(i), plan.moments().get(i)));
+      byte[] key = plan.keys().get(i);
+      results.add(new KeyResult(key, rewinding.rewind(key, plan.moments().get(i))));
     }
     keyspace.destructiveWrites().endRewind(keyspace.context().revision());
-    reply(results, plan.keys()::get, plan.mode(), keyspace, reply);
+    reply(results, plan.mode(), keyspace, reply);
   }
 
   /**
@@ -90,17 +101,13 @@ public final class RewindCommand {
    * For named keys, replies for each key with its name, the result, and the revision that wrote the
    * old value. For a page, replies with the number of restored or deleted keys, the next cursor or
    * 0, and its own revision, which the next call must confirm. WITHKEYS adds the results of its
-   * keys.
+   * keys. The undo of a {@link Damage} adds to each result the key's type, its conflicts, its loss,
+   * and whether both sides created it.
    */
-  static void reply(
-      List<KeyRewinder.Result> results,
-      IntFunction<byte[]> keys,
-      Mode mode,
-      Keyspace keyspace,
-      ReplySink reply) {
+  static void reply(List<KeyResult> results, Mode mode, Keyspace keyspace, ReplySink reply) {
     if (mode.cursor() != RewindJob.NONE) {
       reply.array(mode.listsKeys() ? 4 : 3);
-      reply.integer(results.stream().filter(RewindCommand::isRewound).count());
+      reply.integer(results.stream().filter(each -> each.result().outcome().isWrite()).count());
       reply.bulk(Long.toString(mode.cursor()));
       reply.integer(keyspace.context().revision());
       if (!mode.listsKeys()) {
@@ -108,24 +115,32 @@ public final class RewindCommand {
       }
     }
     reply.array(results.size());
-    for (int i = 0; i < results.size(); i++) {
-      reply.array(3);
-      reply.bulk(keys.apply(i));
-      reply.bulk(results.get(i).outcome().name().toLowerCase(Locale.ROOT));
-      reply.integer(results.get(i).origin());
+    for (KeyResult each : results) {
+      KeyRewinder.Result result = each.result();
+      reply.array(mode.damage() == null ? 3 : 7);
+      reply.bulk(each.key());
+      reply.bulk(result.outcome().name().toLowerCase(Locale.ROOT));
+      reply.integer(result.origin());
+      if (mode.damage() != null) {
+        reply.bulk(result.type() == null ? "none" : result.type().redisName());
+        reply.integer(result.conflicts());
+        reply.integer(result.loss());
+        reply.integer(result.isRecreated() ? 1 : 0);
+      }
     }
   }
 
-  private static boolean isRewound(KeyRewinder.Result result) {
-    return result.outcome() == KeyRewinder.Outcome.RESTORED
-        || result.outcome() == KeyRewinder.Outcome.DELETED;
-  }
-
-  /** REWIND key [key ...] TO time [UNTIL time] [DRYRUN]. TO ~n goes back n versions of each key. */
+  /**
+   * REWIND key [key ...] TO time [UNTIL time] [option ...] [DRYRUN]. TO ~n goes back n versions of
+   * each key.
+   */
   private static Plan planKeys(Arguments args, Keyspace keyspace, boolean isSliced) {
-    int last = args.count() - 1;
-    boolean isDryRun = args.is(last, "dryrun");
-    int end = isDryRun ? last - 1 : last;
+    boolean isDryRun = args.is(args.count() - 1, "dryrun");
+    int end = SlicedRewind.lastMomentOf(args, isSliced && keyspace.has(Feature.MERGING_REWIND));
+    DamageOptions options = new DamageOptions();
+    for (int i = end + 1; i + 1 < args.count(); i += 2) {
+      options.tryTake(args, i);
+    }
     boolean hasUntil = isSliced && args.is(end - 1, "until");
     int time = hasUntil ? end - 2 : end;
     int keyCount = time - 2;
@@ -148,8 +163,16 @@ public final class RewindCommand {
     if (hasUntil) {
       moments.forEach(then -> requireOrder(then.context().revision(), until));
     }
-    return new Plan(
-        keys, moments, List.of(), new Mode(isDryRun, true, RewindJob.NONE, until), RewindJob.NONE);
+    Damage damage = null;
+    if (!options.isEmpty()) {
+      if (args.text(time).startsWith("~")) {
+        throw new CommandException("ERR ONCONFLICT, BY and CLIENT need a time after TO, not ~n");
+      }
+      CommandContext then = moments.get(0).context();
+      damage = options.damage(then.revision(), then.stampMillis(), until, false);
+    }
+    Mode mode = new Mode(isDryRun, true, RewindJob.NONE, until, damage);
+    return new Plan(keys, moments, List.of(), mode, RewindJob.NONE);
   }
 
   private static void requireOrder(long toRevision, long untilRevision) {
@@ -282,6 +305,7 @@ public final class RewindCommand {
     private final Keyspace keyspace;
     private final Moments moments;
     private final RewindOptions options;
+    private final List<byte[]> keys = new ArrayList<>();
     private final Map<ByteBuffer, MissingKeys.Key> missing = new LinkedHashMap<>();
     private boolean hasAllKeys;
     private long pageRows;
@@ -309,11 +333,23 @@ public final class RewindCommand {
       if (options.listsMissing) {
         diff.visitMissing(this::addMissing);
       }
+      long until = options.until == null ? RewindJob.NONE : endRevision;
+      Damage damage =
+          options.damage.isEmpty()
+              ? null
+              : options.damage.damage(
+                  point.revision(), point.stampMillis(), until, options.isOnlyRewound);
+      // An author's key may exist at neither moment. The job finds out who wrote each key.
+      boolean hasAuthor = damage != null && damage.hasAuthor();
+      if (hasAuthor) {
+        diff.visitTransient(
+            key -> options.page.matches(key, keyspace) ? add(key, then) : hasRoom());
+      }
       TimelineCommands.requireCursor(diff, options.page.cursor);
-      List<byte[]> keys = new ArrayList<>();
       // Pages would read the changes of all other databases. A client cannot skip this one itself,
       // because DBSIZE leaves out the missing keys.
-      boolean isEmpty = options.listsMissing && options.page.cursor == 0 && diff.isEmpty();
+      boolean isEmpty =
+          options.listsMissing && !hasAuthor && options.page.cursor == 0 && diff.isEmpty();
       long next =
           isEmpty
               ? 0
@@ -321,24 +357,23 @@ public final class RewindCommand {
                   options.page.cursor,
                   options.page.count,
                   (key, change, type, revision, laterRevision) -> {
-                    if (options.page.pattern.matches(key, keyspace.budget())
+                    if (options.page.matches(key, keyspace)
                         && (!options.isOnlyRewound
+                            || hasAuthor
                             || isRewind(laterRevision)
                             || isRewind(
                                 LaterWrites.last(keyspace, key, point.revision(), endRevision)))) {
-                      keys.add(key);
-                      KeyEntry was = then.find(key);
-                      pageRows += rowsOf(was);
-                      pageBytes += KeyRewinder.keyBytes(was);
+                      add(key, then);
                     }
                     return hasRoom();
                   });
-      if (next == 0 && hasAllKeys && !options.isDryRun && !options.isOnlyRewound) {
+      boolean undoesAll =
+          hasAllKeys && options.page.excluded.isEmpty() && !options.isOnlyRewound && !hasAuthor;
+      if (next == 0 && undoesAll && !options.isDryRun) {
         Undo undo = new Undo(keyspace.databases().selected(), point.revision(), endRevision);
         keyspace.destructiveWrites().beginLastPage(undo, keyspace.context().revision());
       }
-      long until = options.until == null ? RewindJob.NONE : endRevision;
-      Mode mode = new Mode(options.isDryRun, options.listsKeys, next, until);
+      Mode mode = new Mode(options.isDryRun, options.listsKeys, next, until, damage);
       return new Plan(
           keys,
           Collections.nCopies(keys.size(), then),
@@ -347,9 +382,18 @@ public final class RewindCommand {
           confirmedRevision);
     }
 
+    /** Returns whether the page has room for more. */
+    private boolean add(byte[] key, Keyspace then) {
+      keys.add(key);
+      KeyEntry was = then.find(key);
+      pageRows += rowsOf(was);
+      pageBytes += KeyRewinder.keyBytes(was) + (options.damage.isEmpty() ? 0 : UNDO_BYTES);
+      return hasRoom();
+    }
+
     /** A name that is not whole may match the pattern. */
     private boolean addMissing(MissingKeys.Key key, long revision) {
-      if ((!key.isWhole() || options.page.pattern.matches(key.name(), keyspace.budget()))
+      if ((!key.isWhole() || options.page.matches(key.name(), keyspace))
           && (!options.isOnlyRewound || isRewind(revision))
           && missing.putIfAbsent(ByteBuffer.wrap(key.name()), key) == null) {
         pageRows++;

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The options of REWIND MATCH and REWIND DB. Confined to one command. */
 final class RewindOptions {
   final TimelineCommands.PageOptions page = new TimelineCommands.PageOptions();
+  final DamageOptions damage = new DamageOptions();
   final Moment moment;
   @Nullable Moment until;
   Moment.@Nullable Revision confirmed;
@@ -25,6 +26,7 @@ final class RewindOptions {
   RewindOptions(Arguments args, int time, boolean isSliced, Keyspace keyspace) {
     moment = Moment.parse(args.text(time));
     page.count = TimelineCommands.MAX_COUNT;
+    boolean canMerge = isSliced && keyspace.has(Feature.MERGING_REWIND);
     for (int i = time + 1; i < args.count(); i++) {
       boolean hasNext = i + 1 < args.count();
       if (args.is(i, "dryrun")) {
@@ -40,6 +42,11 @@ final class RewindOptions {
         listsMissing = true;
       } else if (isSliced && args.is(i, "onlyrewound")) {
         isOnlyRewound = true;
+      } else if (canMerge && args.is(i, "exclude") && hasNext) {
+        page.exclude(args.bytes(++i));
+      } else if (canMerge && damage.tryTake(args, i)) {
+        listsKeys = true;
+        i++;
       } else {
         i = page.take(args, i);
         if (i == 0) {

@@ -14,6 +14,7 @@ import heartwood.server.command.Timeline;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.history.Damage;
 import heartwood.server.keyspace.history.RewindJob;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.keyspace.job.Jobs;
@@ -32,14 +33,19 @@ final class RewindSlices {
   private static final String ABANDONED =
       "ERR REWIND was abandoned because it made no progress, and changed nothing";
 
-  private RewindSlices() {}
+  private final Damage.Operations operations;
 
-  static void register(CommandTable table) {
-    table.register(InternalCommand.REWIND_BEGIN, new Write(RewindSlices::begin));
-    table.register(InternalCommand.REWIND_SLICE, new Write(RewindSlices::slice));
+  private RewindSlices(Damage.Operations operations) {
+    this.operations = operations;
   }
 
-  private static void begin(Arguments request, Keyspace keyspace, ReplySink reply) {
+  static void register(CommandTable table, Damage.Operations operations) {
+    RewindSlices slices = new RewindSlices(operations);
+    table.register(InternalCommand.REWIND_BEGIN, new Write(slices::begin));
+    table.register(InternalCommand.REWIND_SLICE, new Write(slices::slice));
+  }
+
+  private void begin(Arguments request, Keyspace keyspace, ReplySink reply) {
     Arguments rewind = SlicedRewind.rewindOf(request);
     String denial = keyspace.rights().refusal(rewind, Rights.Place.TOPLEVEL);
     if (denial != null) {
@@ -48,8 +54,9 @@ final class RewindSlices {
     JobLimits limits = SlicedRewind.limitsOf(request);
     RewindJob job =
         keyspace.has(Feature.REWIND_AS) && RewindAsForm.matches(rewind)
-            ? RewindAs.begin(rewind, keyspace, limits)
-            : RewindJob.begin(keyspace, RewindCommand.plan(rewind, keyspace, true), limits);
+            ? RewindAs.begin(rewind, keyspace, limits, operations)
+            : RewindJob.begin(
+                keyspace, RewindCommand.plan(rewind, keyspace, true), limits, operations);
     if (job.advance()) {
       finish(job, keyspace, reply);
     } else if (Jobs.hasRoom(keyspace)) {
@@ -60,8 +67,8 @@ final class RewindSlices {
     }
   }
 
-  private static void slice(Arguments request, Keyspace keyspace, ReplySink reply) {
-    RewindJob job = RewindJob.find(keyspace, SlicedRewind.jobOf(request));
+  private void slice(Arguments request, Keyspace keyspace, ReplySink reply) {
+    RewindJob job = RewindJob.find(keyspace, SlicedRewind.jobOf(request), operations);
     if (job == null) {
       throw new CommandException(ABANDONED);
     }
@@ -103,6 +110,6 @@ final class RewindSlices {
 
   private static void finish(RewindJob job, Keyspace keyspace, ReplySink reply) {
     keyspace.beginInner(SlicedRewind.REWIND);
-    RewindCommand.reply(job.finish(), job::key, job.mode(), keyspace, reply);
+    RewindCommand.reply(job.finish(), job.mode(), keyspace, reply);
   }
 }

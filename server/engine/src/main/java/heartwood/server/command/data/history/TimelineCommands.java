@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** TIMELINE: finds and compares moments, and sets how much history is kept. */
 public final class TimelineCommands {
-  private static final int DEFAULT_COUNT = 100;
+  static final int DEFAULT_COUNT = 100;
   static final int MAX_COUNT = 10_000;
 
   /** The cost of a differing key in rows: lookups at two moments, and the versions in between. */
-  private static final int ROWS_A_DIFFERENCE = 10;
+  static final int ROWS_A_DIFFERENCE = 10;
 
   private TimelineCommands() {}
 
@@ -85,14 +85,29 @@ public final class TimelineCommands {
 
   private record Difference(byte[] key, KeyDiff.Change change, long first, long second) {}
 
-  /** The options of both TIMELINE DIFF and REWIND. */
+  /** The options of the commands that read the keys of an interval in pages. */
   static final class PageOptions {
     private static final GlobPattern ALL = new GlobPattern(new byte[] {'*'});
 
+    private static final int MAX_EXCLUDED = 100;
+
     GlobPattern pattern = ALL;
+    final List<GlobPattern> excluded = new ArrayList<>();
     @Nullable String type;
     long cursor;
     long count = DEFAULT_COUNT;
+
+    void exclude(byte[] excludedPattern) {
+      if (excluded.size() == MAX_EXCLUDED) {
+        throw new CommandException("ERR EXCLUDE may be given at most " + MAX_EXCLUDED + " times");
+      }
+      excluded.add(new GlobPattern(excludedPattern));
+    }
+
+    boolean matches(byte[] key, Keyspace keyspace) {
+      return pattern.matches(key, keyspace.budget())
+          && excluded.stream().noneMatch(each -> each.matches(key, keyspace.budget()));
+    }
 
     /**
      * Reads the option at an argument and returns the position of its last word; 0 if there is no

@@ -1,0 +1,200 @@
+package heartwood.server.command.data.history;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.Errors;
+import heartwood.server.command.Moment;
+import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.history.Damage;
+import heartwood.server.keyspace.history.KeyAuthors;
+import heartwood.server.keyspace.history.KeyConflicts;
+import heartwood.server.keyspace.history.KeyDiff;
+import heartwood.server.keyspace.history.RevisionAuthors;
+import heartwood.server.keyspace.name.GlobPattern;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The reads that prepare a REWIND: who wrote in an interval, and which conflicts a key has. */
+final class DamageCommands {
+  private static final int MAX_CONFLICTS = 1000;
+
+  private DamageCommands() {}
+
+  static void register(CommandTable table, Damage.Operations operations) {
+    table.read("timeline|authors", DamageCommands::authors);
+    table.read(
+        "timeline|conflicts",
+        (args, keyspace, reply) -> conflicts(args, keyspace, operations, reply));
+  }
+
+  private record Interval(Timeline.Point to, Timeline.Point until) {
+    /** Reads two moments. A later page needs fixed ones. */
+    static Interval at(Arguments args, int argument, Keyspace keyspace, long cursor) {
+      Moments moments = new Moments(keyspace);
+      Moment first = moments.parse(args.text(argument));
+      Moment second = moments.parse(args.text(argument + 1));
+      Moments.requireFixed(first, cursor);
+      Moments.requireFixed(second, cursor);
+      Interval interval = new Interval(moments.find(first), moments.find(second));
+      if (interval.to.revision() > interval.until.revision()) {
+        throw new CommandException("ERR the first time is later than the second");
+      }
+      return interval;
+    }
+  }
+
+  /**
+   * TIMELINE AUTHORS time time [MATCH pattern] [EXCLUDE pattern ...] [CURSOR cursor] [COUNT n]:
+   * replies with the next cursor or 0, and for each author with the user, the client's name and the
+   * number of this page's keys that the author wrote.
+   */
+  private static void authors(Arguments args, Keyspace keyspace, ReplySink reply) {
+    TimelineCommands.PageOptions page = new TimelineCommands.PageOptions();
+    for (int i = 4; i < args.count(); i++) {
+      if (args.is(i, "match") && i + 1 < args.count()) {
+        page.pattern = new GlobPattern(args.bytes(++i));
+      } else if (args.is(i, "exclude") && i + 1 < args.count()) {
+        page.exclude(args.bytes(++i));
+      } else {
+        i = page.take(args, i);
+        if (i == 0) {
+          throw Errors.syntax();
+        }
+      }
+    }
+    Interval interval = Interval.at(args, 2, keyspace, page.cursor);
+    long to = interval.to().revision();
+    long until = interval.until().revision();
+    long stampMillis = interval.to().stampMillis();
+    KeyDiff diff =
+        new KeyDiff(
+            keyspace,
+            keyspace.at(to, stampMillis),
+            to,
+            keyspace.at(until, stampMillis),
+            until,
+            true);
+    Set<ByteBuffer> keys = new LinkedHashSet<>();
+    Predicate<byte[]> add =
+        key -> {
+          if (page.matches(key, keyspace) && keyspace.rights().mayRead(args, key)) {
+            keys.add(ByteBuffer.wrap(key));
+          }
+          return keys.size() < page.count;
+        };
+    diff.visitTransient(add);
+    TimelineCommands.requireCursor(diff, page.cursor);
+    keyspace.budget().willVisit(page.count * TimelineCommands.ROWS_A_DIFFERENCE);
+    long next = diff.page(page.cursor, page.count, (key, change, type, was, is) -> add.test(key));
+
+    Map<@Nullable Author, Long> counts = new LinkedHashMap<>();
+    RevisionAuthors authors = new RevisionAuthors(keyspace);
+    for (ByteBuffer key : keys) {
+      KeyAuthors.of(keyspace, authors, KeyLayout.bytes(key), to, until)
+          .forEach(author -> counts.merge(author, 1L, Long::sum));
+    }
+    reply.array(2);
+    reply.bulk(Long.toString(next));
+    reply.array(counts.size());
+    counts.forEach(
+        (author, count) -> {
+          reply.array(3);
+          replyText(author == null ? null : author.user(), reply);
+          replyText(author == null ? null : author.client(), reply);
+          reply.integer(count);
+        });
+  }
+
+  private static void replyText(@Nullable String text, ReplySink reply) {
+    if (text == null) {
+      reply.nullBulk();
+    } else {
+      reply.bulk(text);
+    }
+  }
+
+  /**
+   * TIMELINE CONFLICTS key time time [option ...]: replies with the next cursor or 0, and for each
+   * conflict with its kind, its name, and its values before the damage, after it and now.
+   */
+  private static void conflicts(
+      Arguments args, Keyspace keyspace, Damage.Operations operations, ReplySink reply) {
+    DamageOptions options = new DamageOptions();
+    boolean isOnlyRewound = false;
+    byte[] cursor = {};
+    long count = TimelineCommands.DEFAULT_COUNT;
+    for (int i = 5; i < args.count(); i++) {
+      if (options.tryTake(args, i)) {
+        i++;
+      } else if (args.is(i, "onlyrewound")) {
+        isOnlyRewound = true;
+      } else if (args.is(i, "cursor") && i + 1 < args.count()) {
+        cursor = parseCursor(args.text(++i));
+      } else if (args.is(i, "count") && i + 1 < args.count()) {
+        count = HistoryCommand.requireCount(args, ++i, MAX_CONFLICTS);
+      } else {
+        throw Errors.syntax();
+      }
+    }
+    Interval interval = Interval.at(args, 3, keyspace, cursor.length);
+    Timeline.Point to = interval.to();
+    Damage damage =
+        options.damage(to.revision(), to.stampMillis(), interval.until().revision(), isOnlyRewound);
+    KeyConflicts conflicts = new KeyConflicts(keyspace, damage, operations, args.bytes(2));
+    if (!conflicts.accepts(cursor)) {
+      throw new CommandException(Errors.INVALID_CURSOR);
+    }
+    byte[] next = conflicts.page(cursor, count);
+    reply.array(2);
+    reply.bulk(next.length == 0 ? "0" : HexFormat.of().formatHex(next));
+    reply.array(conflicts.found().size());
+    conflicts.found().forEach(each -> replyConflict(each, reply));
+  }
+
+  private static byte[] parseCursor(String text) {
+    try {
+      return HexFormat.of().parseHex(text.equals("0") ? "" : text);
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(Errors.INVALID_CURSOR);
+    }
+  }
+
+  private static void replyConflict(KeyConflicts.Conflict conflict, ReplySink reply) {
+    reply.array(5);
+    reply.bulk(conflict.kind());
+    if (conflict.name() == null) {
+      reply.nullBulk();
+    } else {
+      reply.bulk(conflict.name());
+    }
+    replyValue(conflict.before(), reply);
+    replyValue(conflict.after(), reply);
+    replyValue(conflict.now(), reply);
+  }
+
+  private static void replyValue(KeyConflicts.@Nullable Value value, ReplySink reply) {
+    if (value == null) {
+      reply.nullArray();
+      return;
+    }
+    reply.array(5);
+    reply.bulk(value.type().redisName());
+    reply.integer(value.size());
+    reply.integer(value.expiry() == KeyEntry.NO_EXPIRY ? -1 : value.expiry());
+    reply.integer(value.revision());
+    reply.array(value.content().size());
+    value.content().forEach(reply::bulk);
+  }
+}

@@ -1,0 +1,21 @@
+package heartwood.server.command.data.history;
+
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.spec.AclCategory;
+import heartwood.server.keyspace.history.Damage;
+
+/** Tells a rewind what the commands in the history are. Immutable. */
+record TableOperations(CommandTable table) implements Damage.Operations {
+  @Override
+  public boolean isRewind(int operation) {
+    return SlicedRewind.isRewind(operation);
+  }
+
+  @Override
+  public boolean isOfWholeKeys(int operation) {
+    CommandSpec spec = table.byId(operation);
+    return spec != null && spec.isIn(AclCategory.KEYSPACE);
+  }
+}

@@ -1,0 +1,47 @@
+package heartwood.server.keyspace.collection;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A type whose values REWIND merges {@link Unit} by unit. A value of any other type is one unit.
+ *
+ * <p>Each unit has one element row, which every write of the unit must rewrite or delete. Its raw
+ * key after the object id must be the same in every object. The merge finds the history of a unit
+ * by that row. It builds the result in a draft, which is an entry that no key has yet.
+ */
+public interface UnitType extends KeyType {
+  /** The units' rows are all rows whose kind is from this one to {@link #lastUnitKind}. */
+  byte firstUnitKind();
+
+  byte lastUnitKind();
+
+  /** Copies a unit out of its row. */
+  Unit unitIn(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row);
+
+  /** The content that a report of conflicts shows. */
+  default List<ByteBuffer> shownContent(Unit unit) {
+    return unit.content();
+  }
+
+  /**
+   * Adds a unit to a draft, or replaces it. Units come in the order of their rows, except for those
+   * that clients write during the merge.
+   *
+   * @param source the value that has the unit, at the moment {@code then}
+   * @return false, without a change, if the draft cannot take the unit out of order
+   */
+  boolean putUnit(Keyspace keyspace, KeyEntry draft, Unit unit, Keyspace then, KeyEntry source);
+
+  /** Removes a unit that the draft has. */
+  void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit);
+
+  /**
+   * Gives a draft what belongs to no unit, just before it replaces the present value. Each of the
+   * three values may be absent.
+   */
+  default void finishDraft(Keyspace keyspace, KeyEntry draft, KeyEntry before, KeyEntry now) {}
+}

@@ -1,0 +1,75 @@
+package heartwood.server.keyspace.history;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that a rewind undoes, and how it treats conflicts with later ones. These are the
+ * writes after one revision and up to another, by anyone or by one author. Immutable.
+ *
+ * @param toStampMillis the time of the moment before the damage
+ * @param user the author's user; null: any
+ * @param client a pattern for the author's client name; null: any
+ * @param isOnlyRewound whether only REWIND counts as the author
+ */
+public record Damage(
+    long toRevision,
+    long toStampMillis,
+    long untilRevision,
+    Policy policy,
+    @Nullable String user,
+    @Nullable String client,
+    boolean isOnlyRewound) {
+
+  /** What happens to a key that was damaged and then written again. */
+  public enum Policy {
+    KEEP,
+    RESTORE,
+    MERGE
+  }
+
+  /** What the keyspace must know about the commands in its history. */
+  public interface Operations {
+    boolean isRewind(int operation);
+
+    /** Whether the command acts on keys as a whole, as DEL does and SREM does not. */
+    boolean isOfWholeKeys(int operation);
+  }
+
+  /** Whether only some writes of the interval are undone. */
+  public boolean hasAuthor() {
+    return user != null || client != null || isOnlyRewound;
+  }
+
+  void encode(StateWriter out) {
+    out.number(toRevision).number(toStampMillis).number(untilRevision);
+    for (String text : Arrays.asList(policy.name(), user, client)) {
+      out.flag(text != null);
+      if (text != null) {
+        out.bytes(text.getBytes(StandardCharsets.UTF_8));
+      }
+    }
+    out.flag(isOnlyRewound);
+  }
+
+  static Damage decode(ByteBuffer in) {
+    return new Damage(
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        Policy.valueOf(requireNonNull(textIn(in))),
+        textIn(in),
+        textIn(in),
+        StateWriter.flagIn(in));
+  }
+
+  private static @Nullable String textIn(ByteBuffer in) {
+    return StateWriter.flagIn(in)
+        ? new String(StateWriter.bytesIn(in), StandardCharsets.UTF_8)
+        : null;
+  }
+}

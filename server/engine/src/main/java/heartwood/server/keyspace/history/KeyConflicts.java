@@ -1,0 +1,223 @@
+package heartwood.server.keyspace.history;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.Slice;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the conflicts of one key in pages, as a rewind would find them now. It only reads. Confined
+ * to the thread of its keyspace, for one page.
+ *
+ * <p>A cursor is empty at both ends. Otherwise it is the code of the key's type and a unit's id.
+ */
+public final class KeyConflicts {
+  /** Names and contents are cut to these limits, so that a reply is bounded. */
+  private static final int MAX_BYTES = 4096;
+
+  private static final int MAX_PARTS = 100;
+
+  private static final int WINDOW_UNITS = 1024;
+
+  /** A page ends after so many windows, even without a conflict. */
+  private static final int MAX_WINDOWS = 64;
+
+  /** A read announces its work in slices of this many rows. */
+  private static final int SLICE_ROWS = 1024;
+
+  /**
+   * The value of a key or a unit.
+   *
+   * @param size the elements of a key, or the bytes of a string or a unit
+   * @param revision at which the key has this value
+   */
+  public record Value(KeyType type, long size, long expiry, long revision, List<byte[]> content) {}
+
+  /** A unit that was damaged and then written again. A null value means that it is absent. */
+  public record Conflict(
+      String kind,
+      byte @Nullable [] name,
+      @Nullable Value before,
+      @Nullable Value after,
+      @Nullable Value now) {}
+
+  private final KeyPast past;
+  private final long top;
+  private final List<Conflict> found = new ArrayList<>();
+
+  public KeyConflicts(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
+    this.past = new KeyPast(keyspace, damage, operations, key);
+    this.top = keyspace.lastRevision();
+  }
+
+  /** Whether a cursor can come from {@link #page}. */
+  public boolean accepts(byte[] cursor) {
+    UnitType type = cursor.length < 2 ? null : past.unitType(cursor[0]);
+    return cursor.length == 0
+        || (type != null
+            && cursor.length <= KeyLayout.MAX_WHOLE_BYTES + 2 * KeyLayout.MEMBER_HEAD
+            && cursor[1] >= type.firstUnitKind()
+            && cursor[1] <= type.lastUnitKind());
+  }
+
+  /** What {@link #page} has found. */
+  public List<Conflict> found() {
+    return found;
+  }
+
+  /** Finds at most {@code count} conflicts, and returns the next cursor. */
+  public byte[] page(byte[] cursor, long count) {
+    past.at(past.damage.toRevision()); // Throws if the history was purged.
+    try {
+      if (cursor.length > 0) {
+        UnitType type = requireNonNull(past.unitType(cursor[0]));
+        return addUnits(type, Arrays.copyOfRange(cursor, 1, cursor.length), count);
+      }
+      KeyTrace trace = trace();
+      UnitType type = trace.mergedType(past);
+      if (type != null) {
+        addExpiry(trace.expiry);
+        return addUnits(type, Units.FIRST, count);
+      }
+      addKey(trace);
+    } catch (NotMergeableException e) {
+      found.clear();
+      addKey(trace());
+    }
+    return Units.FIRST;
+  }
+
+  private KeyTrace trace() {
+    KeyTrace trace = new KeyTrace(past.damage, top);
+    complete(slice -> trace.advance(past, slice));
+    return trace;
+  }
+
+  /** Repeats a step until it returns true. A long read moves to another thread meanwhile. */
+  private void complete(Predicate<Slice> step) {
+    while (!step.test(Slice.ofRows(SLICE_ROWS))) {
+      past.keyspace.budget().willVisit(SLICE_ROWS);
+    }
+  }
+
+  private void addKey(KeyTrace trace) {
+    if (!trace.key.exists() || !trace.key.isWrittenLater()) {
+      return;
+    }
+    KeyPast.Version before = past.before(trace.key);
+    KeyPast.Version after = past.at(trace.key.after());
+    KeyPast.Version now = past.at(top, past.keyspace.context().stampMillis());
+    if (!past.keyspace.clock().isDue(before.entry().goneAt())
+        && !isSame(after, before)
+        && !isSame(now, before)) {
+      found.add(new Conflict("key", null, valueOf(before), valueOf(after), valueOf(now)));
+    }
+  }
+
+  private boolean isSame(KeyPast.Version is, KeyPast.Version was) {
+    KeyType type = was.entry().type();
+    past.keyspace.budget().willVisit(type == null ? 0 : type.rowsOf(was.entry().size()));
+    return ValueComparison.isSame(is.keyspace(), is.entry(), was.keyspace(), was.entry());
+  }
+
+  private void addExpiry(WriteRun run) {
+    KeyPast.Version now = past.at(top);
+    if (Verdict.ofExpiry(past, run, now.entry()) == Verdict.CONFLICT) {
+      found.add(
+          new Conflict(
+              "expiry",
+              null,
+              valueOf(past.at(run.before())),
+              valueOf(past.at(run.after())),
+              valueOf(now)));
+    }
+  }
+
+  private byte[] addUnits(UnitType type, byte[] from, long count) {
+    UnitTrace next = UnitTrace.ofAll(past, top, WINDOW_UNITS, from);
+    for (int i = 0; next != null && i < MAX_WINDOWS; i++) {
+      UnitTrace window = next;
+      complete(slice -> window.advance(past, type, slice));
+      past.keyspace.budget().willVisit(window.runs.size());
+      for (Map.Entry<byte[], WriteRun> each : window.runs.entrySet()) {
+        if (found.size() >= count) {
+          return cursorAt(type, each.getKey());
+        }
+        if (each.getValue().exists()) {
+          addUnit(type, each.getKey(), each.getValue());
+        }
+      }
+      next = window.next(past);
+    }
+    return next == null ? Units.FIRST : cursorAt(type, next.from());
+  }
+
+  private static byte[] cursorAt(UnitType type, byte[] id) {
+    return ByteBuffer.allocate(1 + id.length).put((byte) type.code()).put(id).array();
+  }
+
+  private void addUnit(UnitType type, byte[] id, WriteRun run) {
+    Slice slice = Slice.unlimited();
+    Unit before = past.unitsAt(run.before(), type).get(id, slice);
+    Unit after = past.unitsAt(run.after(), type).get(id, slice);
+    Unit now = past.unitsAt(top, type).get(id, slice);
+    if (Verdict.of(run, before, after, now) == Verdict.CONFLICT) {
+      Unit any = before != null ? before : requireNonNull(after);
+      found.add(
+          new Conflict(
+              any.kind(),
+              cut(List.of(ByteBuffer.wrap(any.name()))).get(0),
+              valueOf(type, before, run.before()),
+              valueOf(type, after, run.after()),
+              valueOf(type, now, top)));
+    }
+  }
+
+  private static @Nullable Value valueOf(UnitType type, @Nullable Unit unit, long revision) {
+    if (unit == null) {
+      return null;
+    }
+    List<ByteBuffer> content = type.shownContent(unit);
+    long bytes = content.stream().mapToLong(ByteBuffer::remaining).sum();
+    return new Value(type, bytes, unit.expiry(), revision, cut(content));
+  }
+
+  private static @Nullable Value valueOf(KeyPast.Version version) {
+    KeyEntry entry = version.entry();
+    KeyType type = entry.type();
+    if (type == null) {
+      return null;
+    }
+    List<byte[]> content = type.excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
+    return new Value(
+        type,
+        entry.size(),
+        entry.expiry(),
+        version.keyspace().context().revision(),
+        cut(content.stream().map(ByteBuffer::wrap).toList()));
+  }
+
+  private static List<byte[]> cut(List<ByteBuffer> parts) {
+    List<byte[]> kept = new ArrayList<>();
+    int freeBytes = MAX_BYTES;
+    for (int i = 0; i < Math.min(parts.size(), MAX_PARTS) && freeBytes > 0; i++) {
+      int length = Math.min(freeBytes, parts.get(i).remaining());
+      kept.add(KeyLayout.bytes(parts.get(i).slice().limit(length)));
+      freeBytes -= length;
+    }
+    return kept;
+  }
+}

@@ -1,0 +1,300 @@
+package heartwood.server.keyspace.history;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.ElementJournals;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.keyspace.event.NotificationClass;
+import heartwood.server.keyspace.job.Job;
+import heartwood.server.keyspace.limit.Slice;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges one key unit by unit, in slices, while clients go on writing it. Confined to the thread of
+ * its keyspace, valid within one revision.
+ *
+ * <ol>
+ *   <li>It builds the result in a draft, as of the revision at which it began.
+ *   <li>It catches up: each unit that clients have written since gets its present value. For a key
+ *       with rows, {@link ElementJournals} names these units. For a packed or absent one, another
+ *       {@link UnitTrace} finds them.
+ *   <li>In a revision in which it has caught up, the draft replaces the key's value.
+ * </ol>
+ *
+ * <p>A dry run only counts, and ends after the first step.
+ */
+final class KeyMerge {
+  /** A window has one unit for this many bytes of a slice. */
+  private static final int SLICE_BYTES_A_UNIT = 256;
+
+  private static final int MAX_WINDOW_UNITS = 1024;
+
+  /**
+   * Where a key's merge is stored.
+   *
+   * @param number of the job's part
+   */
+  record Place(Job job, int number, boolean isDryRun) {}
+
+  private final KeyPast past;
+  private final Keyspace keyspace;
+  private final Place place;
+  private final UnitType type;
+
+  /** The revision at which it began. */
+  private final long top;
+
+  /** The key's object at that revision, if it had rows. */
+  private final long objectId;
+
+  private final KeyEntry draft;
+  private UnitTrace window;
+  private boolean isBuilt;
+  private boolean isWatching;
+  private boolean hasRestored;
+  private long conflicts;
+
+  /**
+   * Begins a merge.
+   *
+   * @throws NotMergeableException if the key has another type
+   */
+  KeyMerge(KeyPast past, Place place, UnitType type) {
+    this.past = past;
+    this.keyspace = past.keyspace;
+    this.place = place;
+    this.type = type;
+    top = keyspace.lastRevision();
+    Units now = past.unitsAt(top, type);
+    objectId = now.entry.hasElementRows() ? now.entry.objectId() : KeyEntry.NO_OBJECT;
+    draft = keyspace.writer().draft(keyspace.find(past.key), new byte[0]);
+    window = UnitTrace.ofAll(past, top, capacity(), Units.FIRST);
+    if (!place.isDryRun()) {
+      now.packedUnits().forEach(unit -> set(unit, null, now, Slice.unlimited()));
+    }
+  }
+
+  /** Goes on with a stored merge. */
+  KeyMerge(KeyPast past, Place place, ByteBuffer in) {
+    this.past = past;
+    this.keyspace = past.keyspace;
+    this.place = place;
+    type = requireNonNull(past.unitType(in.getLong()));
+    top = in.getLong();
+    objectId = in.getLong();
+    draft = keyspace.writer().draft(keyspace.find(past.key), StateWriter.bytesIn(in));
+    window = UnitTrace.decode(in);
+    isBuilt = StateWriter.flagIn(in);
+    isWatching = StateWriter.flagIn(in);
+    hasRestored = StateWriter.flagIn(in);
+    conflicts = in.getLong();
+  }
+
+  /** Stores the progress. From the next revision on, the key's writes go into the journal. */
+  void save(StateWriter out) {
+    if (needsJournal() && !isWatching) {
+      journals()
+          .watch(
+              place.job().id(),
+              place.number(),
+              objectId,
+              type.firstUnitKind(),
+              type.lastUnitKind());
+      isWatching = true;
+    }
+    out.number(type.code()).number(top).number(objectId);
+    window.encode(out.bytes(draft.exists() ? draft.encode() : new byte[0]));
+    out.flag(isBuilt).flag(isWatching).flag(hasRestored).number(conflicts);
+  }
+
+  private int capacity() {
+    return (int) Math.min(MAX_WINDOW_UNITS, 1 + place.job().sliceBytes(0) / SLICE_BYTES_A_UNIT);
+  }
+
+  private boolean needsJournal() {
+    return objectId != KeyEntry.NO_OBJECT && !place.isDryRun();
+  }
+
+  private ElementJournals journals() {
+    return keyspace.writer().journals();
+  }
+
+  /** The object that the job owns, or {@link KeyEntry#NO_OBJECT}. */
+  long draftObjectId() {
+    return draft.hasElementRows() ? draft.objectId() : KeyEntry.NO_OBJECT;
+  }
+
+  /** Whether it only has to catch up. */
+  boolean isBuilt() {
+    return isBuilt;
+  }
+
+  boolean hasRestored() {
+    return hasRestored;
+  }
+
+  long conflicts() {
+    return conflicts;
+  }
+
+  /**
+   * Returns whether the draft can replace the key in this revision.
+   *
+   * @throws NotMergeableException also if a client has replaced the key's object
+   */
+  boolean advance(Slice slice) {
+    KeyEntry now = keyspace.find(past.key);
+    now.detach();
+    long nowObjectId = now.hasElementRows() ? now.objectId() : KeyEntry.NO_OBJECT;
+    if (nowObjectId != objectId && !place.isDryRun()) {
+      throw new NotMergeableException();
+    }
+    while (window.advance(past, type, slice) && takeWindow(slice)) {
+      UnitTrace next = window.next(past);
+      if (next == null) {
+        isBuilt = true;
+        if (needsJournal()) {
+          return takeJournal(now, slice);
+        }
+        if (window.top == keyspace.lastRevision() || place.isDryRun()) {
+          return isCurrent(now);
+        }
+        next = window.since(past);
+      }
+      window = next;
+    }
+    return false;
+  }
+
+  /** An expiry is in no window, because it writes nothing. */
+  private boolean isCurrent(KeyEntry now) {
+    if (past.unitsAt(window.top, type).entry.exists() != now.exists() && !place.isDryRun()) {
+      throw new NotMergeableException();
+    }
+    return true;
+  }
+
+  private boolean takeWindow(Slice slice) {
+    while (!window.runs.isEmpty()) {
+      byte[] id = window.runs.firstKey();
+      if (!slice.tryTakeRow(id.length)) {
+        return false;
+      }
+      WriteRun run = requireNonNull(window.runs.remove(id));
+      Units now = past.unitsAt(window.top, type);
+      if (!isBuilt) {
+        merge(id, run, now, slice);
+      } else if (run.isWrittenLater()) {
+        catchUp(id, past.unitsAt(window.floor, type), now, slice);
+      }
+    }
+    return true;
+  }
+
+  private void merge(byte[] id, WriteRun run, Units now, Slice slice) {
+    Unit is = now.get(id, slice);
+    if (run.exists()) {
+      Units before = past.unitsAt(run.before(), type);
+      Unit was = before.get(id, slice);
+      Verdict verdict = Verdict.of(run, was, past.unitsAt(run.after(), type).get(id, slice), is);
+      conflicts += verdict == Verdict.CONFLICT ? 1 : 0;
+      if (verdict == Verdict.RESTORED) {
+        hasRestored = true;
+        set(was, needsJournal() ? null : is, before, slice);
+        return;
+      }
+    }
+    if (needsJournal()) {
+      set(is, null, now, slice); // A packed value was copied at the beginning.
+    }
+  }
+
+  private boolean takeJournal(KeyEntry entry, Slice slice) {
+    Units now = new Units(keyspace, new KeyPast.Version(keyspace, entry), type);
+    long job = place.job().id();
+    List<ElementJournals.Written> page;
+    do {
+      page = journals().first(job, place.number(), capacity());
+      for (ElementJournals.Written each : page) {
+        if (!slice.tryTakeRow(each.id().length)) {
+          return false;
+        }
+        Keyspace then = keyspace.at(each.revision() - 1, 0);
+        catchUp(each.id(), new Units(keyspace, new KeyPast.Version(then, entry), type), now, slice);
+        journals().remove(job, place.number(), each.id());
+      }
+    } while (!page.isEmpty());
+    return true;
+  }
+
+  /** Gives the draft a unit that a client has written. If it was restored, it is a conflict now. */
+  private void catchUp(byte[] id, Units unwritten, Units now, Slice slice) {
+    Unit drafted = new Units(keyspace, new KeyPast.Version(keyspace, draft), type).get(id, slice);
+    Unit is = now.get(id, slice);
+    if (!Unit.isSame(drafted, is) && !Unit.isSame(drafted, unwritten.get(id, slice))) {
+      conflicts++;
+    }
+    set(is, drafted, now, slice);
+  }
+
+  /**
+   * @param unit the new value, or null to remove the unit
+   * @param drafted the value in the draft, or null
+   */
+  private void set(@Nullable Unit unit, @Nullable Unit drafted, Units source, Slice slice) {
+    if (place.isDryRun()) {
+      return;
+    }
+    long bytes = keyspace.writes().bytes();
+    if (unit != null) {
+      if (!type.putUnit(keyspace, draft, unit, source.keyspace, source.entry)) {
+        throw new NotMergeableException();
+      }
+    } else if (drafted != null) {
+      type.removeUnit(keyspace, draft, drafted);
+    }
+    slice.takeRows(0, Math.max(0, keyspace.writes().bytes() - bytes));
+  }
+
+  /**
+   * Gives the key the merged value and an expiry. {@link #advance} must have just returned true.
+   *
+   * @param before the key before the damage
+   */
+  void switchKey(KeyEntry before, long expiry) {
+    KeyEntry now = keyspace.find(past.key);
+    now.detach();
+    if (hasRestored) {
+      type.finishDraft(keyspace, draft, before, now);
+    }
+    if (!hasRestored) {
+      now.setExpiry(expiry);
+      keyspace.writer().save(now);
+    } else if (draft.exists() && !keyspace.clock().isDue(draft.goneAt())) {
+      draft.setExpiry(expiry);
+      keyspace.writer().adopt(draft, draft.objectId(), 0, now);
+      draft.setAbsent();
+    } else {
+      keyspace.writer().remove(now);
+    }
+    keyspace.events().ofKey(NotificationClass.GENERIC, now.exists() ? "restore" : "del", now);
+    int database = keyspace.databases().selected();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
+  }
+
+  /** Frees the draft, unless the key has got it. */
+  void close() {
+    if (isWatching) {
+      journals().unwatch(place.job().id(), place.number());
+    }
+    if (draft.hasElementRows()) {
+      place.job().drop(draft.objectId());
+    }
+  }
+}

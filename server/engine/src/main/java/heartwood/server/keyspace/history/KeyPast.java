@@ -1,0 +1,147 @@
+package heartwood.server.keyspace.history;
+
+import heartwood.server.keyspace.ExpirySweep;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.name.GlobPattern;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The history of one key, as the undo of a {@link Damage} reads it. Confined to the thread of its
+ * keyspace, valid within one command.
+ */
+final class KeyPast {
+  /** Each open moment holds a keyspace. */
+  private static final int MAX_OPEN_MOMENTS = 64;
+
+  /** A key at a moment. The entry stays valid after writes. */
+  record Version(Keyspace keyspace, KeyEntry entry) {}
+
+  final Keyspace keyspace;
+  final Damage damage;
+  final byte[] key;
+
+  private final Damage.Operations operations;
+  private final RevisionAuthors authors;
+  private final @Nullable GlobPattern clients;
+  private final Map<Long, Units> open = new HashMap<>();
+
+  KeyPast(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
+    this.keyspace = keyspace;
+    this.damage = damage;
+    this.operations = operations;
+    this.key = key;
+    this.authors = new RevisionAuthors(keyspace);
+    String client = damage.client();
+    this.clients = client == null ? null : new GlobPattern(client.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The writes up to this revision need not be read. Without an author, values say enough. */
+  long floor() {
+    return damage.hasAuthor() ? damage.toRevision() : damage.untilRevision();
+  }
+
+  /** Whether a revision after the {@link #floor} is part of the damage. */
+  boolean isByAuthor(long revision) {
+    if (revision > damage.untilRevision()
+        || (damage.isOnlyRewound()
+            && !operations.isRewind(KeyHistory.firstOperationOf(keyspace, revision)))) {
+      return false;
+    }
+    if (damage.user() == null && clients == null) {
+      return true;
+    }
+    Author author = authors.of(revision);
+    if (author == null || (damage.user() != null && !damage.user().equals(author.user()))) {
+      return false;
+    }
+    String client = author.client();
+    return clients == null
+        || (client != null && clients.matches(client.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Whether a revision removed expired keys or fields, which no client has asked for. */
+  boolean isSweep(long revision) {
+    return KeyHistory.firstOperationOf(keyspace, revision) == ExpirySweep.OPERATION;
+  }
+
+  /**
+   * Whether a client removed the key as a whole. That is a write to all units, even absent ones.
+   */
+  boolean isRemoval(HistoryEvent event) {
+    return event.type() == null
+        && operations.isOfWholeKeys(new KeyHistory(keyspace, key).operationOf(event.revision()));
+  }
+
+  /**
+   * Visits the key's events in {@code floor < r <= top}, newest first, each with the state before
+   * it. Returns whether it has visited all. Otherwise the visitor returned false, or there are too
+   * many for one walk.
+   */
+  boolean walk(long floor, long top, BiPredicate<HistoryEvent, HistoryEvent> visitor) {
+    KeyHistory history = new KeyHistory(keyspace, key);
+    history.requireAskable(floor);
+    @Nullable HistoryEvent[] newer = {null};
+    boolean[] goesOn = {true};
+    boolean isWhole =
+        history.walk(
+            floor + 1,
+            top,
+            older -> {
+              goesOn[0] = newer[0] == null || visitor.test(newer[0], older);
+              newer[0] = older;
+              return goesOn[0];
+            });
+    HistoryEvent base = history.base();
+    if (base == null || !base.isThereAt(keyspace.stampOf(floor))) {
+      base = HistoryEvent.absence(floor);
+    }
+    return isWhole && goesOn[0] && (newer[0] == null || visitor.test(newer[0], base));
+  }
+
+  /** The key at a revision, unless it had expired by a stamp. */
+  Version at(long revision, long stampMillis) {
+    Keyspace then = keyspace.at(revision, stampMillis);
+    KeyEntry entry = then.find(key);
+    entry.detach();
+    return new Version(then, entry);
+  }
+
+  Version at(long revision) {
+    return at(revision, keyspace.stampOf(revision));
+  }
+
+  /** The key just before a run. */
+  Version before(WriteRun run) {
+    long stampMillis =
+        damage.hasAuthor() ? keyspace.stampOf(run.before() + 1) : damage.toStampMillis();
+    return at(run.before(), stampMillis);
+  }
+
+  /** The type that has a code, if its values are merged unit by unit. */
+  @Nullable UnitType unitType(long code) {
+    for (KeyType each : keyspace.types()) {
+      if (each.code() == code && each instanceof UnitType type) {
+        return damage.policy() == Damage.Policy.MERGE ? type : null;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * @throws NotMergeableException if the key had another type
+   */
+  Units unitsAt(long revision, UnitType type) {
+    if (open.size() == MAX_OPEN_MOMENTS) {
+      open.clear();
+    }
+    return open.computeIfAbsent(revision, each -> new Units(keyspace, at(each), type));
+  }
+}

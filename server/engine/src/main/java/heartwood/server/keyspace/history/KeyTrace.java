@@ -1,0 +1,113 @@
+package heartwood.server.keyspace.history;
+
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.Slice;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the {@link WriteRun}s of a key as a whole and of its expiry, in slices. Confined to one
+ * thread.
+ */
+final class KeyTrace {
+  private static final int NO_TYPE = 0;
+
+  /** The last revision that it reads. */
+  final long top;
+
+  final WriteRun key;
+  final WriteRun expiry;
+
+  /** The events after this revision are done. */
+  private long revision;
+
+  /** The code of the last type that the key had. */
+  private long typeCode = NO_TYPE;
+
+  /** Whether the author also wrote the key before its run. */
+  private boolean hasEarlierRun;
+
+  KeyTrace(Damage damage, long top) {
+    this.top = top;
+    this.revision = top;
+    this.key = WriteRun.of(damage);
+    this.expiry = WriteRun.of(damage);
+  }
+
+  KeyTrace(ByteBuffer in) {
+    top = in.getLong();
+    revision = in.getLong();
+    typeCode = in.getLong();
+    hasEarlierRun = StateWriter.flagIn(in);
+    key = WriteRun.decode(in);
+    expiry = WriteRun.decode(in);
+  }
+
+  void encode(StateWriter out) {
+    out.number(top).number(revision).number(typeCode).flag(hasEarlierRun);
+    key.encode(out);
+    expiry.encode(out);
+  }
+
+  /** Returns false if the slice is used up before the trace is complete. */
+  boolean advance(KeyPast past, Slice slice) {
+    while (revision > past.floor()) {
+      boolean isWhole =
+          past.walk(
+              past.floor(),
+              revision,
+              (newer, older) -> slice.tryTakeRow(0) && take(past, newer, older));
+      if (isWhole) {
+        revision = past.floor();
+      } else if (slice.isUsedUp()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns whether older events matter. */
+  private boolean take(KeyPast past, HistoryEvent newer, HistoryEvent older) {
+    long written = newer.revision();
+    revision = written - 1;
+    KeyType type = newer.type() != null ? newer.type() : older.type();
+    typeCode = typeCode == NO_TYPE && type != null ? type.code() : typeCode;
+    boolean wasThere = older.type() != null && older.isThereAt(past.keyspace.stampOf(written));
+    if ((newer.type() != null || wasThere) && !past.isSweep(written)) {
+      hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
+      key.onWrite(written, past);
+      if (newer.expiry() != older.expiry() || past.isRemoval(newer)) {
+        expiry.onWrite(written, past);
+      }
+    }
+    boolean hasAllRuns = expiry.isComplete() && (hasEarlierRun || !past.damage.hasAuthor());
+    if (key.isComplete() && (hasAllRuns || past.unitType(typeCode) == null)) {
+      revision = past.floor();
+    }
+    return revision > past.floor();
+  }
+
+  /**
+   * The type by whose units the key is merged. Null if the key is one unit, or if restoring it as a
+   * whole has the same result.
+   */
+  @Nullable UnitType mergedType(KeyPast past) {
+    if (!key.exists() || !(key.isWrittenLater() || hasEarlierRun)) {
+      return null;
+    }
+    boolean isOver =
+        past.keyspace.clock().isDue(past.before(key).entry().goneAt())
+            && !past.at(key.after()).entry().exists();
+    return isOver ? null : past.unitType(typeCode);
+  }
+
+  /** Compares the key before and after its run, from a position on. */
+  ValueComparison damage(KeyPast past, byte[] from, Slice slice) {
+    KeyPast.Version before = past.before(key);
+    KeyPast.Version after = past.at(key.after());
+    return new ValueComparison(
+        after.keyspace(), after.entry(), before.keyspace(), before.entry(), from, slice);
+  }
+}

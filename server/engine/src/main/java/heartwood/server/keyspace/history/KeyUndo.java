@@ -1,0 +1,246 @@
+package heartwood.server.keyspace.history;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.BelowFloorException;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyType;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.Slice;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how a {@link Damage} is undone for one key of a {@link RewindJob}, and merges the key if
+ * it must. Confined to the thread of its keyspace, valid within one revision.
+ *
+ * <pre>
+ *   TRACING ──► UNDAMAGED ◄── COMPARING ──► WHOLE     the job restores the key, or keeps it
+ *      │                          ▲           │
+ *      └──► MERGING ──────────────┘           └──► TRACING, at the key's first later write
+ * </pre>
+ */
+final class KeyUndo {
+  /** After this many failed merges, the key is one unit. */
+  private static final int MAX_MERGES = 3;
+
+  /** The ordinals are stored. */
+  private enum Phase {
+    TRACING,
+    MERGING,
+    /** The key was written later. That is a conflict only if the damage has changed the key. */
+    COMPARING,
+    WHOLE,
+    UNDAMAGED
+  }
+
+  private final KeyPast past;
+  private final KeyMerge.Place place;
+  private Phase phase = Phase.TRACING;
+  private KeyTrace trace;
+  private long failedMerges;
+  private byte[] position = ValueComparison.BEGINNING;
+  private @Nullable KeyMerge merge;
+
+  /** What the switch needs of the history. It is read before any key is written. */
+  private record Facts(
+      KeyPast.Version before, KeyEntry now, boolean isRecreated, Verdict ofExpiry, long expiry) {}
+
+  private @Nullable Facts facts;
+
+  KeyUndo(KeyPast past, KeyMerge.Place place) {
+    this.past = past;
+    this.place = place;
+    this.trace = new KeyTrace(past.damage, past.keyspace.lastRevision());
+  }
+
+  KeyUndo(KeyPast past, KeyMerge.Place place, ByteBuffer in) {
+    this.past = past;
+    this.place = place;
+    phase = Phase.values()[(int) in.getLong()];
+    trace = new KeyTrace(in);
+    failedMerges = in.getLong();
+    position = StateWriter.bytesIn(in);
+    merge = StateWriter.flagIn(in) ? new KeyMerge(past, place, in) : null;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
+  void save(StateWriter out) {
+    trace.encode(out.number(phase.ordinal()));
+    out.number(failedMerges).bytes(position).flag(merge != null);
+    if (merge != null) {
+      merge.save(out);
+    }
+  }
+
+  /**
+   * Returns whether the key's result is decided for this revision.
+   *
+   * @throws BelowFloorException if the key's history was purged or trimmed
+   */
+  boolean advance(Slice slice) {
+    new KeyHistory(past.keyspace, past.key).requireAskable(past.damage.toRevision());
+    Phase last;
+    do {
+      last = phase;
+      if (!step(slice)) {
+        return false;
+      }
+    } while (phase != last);
+    facts = trace.key.exists() ? readFacts() : null;
+    return true;
+  }
+
+  private boolean step(Slice slice) {
+    switch (phase) {
+      case TRACING -> {
+        if (!trace.advance(past, slice)) {
+          return false;
+        }
+        phase = trace.mergedType(past) != null ? Phase.MERGING : phaseOfWholeKey();
+      }
+      case MERGING -> {
+        return merge(slice);
+      }
+      case COMPARING -> {
+        ValueComparison damage = trace.damage(past, position, slice);
+        ValueComparison.Result result = damage.compare();
+        position = damage.position();
+        if (result == ValueComparison.Result.UNFINISHED) {
+          return false;
+        }
+        phase = result == ValueComparison.Result.SAME ? Phase.UNDAMAGED : Phase.WHOLE;
+      }
+      case WHOLE -> {
+        if (!trace.key.isWrittenLater() && LaterWrites.exist(past.keyspace, past.key, trace.top)) {
+          trace = new KeyTrace(past.damage, past.keyspace.lastRevision());
+          phase = Phase.TRACING;
+        }
+      }
+      case UNDAMAGED -> {}
+    }
+    return true;
+  }
+
+  private Phase phaseOfWholeKey() {
+    if (!trace.key.exists()) {
+      return Phase.UNDAMAGED;
+    }
+    return trace.key.isWrittenLater() ? Phase.COMPARING : Phase.WHOLE;
+  }
+
+  private boolean merge(Slice slice) {
+    for (; failedMerges < MAX_MERGES; failedMerges++) {
+      try {
+        if (merge == null) {
+          UnitType type = trace.mergedType(past);
+          if (type == null) {
+            break; // The old value has expired meanwhile.
+          }
+          merge = new KeyMerge(past, place, type);
+        }
+        return merge.advance(slice);
+      } catch (NotMergeableException e) {
+        close();
+      }
+    }
+    phase = phaseOfWholeKey();
+    return true;
+  }
+
+  /** Whether the key only waits for the merge to catch up with its writers. */
+  boolean isCatchingUp() {
+    return merge != null && merge.isBuilt();
+  }
+
+  /** Makes the key a conflict as a whole, because its writers are faster than the merge. */
+  void giveUp() {
+    close();
+    failedMerges = MAX_MERGES;
+  }
+
+  /** Frees what the merge has built, unless the key has got it. */
+  void close() {
+    if (merge != null) {
+      merge.close();
+      merge = null;
+    }
+  }
+
+  long draftObjectId() {
+    return merge == null ? KeyEntry.NO_OBJECT : merge.draftObjectId();
+  }
+
+  boolean isMerging() {
+    return phase == Phase.MERGING;
+  }
+
+  private Facts readFacts() {
+    KeyPast.Version before = past.before(trace.key);
+    KeyEntry now = past.keyspace.find(past.key);
+    boolean isRecreated =
+        trace.key.isWrittenLater()
+            && before.entry().exists()
+            && now.exists()
+            && !past.at(trace.key.after()).entry().exists();
+    Verdict ofExpiry = merge == null ? Verdict.STAYS : Verdict.ofExpiry(past, trace.expiry, now);
+    long expiry = now.expiry();
+    if (merge != null && (ofExpiry == Verdict.RESTORED || !now.exists())) {
+      expiry =
+          past.at((trace.expiry.exists() ? trace.expiry : trace.key).before()).entry().expiry();
+    }
+    return new Facts(before, now, isRecreated, ofExpiry, expiry);
+  }
+
+  // After advance has returned true.
+
+  /** The moment whose value the job restores as a whole; null if it restores none. */
+  @Nullable Keyspace wholeMoment() {
+    return phase == Phase.WHOLE ? requireNonNull(facts).before().keyspace() : null;
+  }
+
+  /** Whether the whole key must keep its value. */
+  boolean isKept() {
+    return trace.key.isWrittenLater() && past.damage.policy() != Damage.Policy.RESTORE;
+  }
+
+  /** Adds the conflict, if any, to the result of restoring or keeping the whole key. */
+  KeyRewinder.Result ofWhole(KeyRewinder.Result result) {
+    KeyRewinder.Outcome outcome = result.outcome();
+    KeyEntry before = requireNonNull(facts).before().entry();
+    long elements = before.type() instanceof ScalarType ? 1 : Math.max(1, before.size());
+    boolean isSkipped = outcome == KeyRewinder.Outcome.SKIPPED;
+    boolean isConflict = isSkipped || (outcome.isWrite() && trace.key.isWrittenLater());
+    return result(outcome, isConflict ? 1 : 0, isSkipped ? elements : 0);
+  }
+
+  /** Switches a merged key. Returns null if the author has not written the key. */
+  KeyRewinder.@Nullable Result finish() {
+    Facts known = facts;
+    KeyMerge merged = merge;
+    if (known == null || merged == null) {
+      return known == null ? null : result(KeyRewinder.Outcome.UNCHANGED, 0, 0);
+    }
+    long conflicts = merged.conflicts() + (known.ofExpiry() == Verdict.CONFLICT ? 1 : 0);
+    KeyRewinder.Outcome outcome = KeyRewinder.Outcome.MERGED;
+    if (!merged.hasRestored() && known.ofExpiry() != Verdict.RESTORED) {
+      outcome = conflicts > 0 ? KeyRewinder.Outcome.SKIPPED : KeyRewinder.Outcome.UNCHANGED;
+    } else if (past.keyspace.clock().isDue(known.expiry())) {
+      outcome = KeyRewinder.Outcome.EXPIRED;
+    } else if (!place.isDryRun()) {
+      merged.switchKey(known.before().entry(), known.expiry());
+    }
+    close();
+    return result(outcome, conflicts, conflicts);
+  }
+
+  private KeyRewinder.Result result(KeyRewinder.Outcome outcome, long conflicts, long loss) {
+    Facts known = requireNonNull(facts);
+    KeyEntry before = known.before().entry();
+    KeyType type = before.exists() ? before.type() : known.now().type();
+    return new KeyRewinder.Result(
+        outcome, before.version(), type, conflicts, loss, known.isRecreated() && conflicts > 0);
+  }
+}

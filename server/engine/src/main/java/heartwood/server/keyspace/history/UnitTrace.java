@@ -1,0 +1,317 @@
+package heartwood.server.keyspace.history;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.PackedElements;
+import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.Slice;
+import heartwood.storage.Past;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the {@link WriteRun} of each unit of a key, in slices. Confined to one thread.
+ *
+ * <p>A key may have millions of units and of versions, so the trace works on a window: a range of
+ * ids with a limited number of units. If it finds more, the range shrinks. For each window it walks
+ * through the key's history from the newest event to the oldest:
+ *
+ * <ul>
+ *   <li>While the key keeps one object with rows, the versions of a unit's row are its writes. A
+ *       binary search finds where such a stretch begins, so the key's own versions are not read.
+ *   <li>A packed value knows which revision wrote each member.
+ *   <li>Where the value was replaced, the units that differ count as written.
+ * </ul>
+ */
+final class UnitTrace {
+  /** It reads the writes in {@code floor < r <= top}. */
+  final long floor;
+
+  final long top;
+
+  /** The units of the window. The caller removes each one that it has dealt with. */
+  final NavigableMap<byte[], WriteRun> runs = new TreeMap<>(Arrays::compareUnsigned);
+
+  private final int capacity;
+
+  /** Whether the window has all units that a merge needs, or only the written ones. */
+  private final boolean listsAll;
+
+  /** The window is {@code from <= id < end}. */
+  private final byte[] from;
+
+  private byte[] end = Units.END;
+  private boolean isListed;
+
+  /** The events after this revision are done, and the next one is done below the position. */
+  private long revision;
+
+  private byte[] position;
+
+  /** The run of every unit that was not found yet. */
+  private final WriteRun others;
+
+  private UnitTrace(
+      long floor, long top, int capacity, boolean listsAll, byte[] from, WriteRun others) {
+    this.floor = floor;
+    this.top = top;
+    this.capacity = capacity;
+    this.listsAll = listsAll;
+    this.from = from;
+    this.position = from;
+    this.revision = top;
+    this.others = others;
+  }
+
+  /** Traces all units that exist at the top or may be damaged, from an id on. */
+  static UnitTrace ofAll(KeyPast past, long top, int capacity, byte[] from) {
+    return new UnitTrace(past.floor(), top, capacity, true, from, WriteRun.of(past.damage));
+  }
+
+  /** Traces the units that were written since this trace's top. */
+  UnitTrace since(KeyPast past) {
+    long last = past.keyspace.lastRevision();
+    return new UnitTrace(top, last, capacity, false, Units.FIRST, WriteRun.of(past.damage));
+  }
+
+  /** The next window; null after the last one. */
+  @Nullable UnitTrace next(KeyPast past) {
+    return Arrays.equals(end, Units.END)
+        ? null
+        : new UnitTrace(floor, top, capacity, listsAll, end, WriteRun.of(past.damage));
+  }
+
+  byte[] from() {
+    return from;
+  }
+
+  /**
+   * Returns false if the slice is used up before the window's runs are complete.
+   *
+   * @throws NotMergeableException if the key had another type, or has expired
+   */
+  boolean advance(KeyPast past, UnitType type, Slice slice) {
+    if (listsAll && !isListed) {
+      if (!slice.tryTakeRow(0)) {
+        return false;
+      }
+      list(past.unitsAt(top, type), slice);
+      if (others.exists()) {
+        list(past.unitsAt(others.before(), type), slice);
+        list(past.unitsAt(others.after(), type), slice);
+      }
+      isListed = true;
+    }
+    while (revision > floor) {
+      if (past.walk(floor, revision, (newer, older) -> take(past, type, newer, older, slice))) {
+        revision = floor;
+      } else if (slice.isUsedUp()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void list(Units units, Slice slice) {
+    List<byte[]> ids = units.ids(from, end, capacity + 1);
+    ids.forEach(this::admit);
+    slice.takeRows(ids.size(), 0);
+  }
+
+  /** Adds a unit to the window if it belongs there, and returns its run. Otherwise null. */
+  private @Nullable WriteRun admit(byte[] id) {
+    if (Arrays.compareUnsigned(id, from) < 0 || Arrays.compareUnsigned(id, end) >= 0) {
+      return null;
+    }
+    runs.computeIfAbsent(id, each -> others.copy());
+    if (runs.size() > capacity) {
+      end = requireNonNull(runs.pollLastEntry()).getKey();
+    }
+    return runs.get(id);
+  }
+
+  /** Takes an event, or a whole stretch of them. Returns whether the walk may go on. */
+  private boolean take(
+      KeyPast past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
+    long written = newer.revision();
+    if ((newer.type() != null && newer.type() != type)
+        || (older.type() != null && older.type() != type)
+        || !newer.isThereAt(past.keyspace.stampOf(revision))
+        || !older.isThereAt(past.keyspace.stampOf(written))) {
+      throw new NotMergeableException();
+    }
+    if (hasRows(newer) && hasRows(older) && newer.objectId() == older.objectId()) {
+      long first = firstOfStretch(past, newer.objectId(), written - 1);
+      if (takeRows(past, type, newer.objectId(), first, written, slice)) {
+        moveTo(first);
+      }
+      return false;
+    }
+    if (older.type() != null && past.isRemoval(newer)) {
+      if (!listsAll) {
+        throw new NotMergeableException(); // The window cannot name all units that this writes.
+      }
+      others.onWrite(written, past);
+      runs.values().forEach(run -> run.onWrite(written, past));
+    }
+    boolean isDone =
+        (hasRows(newer) || hasRows(older))
+            ? takeReplacement(past, type, written, slice)
+            : takePacked(past, type, newer, older, slice);
+    if (isDone) {
+      moveTo(written - 1);
+    }
+    return isDone;
+  }
+
+  private void moveTo(long olderRevision) {
+    revision = olderRevision;
+    position = from;
+  }
+
+  private static boolean hasRows(HistoryEvent event) {
+    return event.objectId() != KeyEntry.NO_OBJECT && event.packed() == null;
+  }
+
+  /** The first revision, not below the floor, since which the key has an object with rows. */
+  private long firstOfStretch(KeyPast past, long objectId, long inside) {
+    long low = floor;
+    long high = inside;
+    for (long tried = floor; low < high; tried = low + (high - low) / 2) {
+      KeyEntry entry = past.at(tried, 0).entry();
+      if (entry.hasElementRows() && entry.objectId() == objectId) {
+        high = tried;
+      } else {
+        low = tried + 1;
+      }
+    }
+    return high;
+  }
+
+  /** Takes the writes in {@code first < r <= last} to the rows of an object. */
+  private boolean takeRows(
+      KeyPast past, UnitType type, long objectId, long first, long last, Slice slice) {
+    Past history = past.keyspace.past();
+    byte[] begin = Units.rawKey(type, objectId, position);
+    for (byte[] rawKey :
+        history.keys(begin, Units.rawKey(type, objectId, end), first, last, capacity + 1)) {
+      WriteRun run = admit(Units.idIn(rawKey));
+      if (run == null) {
+        break;
+      }
+      position = Units.idIn(rawKey);
+      long to = Math.min(last, run.oldestWrite() - 1);
+      long youngerBorn = Past.Versions.ALIVE;
+      try (Past.Versions versions = history.versions(rawKey, first, to)) {
+        while (!run.isComplete() && versions.next()) {
+          if (!slice.tryTakeRow(0)) {
+            return false;
+          }
+          long died = versions.died();
+          if (died <= to && died != youngerBorn && !past.isSweep(died)) {
+            run.onWrite(died, past);
+          }
+          youngerBorn = versions.born();
+          if (youngerBorn > first) {
+            run.onWrite(youngerBorn, past);
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean takeReplacement(KeyPast past, UnitType type, long written, Slice slice) {
+    Units newer = past.unitsAt(written, type);
+    Units older = past.unitsAt(written - 1, type);
+    Set<byte[]> ids = new TreeSet<>(Arrays::compareUnsigned);
+    ids.addAll(newer.ids(position, end, capacity + 1));
+    ids.addAll(older.ids(position, end, capacity + 1));
+    for (byte[] id : ids) {
+      WriteRun run = admit(id);
+      if (run == null) {
+        break;
+      }
+      position = id;
+      if (!slice.tryTakeRow(0)) {
+        return false;
+      }
+      if (!Unit.isSame(newer.get(id, slice), older.get(id, slice))) {
+        run.onWrite(written, past);
+      }
+    }
+    return true;
+  }
+
+  /** Takes an event between two values that are packed or absent. */
+  private boolean takePacked(
+      KeyPast past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
+    if (!slice.tryTakeRow(newer.size() + older.size())) {
+      return false;
+    }
+    PackedElements is = Objects.requireNonNullElse(newer.packed(), PackedElements.empty(0));
+    PackedElements was = Objects.requireNonNullElse(older.packed(), PackedElements.empty(0));
+    Consumer<byte[]> onWrite =
+        member -> {
+          WriteRun run = admit(Units.idOf(past.keyspace, type, member));
+          if (run != null) {
+            run.onWrite(newer.revision(), past);
+          }
+        };
+    boolean isSameObject = newer.objectId() == older.objectId();
+    long stayed = 0;
+    for (int at = is.first(); at < is.end(); at = is.next(at)) {
+      if (isSameObject && is.revision(at) != newer.revision()) {
+        stayed++;
+        continue;
+      }
+      int old = was.find(is.name(at));
+      stayed += old == PackedElements.NONE ? 0 : 1;
+      if (isSameObject || old == PackedElements.NONE || !was.value(old).equals(is.value(at))) {
+        onWrite.accept(is.name(at));
+      }
+    }
+    for (int at = was.first(); stayed < older.size() && at < was.end(); at = was.next(at)) {
+      if (is.find(was.name(at)) == PackedElements.NONE) {
+        onWrite.accept(was.name(at));
+      }
+    }
+    return true;
+  }
+
+  void encode(StateWriter out) {
+    out.number(floor).number(top).number(capacity).flag(listsAll).bytes(from);
+    others.encode(out);
+    out.bytes(end).flag(isListed).number(revision).bytes(position).number(runs.size());
+    runs.forEach((id, run) -> run.encode(out.bytes(id)));
+  }
+
+  static UnitTrace decode(ByteBuffer in) {
+    UnitTrace trace =
+        new UnitTrace(
+            in.getLong(),
+            in.getLong(),
+            (int) in.getLong(),
+            StateWriter.flagIn(in),
+            StateWriter.bytesIn(in),
+            WriteRun.decode(in));
+    trace.end = StateWriter.bytesIn(in);
+    trace.isListed = StateWriter.flagIn(in);
+    trace.revision = in.getLong();
+    trace.position = StateWriter.bytesIn(in);
+    for (long count = in.getLong(); count > 0; count--) {
+      trace.runs.put(StateWriter.bytesIn(in), WriteRun.decode(in));
+    }
+    return trace;
+  }
+}

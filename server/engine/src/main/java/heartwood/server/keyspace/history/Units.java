@@ -1,0 +1,124 @@
+package heartwood.server.keyspace.history;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.PackedElements;
+import heartwood.server.keyspace.collection.MemberType;
+import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.Slice;
+import heartwood.storage.Cursor;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The units of one value, packed or in rows. A unit's id is the raw key of its row after the object
+ * id. Units that have expired by now are absent. Confined to the thread of its keyspace, valid
+ * within one command, and only while the value does not change.
+ */
+final class Units {
+  /** Below and above every id. */
+  static final byte[] FIRST = {};
+
+  static final byte[] END = {(byte) 0xff};
+
+  private static final int OBJECT_BYTES = KeyLayout.ELEMENT_HEAD - 1;
+
+  /** A merge holds a unit's values before, after and now, and writes one. */
+  private static final int COPIES = 4;
+
+  final Keyspace keyspace;
+  final KeyEntry entry;
+
+  private final Keyspace present;
+  private final UnitType type;
+  private final NavigableMap<byte[], Unit> packed = new TreeMap<>(Arrays::compareUnsigned);
+
+  /**
+   * @throws NotMergeableException if the value has another type
+   */
+  Units(Keyspace present, KeyPast.Version version, UnitType type) {
+    this.present = present;
+    this.keyspace = version.keyspace();
+    this.entry = version.entry();
+    this.type = type;
+    if (entry.exists() && entry.type() != type) {
+      throw new NotMergeableException();
+    }
+    for (Unit unit : packedUnits()) {
+      packed.put(idOf(keyspace, type, unit.name()), unit);
+    }
+  }
+
+  /** The units of a packed value in the order in which commands list them; otherwise none. */
+  List<Unit> packedUnits() {
+    List<Unit> units = new ArrayList<>();
+    if (entry.isPacked()) {
+      PackedElements members = entry.packed();
+      for (int at = members.first(); at < members.end(); at = members.next(at)) {
+        units.add(((MemberType) type).unitIn(members, at));
+      }
+    }
+    return units;
+  }
+
+  /** The id of a member of a packed value. */
+  static byte[] idOf(Keyspace keyspace, UnitType type, byte[] member) {
+    return idIn(keyspace.layout().memberKey(0, type.firstUnitKind(), member));
+  }
+
+  static byte[] idIn(byte[] rawKey) {
+    return Arrays.copyOfRange(rawKey, OBJECT_BYTES, rawKey.length);
+  }
+
+  /** The raw key of an id, or of a bound of ids, within the rows of an object's units. */
+  static byte[] rawKey(UnitType type, long objectId, byte[] id) {
+    if (id.length == 0) {
+      return KeyLayout.elementPosition(objectId, type.firstUnitKind());
+    }
+    if (Arrays.equals(id, END)) {
+      return KeyLayout.after(KeyLayout.elementPosition(objectId, type.lastUnitKind()));
+    }
+    byte[] object = KeyLayout.objectPosition(objectId);
+    return ByteBuffer.allocate(OBJECT_BYTES + id.length).put(object).put(id).array();
+  }
+
+  /** The first ids {@code from <= id < end}. They may include those of expired units. */
+  List<byte[]> ids(byte[] from, byte[] end, int max) {
+    if (!entry.hasElementRows()) {
+      return packed.subMap(from, end).keySet().stream().limit(max).toList();
+    }
+    List<byte[]> ids = new ArrayList<>();
+    long object = entry.objectId();
+    try (Cursor rows =
+        keyspace.reads().scan(rawKey(type, object, from), rawKey(type, object, end))) {
+      while (ids.size() < max && rows.next()) {
+        ids.add(idIn(KeyLayout.bytes(rows.key())));
+      }
+    }
+    return ids;
+  }
+
+  /** A unit, or null if it is absent. The slice pays for its bytes. */
+  @Nullable Unit get(byte[] id, Slice slice) {
+    if (!entry.hasElementRows()) {
+      return packed.get(id);
+    }
+    byte[] rawKey = rawKey(type, entry.objectId(), id);
+    Row row = keyspace.reads().get(rawKey);
+    if (row == null) {
+      return null;
+    }
+    present.meter().requireFree((long) COPIES * row.value().remaining());
+    slice.takeRows(0, row.value().remaining());
+    Unit unit = type.unitIn(keyspace, entry, ByteBuffer.wrap(rawKey), row.value());
+    return present.clock().isDue(unit.expiry()) ? null : unit;
+  }
+}

@@ -1,0 +1,35 @@
+package heartwood.server.keyspace.history;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.collection.Unit;
+import org.jspecify.annotations.Nullable;
+
+/** The result of the three-way merge for one unit. */
+enum Verdict {
+  /** It was not damaged, or it has its old value again. */
+  STAYS,
+  RESTORED,
+  /** It was damaged and then written again, so it stays as it is. */
+  CONFLICT;
+
+  /** Judges a unit by its run, which must exist, and by its three values. */
+  static Verdict of(WriteRun run, @Nullable Unit before, @Nullable Unit after, @Nullable Unit now) {
+    if (Unit.isSame(before, after) || Unit.isSame(before, now)) {
+      return STAYS;
+    }
+    return run.isWrittenLater() || !Unit.isSame(after, now) ? CONFLICT : RESTORED;
+  }
+
+  /** Judges the expiry of a key. A key that is absent now has none to keep. */
+  static Verdict ofExpiry(KeyPast past, WriteRun run, KeyEntry now) {
+    if (!run.exists() || !now.exists()) {
+      return STAYS;
+    }
+    long before = past.at(run.before()).entry().expiry();
+    long after = past.at(run.after()).entry().expiry();
+    if (before == after || before == now.expiry()) {
+      return STAYS;
+    }
+    return run.isWrittenLater() || after != now.expiry() ? CONFLICT : RESTORED;
+  }
+}

@@ -1,0 +1,100 @@
+package heartwood.server.keyspace.history;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The writes of a {@link Damage} to one unit: the author's last unbroken run, or without an author
+ * the whole interval. It learns the unit's writes from the newest to the oldest. Confined to one
+ * thread.
+ *
+ * <pre>
+ *   other   author   other   author   author   other   │ until │   anyone
+ *                          └──── the run ────┘ └──── written later ─────┘
+ * </pre>
+ */
+final class WriteRun {
+  private static final long NONE = -1;
+
+  /** The revisions at which the unit has its values before and after the damage. */
+  private long before = NONE;
+
+  private long after = NONE;
+  private long oldestWrite = Long.MAX_VALUE;
+  private boolean isWrittenLater;
+  private boolean isComplete;
+
+  /** A run that has seen no write. */
+  static WriteRun of(Damage damage) {
+    WriteRun run = new WriteRun();
+    if (!damage.hasAuthor()) {
+      run.before = damage.toRevision();
+      run.after = damage.untilRevision();
+    }
+    return run;
+  }
+
+  /** Takes the next older write. A write that it has seen before changes nothing. */
+  void onWrite(long revision, KeyPast past) {
+    if (isComplete || revision >= oldestWrite) {
+      return;
+    }
+    oldestWrite = revision;
+    if (past.isByAuthor(revision)) {
+      after = exists() ? after : revision;
+      before = revision - 1;
+    } else {
+      isComplete = exists();
+      isWrittenLater |= revision > after;
+    }
+  }
+
+  /** Whether the damage may have reached the unit. */
+  boolean exists() {
+    return after != NONE;
+  }
+
+  long before() {
+    return before;
+  }
+
+  long after() {
+    return after;
+  }
+
+  long oldestWrite() {
+    return oldestWrite;
+  }
+
+  boolean isWrittenLater() {
+    return isWrittenLater;
+  }
+
+  /** Whether older writes no longer matter. */
+  boolean isComplete() {
+    return isComplete;
+  }
+
+  WriteRun copy() {
+    WriteRun copy = new WriteRun();
+    copy.before = before;
+    copy.after = after;
+    copy.oldestWrite = oldestWrite;
+    copy.isWrittenLater = isWrittenLater;
+    copy.isComplete = isComplete;
+    return copy;
+  }
+
+  void encode(StateWriter out) {
+    out.number(before).number(after).number(oldestWrite).flag(isWrittenLater).flag(isComplete);
+  }
+
+  static WriteRun decode(ByteBuffer in) {
+    WriteRun run = new WriteRun();
+    run.before = in.getLong();
+    run.after = in.getLong();
+    run.oldestWrite = in.getLong();
+    run.isWrittenLater = StateWriter.flagIn(in);
+    run.isComplete = StateWriter.flagIn(in);
+    return run;
+  }
+}

@@ -1,0 +1,109 @@
+package heartwood.server.types.stream;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.command.RedisText;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.collection.Unit;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The units of a stream: each entry, and each group with its consumers and pending entries. A
+ * group's content is its last delivered id, its number of pending entries, and then each consumer's
+ * name and share of them. Stateless.
+ */
+final class StreamUnits {
+  private static final String ENTRY = "entry";
+  private static final String GROUP = "group";
+
+  /** Pending entries are copied in pages, because a write ends a cursor. */
+  private static final int PAGE_ROWS = 512;
+
+  private StreamUnits() {}
+
+  static Unit decode(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row) {
+    if (rawKey.get(rawKey.position() + KeyLayout.ELEMENT_HEAD - 1) == StreamLayout.ENTRY) {
+      StreamEntry found = StreamEntry.decode(StreamLayout.idOf(rawKey), row).copy();
+      return new Unit(ENTRY, textOf(found.id()).array(), found.parts(), KeyEntry.NO_EXPIRY);
+    }
+    StreamGroup group =
+        StreamGroup.decode(keyspace, StreamValue.open(keyspace, entry), rawKey, row);
+    List<StreamConsumer> consumers = group.consumers();
+    List<ByteBuffer> content = new ArrayList<>();
+    content.add(textOf(group.lastDelivered()));
+    content.add(textOf(StreamConsumer.pendingCount(consumers) + group.releasedCount()));
+    for (StreamConsumer each : consumers) {
+      content.add(ByteBuffer.wrap(each.name()));
+      content.add(textOf(each.pendingCount()));
+    }
+    return new Unit(GROUP, group.name(), content, KeyEntry.NO_EXPIRY);
+  }
+
+  static List<ByteBuffer> shown(Unit unit) {
+    return unit.kind().equals(GROUP) ? unit.content().subList(0, 2) : unit.content();
+  }
+
+  static boolean put(StreamValue draft, Unit unit, StreamValue source) {
+    if (unit.kind().equals(GROUP)) {
+      remove(draft, unit);
+      copy(requireNonNull(source.group(unit.name())), draft);
+      return true;
+    }
+    StreamId id = idOf(unit);
+    if (!id.isAfter(draft.lastId())) {
+      return draft.replace(id, unit.content());
+    }
+    draft.add(id, unit.content());
+    return true;
+  }
+
+  static void remove(StreamValue draft, Unit unit) {
+    if (unit.kind().equals(ENTRY)) {
+      draft.remove(idOf(unit));
+      return;
+    }
+    StreamGroup group = draft.group(unit.name());
+    if (group != null) {
+      group.remove();
+    }
+  }
+
+  /** The number of entries that the group has read is unknown among the merged entries. */
+  private static void copy(StreamGroup source, StreamValue draft) {
+    draft.addGroup(source.name(), source.lastDelivered(), StreamValue.UNKNOWN);
+    StreamGroup copy = requireNonNull(draft.group(source.name()));
+    for (StreamConsumer each : source.consumers()) {
+      copy.addConsumer(each.name(), each.seenMillis(), each.activeMillis());
+    }
+    List<PendingEntry> page = new ArrayList<>();
+    for (StreamId from = StreamId.ZERO; from != null; ) {
+      page.clear();
+      source.forEachPending(
+          from, StreamId.MAX, false, each -> page.add(each) && page.size() < PAGE_ROWS);
+      for (PendingEntry each : page) {
+        if (each.isReleased()) {
+          copy.release(each.id(), null, each.deliveryCount());
+        } else {
+          StreamConsumer owner = requireNonNull(copy.consumer(each.consumer()));
+          copy.deliver(each.id(), null, owner, each.deliveredMillis(), each.deliveryCount());
+        }
+      }
+      from = page.size() < PAGE_ROWS ? null : page.get(PAGE_ROWS - 1).id().next();
+    }
+    copy.save();
+  }
+
+  private static ByteBuffer textOf(Object value) {
+    return ByteBuffer.wrap(RedisText.ascii(value.toString()));
+  }
+
+  private static StreamId idOf(Unit entry) {
+    String[] parts = new String(entry.name(), StandardCharsets.US_ASCII).split("-", 2);
+    return new StreamId(Long.parseUnsignedLong(parts[0]), Long.parseUnsignedLong(parts[1]));
+  }
+}
