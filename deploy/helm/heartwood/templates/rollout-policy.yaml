@@ -35,6 +35,9 @@ spec:
       expression: >-
         has(oldObject.status.conditions)
         && oldObject.status.conditions.exists(each, each.type == 'Ready' && each.status == 'True')
+    # The budget counts a terminating pod as lost already, and would refuse the last step of its own deletion.
+    - name: not-terminating
+      expression: "!has(oldObject.metadata.deletionTimestamp)"
     - name: not-scaled-away
       expression: int(oldObject.metadata.name.substring({{ add1 (len $name) }})) < params.status.expectedPods
   validations:
