@@ -87,14 +87,17 @@ class Load(threading.Thread):
 
     def __init__(self, client, outcomes):
         super().__init__(daemon=True)
-        self.client, self.outcomes, self.is_over = client, outcomes, False
+        self.client, self.outcomes, self.is_over, self.written = client, outcomes, False, 0
         self.start()
+        # A login at a node that has just started is unconfirmed, and a new password would end it.
+        until('the load runs', lambda: self.written > 10)
 
     def run(self):
         while not self.is_over:
             try:
                 self.client.incr('counter')
                 self.outcomes.append('OK')
+                self.written += 1
             except redis.RedisError as error:
                 self.outcomes.append(str(error).split()[0])
             time.sleep(0.005)
