@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page of the admin port, in a browser, over a cluster of processes. */
 @Tag("slow")
+@Tag("long")
 @Order(1)
 class DashboardTest {
   private static final Duration BOUND = Duration.ofMinutes(2);

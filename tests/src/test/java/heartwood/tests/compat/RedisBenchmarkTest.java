@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** redis-benchmark, which ends at the first error that it hears. */
 @Tag("slow")
+@Tag("long")
 class RedisBenchmarkTest {
   /** All that it does unless it is told what to do. */
   private static final List<String> NAMES =

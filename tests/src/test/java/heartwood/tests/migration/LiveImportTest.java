@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("long")
 class LiveImportTest extends MigrationRig {
   @AutoClose private static final LocalCluster CLUSTER = LocalCluster.of(1);
 

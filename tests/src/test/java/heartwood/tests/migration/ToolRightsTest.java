@@ -28,6 +28,7 @@ import picocli.CommandLine;
 
 /** Each subcommand runs with exactly the rules of docs/security.md, and needs each of them. */
 @Tag("slow")
+@Tag("long")
 class ToolRightsTest extends MigrationRig {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a client of a follower's proxy notices of elections. */
 @Tag("slow")
+@Tag("long")
 @AlsoWithIoThreads
 class ProxyTest {
   private static final int COMMANDS_AFTER_DEATH = 200;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages between clients of different nodes. */
 @Tag("slow")
+@Tag("long")
 @AlsoWithIoThreads
 class PubSubTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
