@@ -55,6 +55,7 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
     this.id = id;
     this.peer = peer;
     this.isProxied = isProxied;
+    state.name(id % 3 == 0 ? "" : "client-" + id); // The digests then cover the names in the log.
   }
 
   SimPeer peer() {
