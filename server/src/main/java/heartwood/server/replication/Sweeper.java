@@ -7,6 +7,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceTokens;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
 import java.util.function.LongSupplier;
 
@@ -30,6 +31,9 @@ public final class Sweeper {
   private volatile HistorySettings historySettings = HistorySettings.DEFAULT;
   private volatile boolean isSweepUnfinished;
 
+  /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
+  private long horizonOfAuthors = -1;
+
   Sweeper(CurrentState state, LongSupplier clockMillis) {
     this.state = state;
     this.clockMillis = clockMillis;
@@ -40,6 +44,7 @@ public final class Sweeper {
     retention = new Retention(state.store());
     historySettings = retention.settings();
     isSweepUnfinished = false;
+    horizonOfAuthors = -1;
   }
 
   /**
@@ -108,7 +113,12 @@ public final class Sweeper {
   }
 
   private boolean hasUnusedAuthors() {
-    return state.keyspace().authors().hasUnused(state.store().past());
+    Past past = state.store().past();
+    if (past.horizon() != horizonOfAuthors && state.keyspace().authors().hasUnused(past)) {
+      return true;
+    }
+    horizonOfAuthors = past.horizon();
+    return false;
   }
 
   /** No readable moment contains a value that was deleted before this revision. */

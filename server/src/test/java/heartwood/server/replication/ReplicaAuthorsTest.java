@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The names in the log, and the table of authors, on a leader and on its followers. */
@@ -67,6 +68,20 @@ class ReplicaAuthorsTest {
     assertThat(lastOf("c")).endsWith("carol");
     sweep(NOON + 50 * HOUR);
     assertThat(follower.state.statistics().authorCount()).isZero();
+  }
+
+  @Test
+  void authorsThatOneSweepLeavesAskForAnother() {
+    write(
+        NOON, IntStream.range(0, 3000).mapToObj(i -> "c" + i + " SET k 1").toArray(String[]::new));
+    assertThat(leader.state.sweeper().wantsSweep()).isFalse();
+
+    sweep(NOON + 25 * HOUR);
+    assertThat(leader.state.sweeper().wantsSweep()).isTrue();
+    sweep(NOON + 25 * HOUR);
+
+    assertThat(leader.state.statistics().authorCount()).isZero();
+    assertThat(leader.state.sweeper().wantsSweep()).isFalse();
   }
 
   @Test
