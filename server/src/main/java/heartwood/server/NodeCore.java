@@ -295,7 +295,7 @@ final class NodeCore {
     PubSubCommands.register(table, engine.exchange().hub());
     BackupCommands.register(table, backups);
     DefragCommand.register(table, defrag::tryBegin);
-    TrackingCommands.register(table, engine.copies(), network.clients());
+    TrackingCommands.register(table, engine.trackingTable(), network.clients());
   }
 
   /** The parts that reports read. */

@@ -2,11 +2,9 @@ package heartwood.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
-import heartwood.raft.core.Role;
 import heartwood.raft.log.LogException;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.LogEntry;
-import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a node and its last checkpoint, which survives a crash. Offers the checkpoint to
  * peers as a snapshot, and installs theirs. Confined to the simulation.
  */
-final class RegisterServer implements SimServer {
+final class RegisterServer extends SimSnapshots implements SimServer {
   private final SimNode node;
   private final RegisterHistory history;
   private final Simulation simulation;
@@ -28,8 +26,6 @@ final class RegisterServer implements SimServer {
   private RegisterState state;
   private RegisterState durable;
   private DigestRing digests = new DigestRing();
-
-  private final SimSnapshots snapshots;
 
   /** The running process; null if the node is down. */
   private @Nullable RaftNode raft;
@@ -43,8 +39,8 @@ final class RegisterServer implements SimServer {
 
   RegisterServer(
       SimNode node, Configuration configuration, RegisterHistory history, Simulation simulation) {
+    super(node.id());
     this.node = node;
-    this.snapshots = new SimSnapshots(node.id());
     this.state = new RegisterState(configuration);
     this.durable = new RegisterState(configuration);
     this.history = history;
@@ -69,7 +65,7 @@ final class RegisterServer implements SimServer {
     raft = null;
     threads = null;
     state = durable.copy();
-    snapshots.die(random);
+    maybeLoseSnapshots(random);
     for (Taken request : taken) {
       if (!request.operation().isAnswered()) {
         request.operation().answer();
@@ -89,15 +85,6 @@ final class RegisterServer implements SimServer {
   public boolean isStateLost() {
     return durable.appliedIndex() == LOST;
   }
-
-  @Override
-  public void onTick() {}
-
-  @Override
-  public void onRoleChanged(Role role, long term, @Nullable NodeId leader) {}
-
-  @Override
-  public void onProposalSlot() {}
 
   /** Begins a checkpoint, if all applied entries are durable in this node's own log. */
   @Override
@@ -207,17 +194,12 @@ final class RegisterServer implements SimServer {
   // ---- Snapshots ----
 
   @Override
-  public SimSnapshots snapshots() {
-    return snapshots;
-  }
-
-  @Override
   public SnapshotId stage() {
     if (random.chance(0.05)) {
       throw new LogException("injected: no room to stage");
     }
     byte[] bytes = durable.encode((int) random.between(0, 4000));
-    return snapshots.offer(durable.appliedIndex(), durable.appliedTerm(), bytes);
+    return offer(durable.appliedIndex(), durable.appliedTerm(), bytes);
   }
 
   @Override
@@ -226,7 +208,7 @@ final class RegisterServer implements SimServer {
         snapshot.lastIncludedIndex() > state.appliedIndex(),
         () -> node.id() + " does not go back to " + snapshot + " from " + state.appliedIndex());
     node.maybeCrash("before install");
-    byte[] bytes = snapshots.take(snapshot);
+    byte[] bytes = take(snapshot);
     durable = RegisterState.decode(bytes);
     state = durable.copy();
     history.requireAgrees(node, state);

@@ -4,7 +4,6 @@ import heartwood.raft.core.Role;
 import heartwood.raft.log.SnapshotStore;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
-import heartwood.raft.message.SnapshotId;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +23,10 @@ public interface SimServer extends StateMachine, SnapshotStore {
   void attach(RaftNode raft);
 
   /** Called once per tick of Raft. Raft loop. */
-  void onTick();
+  default void onTick() {}
 
   /** Called on the raft loop when the role, the term or the known leader changes. */
-  void onRoleChanged(Role role, long term, @Nullable NodeId leader);
+  default void onRoleChanged(Role role, long term, @Nullable NodeId leader) {}
 
   /** Receives a peer's wall-clock time. Raft loop. */
   default void heardClock(NodeId peer, long wallMillis) {}
@@ -36,7 +35,7 @@ public interface SimServer extends StateMachine, SnapshotStore {
   default void onConfigurationChanged(Configuration configuration) {}
 
   /** Called on the raft loop when the node may be ready for another proposal. */
-  void onProposalSlot();
+  default void onProposalSlot() {}
 
   /** Called on the leader when reads of a follower wait for log time to advance. Raft loop. */
   default void onTimeRequest() {}
@@ -58,49 +57,6 @@ public interface SimServer extends StateMachine, SnapshotStore {
 
   /** Throws unless the state is the right one for its applied index. */
   void requireAgrees();
-
-  /** The snapshots of this node. They survive restarts. */
-  SimSnapshots snapshots();
-
-  @Override
-  default @Nullable SnapshotId offered() {
-    return snapshots().offered();
-  }
-
-  @Override
-  default @Nullable SnapshotId receiving() {
-    return snapshots().receiving();
-  }
-
-  @Override
-  default boolean checkOffered() {
-    return true;
-  }
-
-  @Override
-  default void withdraw() {
-    snapshots().withdraw();
-  }
-
-  @Override
-  default void discardReceived() {
-    snapshots().discardReceived();
-  }
-
-  @Override
-  default byte @Nullable [] read(SnapshotId snapshot, long offset, int maxBytes) {
-    return snapshots().read(snapshot, offset, maxBytes);
-  }
-
-  @Override
-  default long receivedBytes(SnapshotId snapshot) {
-    return snapshots().receivedBytes(snapshot);
-  }
-
-  @Override
-  default void receive(SnapshotId snapshot, long offset, byte[] bytes) {
-    snapshots().receive(snapshot, offset, bytes);
-  }
 
   /** A short description for {@link SimNode#describe}. */
   default String describe() {

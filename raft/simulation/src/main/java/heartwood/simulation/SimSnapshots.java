@@ -2,6 +2,7 @@ package heartwood.simulation;
 
 import static heartwood.simulation.SimulationFailure.require;
 
+import heartwood.raft.log.SnapshotStore;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import java.io.ByteArrayOutputStream;
@@ -12,41 +13,51 @@ import org.jspecify.annotations.Nullable;
  * The snapshot that a node offers, and the one that it is receiving, as bytes. Confined to the
  * simulation.
  */
-public final class SimSnapshots {
+public abstract class SimSnapshots implements SnapshotStore {
   private final NodeId node;
   private @Nullable SnapshotId offered;
   private byte[] offeredBytes = new byte[0];
   private @Nullable SnapshotId receiving;
   private ByteArrayOutputStream received = new ByteArrayOutputStream();
 
-  public SimSnapshots(NodeId node) {
+  protected SimSnapshots(NodeId node) {
     this.node = node;
   }
 
-  public SnapshotId offer(long index, long term, byte[] bytes) {
+  protected SnapshotId offer(long index, long term, byte[] bytes) {
     SnapshotId id = new SnapshotId(node, index, term, bytes.length, Arrays.hashCode(bytes));
     offered = id;
     offeredBytes = bytes;
     return id;
   }
 
-  public @Nullable SnapshotId offered() {
+  @Override
+  public final @Nullable SnapshotId offered() {
     return offered;
   }
 
-  public @Nullable SnapshotId receiving() {
+  @Override
+  public final @Nullable SnapshotId receiving() {
     return receiving;
   }
 
-  public void withdraw() {
+  @Override
+  public final boolean checkOffered() {
+    return true;
+  }
+
+  @Override
+  public final void withdraw() {
     offered = null;
   }
 
-  public void discardReceived() {
+  @Override
+  public final void discardReceived() {
     receiving = null;
   }
 
-  public byte @Nullable [] read(SnapshotId snapshot, long offset, int maxBytes) {
+  @Override
+  public final byte @Nullable [] read(SnapshotId snapshot, long offset, int maxBytes) {
     if (!snapshot.equals(offered)) {
       return null;
     }
@@ -54,11 +65,13 @@ public final class SimSnapshots {
     return Arrays.copyOfRange(offeredBytes, from, Math.min(from + maxBytes, offeredBytes.length));
   }
 
-  public long receivedBytes(SnapshotId snapshot) {
+  @Override
+  public final long receivedBytes(SnapshotId snapshot) {
     return snapshot.equals(receiving) ? received.size() : 0;
   }
 
-  public void receive(SnapshotId snapshot, long offset, byte[] bytes) {
+  @Override
+  public final void receive(SnapshotId snapshot, long offset, byte[] bytes) {
     if (offset == 0) {
       receiving = snapshot;
       received = new ByteArrayOutputStream();
@@ -68,7 +81,7 @@ public final class SimSnapshots {
   }
 
   /** The received snapshot. Fails if it is not equal to the one that was sent. */
-  public byte[] take(SnapshotId snapshot) {
+  protected byte[] take(SnapshotId snapshot) {
     byte[] bytes = received.toByteArray();
     require(snapshot.equals(receiving), () -> node + " installs what it has received");
     require(Arrays.hashCode(bytes) == snapshot.digest(), () -> node + " received what was sent");
@@ -77,7 +90,7 @@ public final class SimSnapshots {
   }
 
   /** Called when the process has died. Each of the two snapshots may or may not survive. */
-  public void die(SimRandom random) {
+  protected void maybeLoseSnapshots(SimRandom random) {
     if (random.chance(0.5)) {
       offered = null;
     }

@@ -35,11 +35,6 @@ final class Listpack extends PackedElements {
   }
 
   @Override
-  boolean isAtEnd() throws RdbException {
-    return block.isAtEnd();
-  }
-
-  @Override
   byte[] decode() throws RdbException {
     int start = block.position();
     byte[] element = decode(block.unsignedByte());

@@ -18,7 +18,9 @@ public abstract class PackedElements {
 
   abstract long statedCount();
 
-  abstract boolean isAtEnd() throws RdbException;
+  boolean isAtEnd() throws RdbException {
+    return block.isAtEnd();
+  }
 
   /** Reads an element. An integer is returned as its digits. */
   abstract byte[] decode() throws RdbException;

@@ -33,11 +33,6 @@ final class Ziplist extends PackedElements {
   }
 
   @Override
-  boolean isAtEnd() throws RdbException {
-    return block.isAtEnd();
-  }
-
-  @Override
   byte[] decode() throws RdbException {
     int start = block.position();
     int first = block.unsignedByte();

@@ -27,11 +27,6 @@ final class Zipmap extends PackedElements {
   }
 
   @Override
-  boolean isAtEnd() throws RdbException {
-    return block.isAtEnd();
-  }
-
-  @Override
   byte[] decode() throws RdbException {
     int first = block.unsignedByte();
     long length = first == BIG ? block.unsigned(4) : first;

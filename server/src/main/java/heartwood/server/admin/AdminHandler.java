@@ -135,40 +135,42 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private void take(ChannelHandlerContext context, FullHttpRequest request) {
     isAnswering = true;
+    FullHttpResponse response = responseTo(context, request);
+    if (response != null) {
+      answer(context, request, response);
+    }
+  }
+
+  /** Null if the response comes later, or is a stream. */
+  private @Nullable FullHttpResponse responseTo(
+      ChannelHandlerContext context, FullHttpRequest request) {
     if (request.decoderResult().isFailure() || !isWellFormed(request.uri())) {
-      answer(
-          context, request, HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.\n");
+      return text(HttpResponseStatus.BAD_REQUEST, "This is not a valid HTTP request.\n");
     } else if (!rules.isForThisNode(request.headers())) {
-      answer(
-          context,
-          request,
+      return text(
           HttpResponseStatus.MISDIRECTED_REQUEST,
           "Unknown host name. Use an address of this node, localhost, or a name in admin-hosts,"
               + " cluster-members or admin-bind.\n");
     } else if (!rules.isFromThisCluster(request.headers())) {
-      answer(
-          context,
-          request,
+      return text(
           HttpResponseStatus.FORBIDDEN,
           "Requests from pages of other web sites are not allowed. Behind a proxy, add the page's"
               + " host name and port to admin-hosts.\n");
     } else if (request.method().equals(HttpMethod.OPTIONS)) {
-      allow(context, request);
+      return allowance();
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMAND)) {
-      runCommands(context, request, false);
+      return runCommands(context, request, false);
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(COMMANDS)) {
-      runCommands(context, request, true);
+      return runCommands(context, request, true);
     } else if (request.method().equals(HttpMethod.POST) && request.uri().equals(FAULT)) {
-      causeFault(context, request);
+      return causeFault(context, request);
     } else if (!request.method().equals(HttpMethod.GET)
         && !request.method().equals(HttpMethod.HEAD)) {
-      answer(
-          context,
-          request,
+      return text(
           HttpResponseStatus.METHOD_NOT_ALLOWED,
           "Only GET is supported, and POST for /v1/command, /v1/commands and /v1/fault.\n");
     } else {
-      route(context, request);
+      return route(context, request);
     }
   }
 
@@ -182,66 +184,56 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
   }
 
-  private void route(ChannelHandlerContext context, FullHttpRequest request) {
+  private @Nullable FullHttpResponse route(ChannelHandlerContext context, FullHttpRequest request) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     String path = uri.path();
     Page page = path.startsWith("/") ? Page.at(path) : null;
     if (page != null) {
-      answer(context, request, page);
+      return page(request, page);
     } else if (path.equals("/sim")) {
-      FullHttpResponse redirect = response(HttpResponseStatus.PERMANENT_REDIRECT, TEXT, "");
+      FullHttpResponse redirect = text(HttpResponseStatus.PERMANENT_REDIRECT, "");
       redirect.headers().set(HttpHeaderNames.LOCATION, Page.SIMULATOR_PATH);
-      answer(context, request, redirect);
+      return redirect;
     } else if (path.equals("/livez") || path.equals("/readyz")) {
-      answer(context, request, checks(path.substring(1), uri));
+      return checks(path.substring(1), uri);
     } else if (!rules.hasToken(request.headers())) {
-      refuseWithoutToken(context, request);
-    } else {
-      switch (path) {
-        case "/v1/status" ->
-            answer(context, request, ok(JSON, JsonText.of(reporter.report()) + "\n"));
-        case "/v1/past" -> answer(context, request, ok(JSON, JsonText.of(reporter.past()) + "\n"));
-        case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
-        case "/metrics" -> answer(context, request, ok(MetricsText.TYPE, metrics.text()));
-        default -> answer(context, request, HttpResponseStatus.NOT_FOUND, "Not found.\n");
-      }
+      return refusalWithoutToken(request);
     }
+    return switch (path) {
+      case "/v1/status" -> ok(JSON, JsonText.of(reporter.report()) + "\n");
+      case "/v1/past" -> ok(JSON, JsonText.of(reporter.past()) + "\n");
+      case EVENTS -> stream(context, request, uri.parameters().getOrDefault("node", List.of()));
+      case "/metrics" -> ok(MetricsText.TYPE, metrics.text());
+      default -> text(HttpResponseStatus.NOT_FOUND, "Not found.\n");
+    };
   }
 
-  private void refuseWithoutToken(ChannelHandlerContext context, FullHttpRequest request) {
+  private static FullHttpResponse refusalWithoutToken(FullHttpRequest request) {
     boolean isWrong = request.headers().contains(HttpHeaderNames.AUTHORIZATION);
     String text = isWrong ? "Wrong admin-token.\n" : "An admin-token is required.\n";
-    FullHttpResponse refusal = response(HttpResponseStatus.UNAUTHORIZED, TEXT, text);
+    FullHttpResponse refusal = text(HttpResponseStatus.UNAUTHORIZED, text);
     // Not Basic: a browser would ask for a password, but the dashboard has its own form for it.
     refusal.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
-    answer(context, request, refusal);
+    return refusal;
   }
 
-  private void runCommands(
+  private @Nullable FullHttpResponse runCommands(
       ChannelHandlerContext context, FullHttpRequest request, boolean isBatch) {
     if (!rules.hasToken(request.headers())) {
-      refuseWithoutToken(context, request);
-      return;
+      return refusalWithoutToken(request);
     }
     CommandRequest wanted = CommandRequest.of(request, isBatch);
     if (wanted == null) {
-      answer(
-          context,
-          request,
+      return text(
           HttpResponseStatus.BAD_REQUEST,
           isBatch
               ? "The commands must be a form such as word=GET&word=key&word=PING&length=2&length=1."
                   + " A timeout has 1 to 600 seconds.\n"
               : "The command must be a form such as word=GET&word=key.\n");
-      return;
     }
     if (wanted.logsInAsRescue()) {
-      answer(
-          context,
-          request,
-          HttpResponseStatus.FORBIDDEN,
-          "The user rescue cannot log in through the admin port.\n");
-      return;
+      return text(
+          HttpResponseStatus.FORBIDDEN, "The user rescue cannot log in through the admin port.\n");
     }
     CompletableFuture<List<Reply>> call = commands.apply(wanted);
     running = call;
@@ -252,17 +244,20 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                 request,
                 failure == null ? ok(JSON, wanted.json(replies) + "\n") : noReply(failure)),
         context.executor());
+    return null;
   }
 
-  private void causeFault(ChannelHandlerContext context, FullHttpRequest request) {
+  private @Nullable FullHttpResponse causeFault(
+      ChannelHandlerContext context, FullHttpRequest request) {
     if (!rules.hasToken(request.headers())) {
-      refuseWithoutToken(context, request);
-      return;
+      return refusalWithoutToken(request);
     }
     faults
         .answer(request)
         .thenAcceptAsync(
-            result -> answer(context, request, result.status(), result.text()), context.executor());
+            result -> answer(context, request, text(result.status(), result.text())),
+            context.executor());
+    return null;
   }
 
   private static FullHttpResponse noReply(Throwable failure) {
@@ -271,7 +266,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         cause instanceof TimeoutException
             ? "No reply in time. If the command writes, it may still be executed.\n"
             : "No reply: " + FileFault.told(Objects.requireNonNullElse(cause, failure)) + "\n";
-    FullHttpResponse response = response(HttpResponseStatus.SERVICE_UNAVAILABLE, TEXT, text);
+    FullHttpResponse response = text(HttpResponseStatus.SERVICE_UNAVAILABLE, text);
     if (cause instanceof TimeoutException || cause instanceof IOException) {
       response.headers().set(NO_REPLY, "lost");
     } else if (cause instanceof DecoderException) { // The node's own replies are well-formed.
@@ -294,18 +289,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   /** Streams the events of this node, or those of the member that the parameter node names. */
-  private void stream(ChannelHandlerContext context, FullHttpRequest request, List<String> node) {
+  private @Nullable FullHttpResponse stream(
+      ChannelHandlerContext context, FullHttpRequest request, List<String> node) {
     if (request.method().equals(HttpMethod.HEAD)) {
-      answer(context, request, ok("text/event-stream", ""));
-      return;
+      return ok("text/event-stream", "");
     }
     if (node.isEmpty() ? events.isFull() : relay.isFull()) {
-      answer(
-          context,
-          request,
-          HttpResponseStatus.SERVICE_UNAVAILABLE,
-          "Too many clients are reading the events.\n");
-      return;
+      return text(
+          HttpResponseStatus.SERVICE_UNAVAILABLE, "Too many clients are reading the events.\n");
     }
     if (node.isEmpty()) {
       beginStream(context, request);
@@ -313,6 +304,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     } else {
       relay(context, request, node.get(0));
     }
+    return null;
   }
 
   private void relay(ChannelHandlerContext context, FullHttpRequest request, String node) {
@@ -326,13 +318,16 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
               if (status.equals(HttpResponseStatus.OK)) {
                 beginStream(context, request);
               } else {
-                answer(context, request, status, "Cannot read the events of " + node + ".\n");
+                answer(context, request, text(status, "Cannot read the events of " + node + ".\n"));
               }
             });
         return;
       }
     }
-    answer(context, request, HttpResponseStatus.NOT_FOUND, "No such member has an admin port.\n");
+    answer(
+        context,
+        request,
+        text(HttpResponseStatus.NOT_FOUND, "No such member has an admin port.\n"));
   }
 
   private void beginStream(ChannelHandlerContext context, FullHttpRequest request) {
@@ -347,17 +342,17 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   /**
    * Answers the CORS preflight that a browser makes before a page sends a token to another member.
    */
-  private void allow(ChannelHandlerContext context, FullHttpRequest request) {
-    FullHttpResponse response = response(HttpResponseStatus.NO_CONTENT, TEXT, "");
+  private static FullHttpResponse allowance() {
+    FullHttpResponse response = text(HttpResponseStatus.NO_CONTENT, "");
     response
         .headers()
         .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET")
         .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "authorization, " + LAST_EVENT_ID)
         .set(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, "600");
-    answer(context, request, response);
+    return response;
   }
 
-  private void answer(ChannelHandlerContext context, FullHttpRequest request, Page page) {
+  private static FullHttpResponse page(FullHttpRequest request, Page page) {
     boolean isKnown = page.tag().equals(request.headers().get(HttpHeaderNames.IF_NONE_MATCH));
     FullHttpResponse response =
         new DefaultFullHttpResponse(
@@ -369,22 +364,18 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         .set(HttpHeaderNames.CONTENT_TYPE, page.type())
         .set(HttpHeaderNames.CACHE_CONTROL, "no-cache")
         .set(HttpHeaderNames.ETAG, page.tag());
-    answer(context, request, response);
+    return response;
   }
 
-  private void answer(
-      ChannelHandlerContext context,
-      FullHttpRequest request,
-      HttpResponseStatus status,
-      String text) {
-    answer(context, request, response(status, TEXT, text));
+  static FullHttpResponse text(HttpResponseStatus status, String text) {
+    return response(status, TEXT, text);
   }
 
   private static FullHttpResponse ok(String type, String text) {
     return response(HttpResponseStatus.OK, type, text);
   }
 
-  static FullHttpResponse response(HttpResponseStatus status, String type, String text) {
+  private static FullHttpResponse response(HttpResponseStatus status, String type, String text) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,

@@ -37,12 +37,10 @@ final class MetricsText {
     begin(PREFIX + name, "histogram", help);
   }
 
-  /** Begins a family with a name that other programs use as well. */
-  void shared(String name, String type, String help) {
-    begin(name, type, help);
-  }
-
-  private void begin(String name, String type, String help) {
+  /**
+   * Begins a family under its whole name. Only the names that all programs share have no prefix.
+   */
+  void begin(String name, String type, String help) {
     family = name;
     text.append("# HELP ").append(name).append(' ').append(help).append('\n');
     text.append("# TYPE ").append(name).append(' ').append(type).append('\n');

@@ -103,7 +103,7 @@ public final class WaitingAdminServer implements AutoCloseable {
   }
 
   private static FullHttpResponse text(HttpResponseStatus status, String text) {
-    FullHttpResponse response = AdminHandler.response(status, "text/plain; charset=utf-8", text);
+    FullHttpResponse response = AdminHandler.text(status, text);
     HttpUtil.setContentLength(response, response.content().readableBytes());
     HttpUtil.setKeepAlive(response, false);
     return response;

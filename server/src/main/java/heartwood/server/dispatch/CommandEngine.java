@@ -78,7 +78,7 @@ public final class CommandEngine {
   private final ReplicatedKeyspace state;
   private final Logins logins;
   private final MessageExchange exchange;
-  private final TrackingTable copies;
+  private final TrackingTable trackingTable;
   private final BatchCompletion ends;
   private final WritePath writes;
   private final SweepThrottle sweepPace;
@@ -146,9 +146,9 @@ public final class CommandEngine {
     logins = new Logins(state.users());
     exchange = new MessageExchange(this::leaderTerm);
     state.attachTo(exchange);
-    copies = new TrackingTable(settings.maxTrackedKeys());
-    state.listeners().onChangedKeys(copies);
-    leadership.onChange(this::maybeForgetCopies);
+    trackingTable = new TrackingTable(settings.maxTrackedKeys());
+    state.listeners().onChangedKeys(trackingTable);
+    leadership.onChange(this::maybeInvalidateAll);
     logClock.reached(state.stampMillis());
     state.applied().onProgress(() -> logClock.reached(state.applied().present().stampMillis()));
     ends = new BatchCompletion(state, replies, observer, leadership);
@@ -176,10 +176,10 @@ public final class CommandEngine {
    * Invalidates all client-side caches when the leader is lost, because this node then receives no
    * changes.
    */
-  private void maybeForgetCopies() {
+  private void maybeInvalidateAll() {
     boolean isKnown = leadership.present().isKnown();
     if (wasLeaderKnown && !isKnown) {
-      threads.apply().execute(copies::onOutOfTouch);
+      threads.apply().execute(trackingTable::onOutOfTouch);
     }
     wasLeaderKnown = isKnown;
   }
@@ -252,7 +252,7 @@ public final class CommandEngine {
   public void afterCatchUp(Runnable action) {
     Runnable giveUp =
         () -> {
-          copies.onOutOfTouch();
+          trackingTable.onOutOfTouch();
           action.run();
         };
     threads.raftLoop().execute(() -> routes.reads().catchUp(action, giveUp));
@@ -269,8 +269,8 @@ public final class CommandEngine {
     routes.blocked().tick(clock.monotonicNanos());
     routes.feeds().tick(clock.monotonicNanos());
     writes.maybePropose();
-    if (copies.isOverfull()) { // CONFIG SET has lowered the limit.
-      threads.apply().execute(() -> copies.evict(MAX_EVICTED_KEYS));
+    if (trackingTable.isOverfull()) { // CONFIG SET has lowered the limit.
+      threads.apply().execute(() -> trackingTable.evict(MAX_EVICTED_KEYS));
     }
     boolean isSweepDue = ++ticks % SWEEP_TICKS == 0 || state.sweeper().isSweepUnfinished();
     if (isSweepDue && node.isLeader() && !asksForSweep && !writes.isSweeping()) {
@@ -403,8 +403,8 @@ public final class CommandEngine {
   }
 
   /** The table of keys that this node's clients have cached. */
-  public TrackingTable copies() {
-    return copies;
+  public TrackingTable trackingTable() {
+    return trackingTable;
   }
 
   public ClientPause pause() {

@@ -35,7 +35,7 @@ final class FeedPath {
   private final Routes routes;
   private final CommandObserver observer;
   private final LeaderWait clock;
-  private final TrackingTable copies;
+  private final TrackingTable trackingTable;
   private final LoopThreads threads;
   private final LocalReplies answers;
   private final HeldClients held;
@@ -44,14 +44,14 @@ final class FeedPath {
       Routes routes,
       CommandObserver observer,
       LeaderWait clock,
-      TrackingTable copies,
+      TrackingTable trackingTable,
       LoopThreads threads,
       LocalReplies answers,
       HeldClients held) {
     this.routes = routes;
     this.observer = observer;
     this.clock = clock;
-    this.copies = copies;
+    this.trackingTable = trackingTable;
     this.threads = threads;
     this.answers = answers;
     this.held = held;
@@ -105,6 +105,6 @@ final class FeedPath {
       return () -> {};
     }
     ByteBuffer name = ByteBuffer.wrap(arguments.bytes(FeedName.positionIn(spec, arguments)));
-    return () -> copies.onChanged(Set.of(name), KeyspaceChanges.NO_AUTHOR);
+    return () -> trackingTable.onChanged(Set.of(name), KeyspaceChanges.NO_AUTHOR);
   }
 }

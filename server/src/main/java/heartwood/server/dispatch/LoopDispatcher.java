@@ -109,9 +109,10 @@ public final class LoopDispatcher implements Dispatcher {
     past =
         new HistoryReadPath(
             table, leadership, leaderWait, routing, slots, answers, accumulator, held, forwarding);
-    tracking = new TrackingPath(table, engine.copies(), leadership);
+    tracking = new TrackingPath(table, engine.trackingTable(), leadership);
     blocking = new BlockingPath(routes, observer, leaderWait, threads, answers, held, forwarding);
-    feeds = new FeedPath(routes, observer, leaderWait, engine.copies(), threads, answers, held);
+    feeds =
+        new FeedPath(routes, observer, leaderWait, engine.trackingTable(), threads, answers, held);
     sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
     local = new LocalCommands(logins.users(), slots, answers, held, past);
     ExecPath exec = new ExecPath(table, answers, local, tracking, this::route);

@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.OnceRequest;
 import heartwood.server.command.script.ScriptFlags;
@@ -63,8 +64,7 @@ public final class ScriptExemptions {
     if (!spec.has(CommandTrait.RUNS_SCRIPT)) {
       return Verdict.NOT_EXEMPT;
     }
-    byte[] subject = new byte[request.length(1)];
-    request.copyTo(1, subject, 0);
+    byte[] subject = Arguments.bytesOf(request, 1);
     ScriptLookup lookup = client.scriptLookup;
     if (lookup == null || lookup.spec() != spec || !Arrays.equals(lookup.subject(), subject)) {
       lookup = new ScriptLookup(spec, subject, new CompletableFuture<>());

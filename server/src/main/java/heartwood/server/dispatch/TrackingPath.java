@@ -1,6 +1,7 @@
 package heartwood.server.dispatch;
 
 import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.OnceRequest;
@@ -19,13 +20,13 @@ import heartwood.server.tracking.TrackingTable;
  * Confined to an event loop.
  */
 final class TrackingPath {
-  private final TrackingTable copies;
+  private final TrackingTable trackingTable;
   private final LeadershipView leadership;
   private final AttributedCommands signed;
   private final KeyPositions keys = new KeyPositions();
 
-  TrackingPath(CommandTable table, TrackingTable copies, LeadershipView leadership) {
-    this.copies = copies;
+  TrackingPath(CommandTable table, TrackingTable trackingTable, LeadershipView leadership) {
+    this.trackingTable = trackingTable;
     this.leadership = leadership;
     this.signed = AttributedCommands.of(table);
   }
@@ -44,9 +45,8 @@ final class TrackingPath {
       return;
     }
     for (int i = 0; i < keys.count(); i++) {
-      byte[] key = new byte[request.length(keys.position(i))];
-      request.copyTo(keys.position(i), key, 0);
-      copies.remember(tracking, key, !leadership.present().isSelf());
+      byte[] key = Arguments.bytesOf(request, keys.position(i));
+      trackingTable.remember(tracking, key, !leadership.present().isSelf());
     }
   }
 

@@ -3,6 +3,7 @@ package heartwood.server.dispatch;
 import heartwood.raft.message.Member;
 import heartwood.resp.EncodedReply;
 import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.ClientState;
 import heartwood.server.command.CommandAction;
 import heartwood.server.command.CommandAction.AskNodes;
@@ -220,8 +221,7 @@ final class TransactionPath {
     List<EncodedReply> revisions = result.elements();
     int first = request.count() - revisions.size();
     for (int i = first; i < request.count(); i++) {
-      byte[] key = new byte[request.length(i)];
-      request.copyTo(i, key, 0);
+      byte[] key = Arguments.bytesOf(request, i);
       client
           .transaction()
           .watch(

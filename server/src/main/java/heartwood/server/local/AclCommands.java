@@ -8,6 +8,7 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.Errors;
 import heartwood.server.command.InternalCommand;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.Denial;
@@ -196,7 +197,7 @@ final class AclCommands {
   /** ACL GENPASS [bits]: replies with a hexadecimal digit for every four bits. */
   private void generatePassword(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 3) {
-      throw HelpCommands.wrongSubcommand(args);
+      throw Errors.wrongSubcommand(args);
     }
     long bits = args.count() == 3 ? Numbers.requireLong(args, 2) : DEFAULT_PASSWORD_BITS;
     if (bits <= 0 || bits > MAX_PASSWORD_BITS) {
@@ -214,7 +215,7 @@ final class AclCommands {
   /** ACL LOG [count | RESET]. */
   private void log(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 3) {
-      throw HelpCommands.wrongSubcommand(args);
+      throw Errors.wrongSubcommand(args);
     }
     if (args.count() == 3 && args.is(2, "reset")) {
       log.clear();
@@ -228,7 +229,7 @@ final class AclCommands {
   /** ACL CAT [category]: replies with all categories, or with the commands in one of them. */
   private void categories(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 3) {
-      throw HelpCommands.wrongSubcommand(args);
+      throw Errors.wrongSubcommand(args);
     }
     List<String> words = new ArrayList<>();
     if (args.count() == 2) {

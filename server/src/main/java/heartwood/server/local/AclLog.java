@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Caller;
 import heartwood.server.command.Connection;
@@ -84,27 +86,17 @@ final class AclLog implements Users.DenialListener {
     for (Entry entry : entries) {
       Event event = entry.event();
       reply.map(10);
-      put(reply, "count", entry.count());
-      put(reply, "reason", event.reason().name().toLowerCase(Locale.ROOT));
-      put(reply, "context", event.place().name().toLowerCase(Locale.ROOT));
-      put(reply, "object", event.object());
-      put(reply, "username", event.user());
+      field(reply, "count", entry.count());
+      field(reply, "reason", event.reason().name().toLowerCase(Locale.ROOT));
+      field(reply, "context", event.place().name().toLowerCase(Locale.ROOT));
+      field(reply, "object", event.object());
+      field(reply, "username", event.user());
       reply.bulk("age-seconds");
       reply.doubleValue(Math.max(0, now - entry.updatedMillis()) / 1000.0);
-      put(reply, "client-info", entry.client());
-      put(reply, "entry-id", entry.id());
-      put(reply, "timestamp-created", entry.createdMillis());
-      put(reply, "timestamp-last-updated", entry.updatedMillis());
+      field(reply, "client-info", entry.client());
+      field(reply, "entry-id", entry.id());
+      field(reply, "timestamp-created", entry.createdMillis());
+      field(reply, "timestamp-last-updated", entry.updatedMillis());
     }
-  }
-
-  private static void put(ReplySink reply, String name, String value) {
-    reply.bulk(name);
-    reply.bulk(value);
-  }
-
-  private static void put(ReplySink reply, String name, long value) {
-    reply.bulk(name);
-    reply.integer(value);
   }
 }

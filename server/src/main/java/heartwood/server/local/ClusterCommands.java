@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
@@ -88,8 +90,7 @@ final class ClusterCommands {
       reply.bulk(member.id());
       reply.map(hasName ? 1 : 0);
       if (hasName) {
-        reply.bulk("hostname");
-        reply.bulk(member.hostname());
+        field(reply, "hostname", member.hostname());
       }
     }
   }
@@ -111,24 +112,16 @@ final class ClusterCommands {
     for (ClusterMember member : shard.members()) {
       boolean hasName = !member.hostname().isEmpty();
       reply.map(hasName ? 8 : 7);
-      reply.bulk("id");
-      reply.bulk(member.id());
-      reply.bulk("port");
-      reply.integer(member.redirectPort());
-      reply.bulk("ip");
-      reply.bulk(member.host());
-      reply.bulk("endpoint");
-      reply.bulk(member.host());
+      field(reply, "id", member.id());
+      field(reply, "port", member.redirectPort());
+      field(reply, "ip", member.host());
+      field(reply, "endpoint", member.host());
       if (hasName) {
-        reply.bulk("hostname");
-        reply.bulk(member.hostname());
+        field(reply, "hostname", member.hostname());
       }
-      reply.bulk("role");
-      reply.bulk(member.equals(shard.primary()) ? "master" : "replica");
-      reply.bulk("replication-offset");
-      reply.integer(member.appliedIndex());
-      reply.bulk("health");
-      reply.bulk(member.health().word());
+      field(reply, "role", member.equals(shard.primary()) ? "master" : "replica");
+      field(reply, "replication-offset", member.appliedIndex());
+      field(reply, "health", member.health().word());
     }
   }
 

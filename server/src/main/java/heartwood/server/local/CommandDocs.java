@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.ArgumentDoc;
@@ -22,15 +24,15 @@ final class CommandDocs {
     reply.bulk(facts.name());
     reply.map(
         4 + (isDeprecated ? 3 : 0) + (hasArguments ? 1 : 0) + (command.isContainer() ? 1 : 0));
-    writeText("summary", facts.summary(), reply);
-    writeText("since", facts.since(), reply);
-    writeText("group", facts.group(), reply);
-    writeText("complexity", facts.complexity(), reply);
+    field(reply, "summary", facts.summary());
+    field(reply, "since", facts.since());
+    field(reply, "group", facts.group());
+    field(reply, "complexity", facts.complexity());
     if (facts.deprecatedSince() != null) {
       reply.bulk("doc_flags");
       CommandInfo.writeStatuses(List.of("deprecated"), reply);
-      writeText("deprecated_since", facts.deprecatedSince(), reply);
-      writeText("replaced_by", String.valueOf(facts.replacedBy()), reply);
+      field(reply, "deprecated_since", facts.deprecatedSince());
+      field(reply, "replaced_by", String.valueOf(facts.replacedBy()));
     }
     if (hasArguments) {
       reply.bulk("arguments");
@@ -60,17 +62,16 @@ final class CommandDocs {
             + (isKey ? 1 : 0)
             + (argument.token() == null ? 0 : 1)
             + (flags.isEmpty() ? 0 : 1));
-    writeText("name", argument.name(), reply);
-    writeText("type", argument.type().word(), reply);
+    field(reply, "name", argument.name());
+    field(reply, "type", argument.type().word());
     if (!hasParts) {
-      writeText("display_text", argument.name(), reply);
+      field(reply, "display_text", argument.name());
     }
     if (isKey) {
-      reply.bulk("key_spec_index");
-      reply.integer(argument.keySpecIndex());
+      field(reply, "key_spec_index", argument.keySpecIndex());
     }
     if (argument.token() != null) {
-      writeText("token", argument.token(), reply);
+      field(reply, "token", argument.token());
     }
     if (!flags.isEmpty()) {
       reply.bulk("flags");
@@ -94,10 +95,5 @@ final class CommandDocs {
       flags.add("multiple_token");
     }
     return flags;
-  }
-
-  private static void writeText(String name, String text, ReplySink reply) {
-    reply.bulk(name);
-    reply.bulk(text);
   }
 }

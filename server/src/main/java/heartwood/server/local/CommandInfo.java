@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.spec.CommandDescription;
@@ -45,12 +47,11 @@ final class CommandInfo {
   private static void writeBegin(KeySpec.Begin begin, ReplySink reply) {
     if (begin instanceof KeySpec.At at) {
       writeType("index", 1, reply);
-      writeNumber("index", at.position(), reply);
+      field(reply, "index", at.position());
     } else if (begin instanceof KeySpec.After after) {
       writeType("keyword", 2, reply);
-      reply.bulk("keyword");
-      reply.bulk(after.keyword());
-      writeNumber("startfrom", after.startFrom(), reply);
+      field(reply, "keyword", after.keyword());
+      field(reply, "startfrom", after.startFrom());
     } else {
       writeType("unknown", 0, reply);
     }
@@ -59,14 +60,14 @@ final class CommandInfo {
   private static void writeFind(KeySpec.Find find, ReplySink reply) {
     if (find instanceof KeySpec.Range range) {
       writeType("range", 3, reply);
-      writeNumber("lastkey", range.last(), reply);
-      writeNumber("keystep", range.step(), reply);
-      writeNumber("limit", range.limit(), reply);
+      field(reply, "lastkey", range.last());
+      field(reply, "keystep", range.step());
+      field(reply, "limit", range.limit());
     } else if (find instanceof KeySpec.Count count) {
       writeType("keynum", 3, reply);
-      writeNumber("keynumidx", count.countAt(), reply);
-      writeNumber("firstkey", count.first(), reply);
-      writeNumber("keystep", count.step(), reply);
+      field(reply, "keynumidx", count.countAt());
+      field(reply, "firstkey", count.first());
+      field(reply, "keystep", count.step());
     } else {
       writeType("unknown", 0, reply);
     }
@@ -74,15 +75,9 @@ final class CommandInfo {
 
   private static void writeType(String type, int fieldCount, ReplySink reply) {
     reply.map(2);
-    reply.bulk("type");
-    reply.bulk(type);
+    field(reply, "type", type);
     reply.bulk("spec");
     reply.map(fieldCount);
-  }
-
-  private static void writeNumber(String name, long value, ReplySink reply) {
-    reply.bulk(name);
-    reply.integer(value);
   }
 
   static void writeStatuses(List<String> words, ReplySink reply) {

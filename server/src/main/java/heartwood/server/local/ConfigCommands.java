@@ -1,5 +1,6 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
 import static heartwood.server.command.settings.SettingText.failure;
 
 import heartwood.resp.ReplySink;
@@ -86,14 +87,9 @@ final class ConfigCommands {
     List<String> inert = InertSettings.names().stream().filter(isAsked).toList();
     reply.map(shownNames.size() + shared.size() + inert.size());
     for (String name : inert) {
-      reply.bulk(name);
-      reply.bulk(config.inert().get(name));
+      field(reply, name, config.inert().get(name));
     }
-    shownNames.forEach(
-        (directive, name) -> {
-          reply.bulk(name);
-          reply.bulk(current.text(directive));
-        });
+    shownNames.forEach((directive, name) -> field(reply, name, current.text(directive)));
     for (SharedSetting each : shared) {
       reply.bulk(each.setting());
       reply.bulk(each.text(statistics.history().settings(), statistics.sharedLimits()));

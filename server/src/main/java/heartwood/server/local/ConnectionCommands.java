@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
@@ -66,8 +68,7 @@ final class ConnectionCommands {
       reply.error("ERR wrong number of arguments for 'ping' command");
     } else if (connection.state().isOnlyListening()) {
       reply.array(2);
-      reply.bulk("pong");
-      reply.bulk(args.count() == 2 ? args.bytes(1) : new byte[0]);
+      field(reply, "pong", args.count() == 2 ? args.bytes(1) : new byte[0]);
     } else if (args.count() == 2) {
       reply.bulk(args.slice(1));
     } else {
@@ -253,19 +254,13 @@ final class ConnectionCommands {
     boolean isSentinel = portKind == PortKind.SENTINEL; // A Sentinel reports no role.
     boolean isMaster = portKind.isMaster(node.cluster().topology().leads());
     reply.map(isSentinel ? 6 : 7);
-    reply.bulk("server");
-    reply.bulk("redis");
-    reply.bulk("version");
-    reply.bulk(InfoCommand.REDIS_VERSION);
-    reply.bulk("proto");
-    reply.integer(connection.state().version().number());
-    reply.bulk("id");
-    reply.integer(connection.id());
-    reply.bulk("mode");
-    reply.bulk(portKind.mode());
+    field(reply, "server", "redis");
+    field(reply, "version", InfoCommand.REDIS_VERSION);
+    field(reply, "proto", connection.state().version().number());
+    field(reply, "id", connection.id());
+    field(reply, "mode", portKind.mode());
     if (!isSentinel) {
-      reply.bulk("role");
-      reply.bulk(isMaster ? "master" : "replica");
+      field(reply, "role", isMaster ? "master" : "replica");
     }
     reply.bulk("modules");
     reply.array(0);

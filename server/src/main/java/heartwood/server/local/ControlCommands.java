@@ -116,7 +116,7 @@ final class ControlCommands {
   /** CLIENT PAUSE timeout [WRITE | ALL]: makes the commands that reach this node wait. */
   private void pause(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 4) {
-      throw HelpCommands.wrongSubcommand(args);
+      throw Errors.wrongSubcommand(args);
     }
     boolean isAll = args.count() == 3 || args.is(3, "all");
     if (!isAll && !args.is(3, "write")) {

@@ -1,8 +1,6 @@
 package heartwood.server.local;
 
 import heartwood.resp.ReplySink;
-import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Moment;
@@ -59,16 +57,6 @@ final class HelpCommands {
   static void register(CommandTable table, String container) {
     table.connection(
         container + SUFFIX, (args, connection, reply) -> help(table, container, reply));
-  }
-
-  /** Redis' error for subcommands that check the number of arguments themselves. */
-  static CommandException wrongSubcommand(Arguments args) {
-    return new CommandException(
-        "ERR unknown subcommand or wrong number of arguments for '"
-            + args.text(1)
-            + "'. Try "
-            + args.text(0).toUpperCase(Locale.ROOT)
-            + " HELP.");
   }
 
   private static void help(CommandTable table, String container, ReplySink reply) {

@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -167,10 +169,8 @@ final class HotKeysCommands {
     Map<String, Long> numbers = numbersOf(result);
     reply.array(1);
     reply.map(3 + numbers.size() + (options.byCpu() ? 1 : 0) + (options.byNet() ? 1 : 0));
-    reply.bulk("tracking-active");
-    reply.integer(result.isActive() ? 1 : 0);
-    reply.bulk("sample-ratio");
-    reply.integer(options.sampleRatio());
+    field(reply, "tracking-active", result.isActive() ? 1 : 0);
+    field(reply, "sample-ratio", options.sampleRatio());
     reply.bulk("selected-slots");
     writeRanges(options.slots(), reply);
     numbers.forEach(

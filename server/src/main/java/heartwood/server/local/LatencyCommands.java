@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -103,8 +105,7 @@ final class LatencyCommands {
     for (CommandStatistics command : found) {
       reply.bulk(command.name());
       reply.map(2);
-      reply.bulk("calls");
-      reply.integer(command.calls());
+      field(reply, "calls", command.calls());
       reply.bulk("histogram_usec");
       reply.map(command.callsUpToMicros().size());
       command

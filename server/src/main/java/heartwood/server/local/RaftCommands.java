@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -13,7 +15,6 @@ import heartwood.server.report.ClusterMember.Health;
 import heartwood.server.report.ClusterView;
 import heartwood.server.report.RaftStatus;
 import heartwood.server.report.Topology;
-import org.jspecify.annotations.Nullable;
 
 /** RAFT: shows the state of Raft, and changes the members. */
 final class RaftCommands {
@@ -82,22 +83,22 @@ final class RaftCommands {
     Topology topology = cluster.topology();
     ClusterMember self = topology.member(topology.self());
     reply.map(16);
-    entry(reply, "node", self == null ? "" : "n" + self.number());
-    entry(reply, "role", raft.role());
-    entry(reply, "vote", self == null ? "none" : self.vote().word());
-    entry(reply, "term", raft.term());
-    entry(reply, "leader", topology.isLed() ? "n" + topology.owner().number() : "");
-    entry(reply, "members", topology.members().size());
-    entry(reply, "first-log-index", raft.firstLogIndex());
-    entry(reply, "last-log-index", raft.lastLogIndex());
-    entry(reply, "commit-index", raft.commitIndex());
-    entry(reply, "applied-index", raft.appliedIndex());
-    entry(reply, "durable-index", raft.durableIndex());
-    entry(reply, "read-mode", raft.reads().mode());
-    entry(reply, "read-rounds", raft.reads().rounds());
-    entry(reply, "lease-reads", raft.reads().leased());
-    entry(reply, "follower-reads", raft.reads().atFollower());
-    entry(reply, "stale-reads-refused", raft.reads().refusedStale());
+    field(reply, "node", self == null ? "" : "n" + self.number());
+    field(reply, "role", raft.role());
+    field(reply, "vote", self == null ? "none" : self.vote().word());
+    field(reply, "term", raft.term());
+    field(reply, "leader", topology.isLed() ? "n" + topology.owner().number() : "");
+    field(reply, "members", topology.members().size());
+    field(reply, "first-log-index", raft.firstLogIndex());
+    field(reply, "last-log-index", raft.lastLogIndex());
+    field(reply, "commit-index", raft.commitIndex());
+    field(reply, "applied-index", raft.appliedIndex());
+    field(reply, "durable-index", raft.durableIndex());
+    field(reply, "read-mode", raft.reads().mode());
+    field(reply, "read-rounds", raft.reads().rounds());
+    field(reply, "lease-reads", raft.reads().leased());
+    field(reply, "follower-reads", raft.reads().atFollower());
+    field(reply, "stale-reads-refused", raft.reads().refusedStale());
   }
 
   private void members(Connection connection, ReplySink reply) {
@@ -105,25 +106,15 @@ final class RaftCommands {
     reply.array(topology.members().size());
     for (ClusterMember each : topology.members()) {
       reply.map(9);
-      entry(reply, "node", "n" + each.number());
-      entry(reply, "vote", each.vote().word());
-      entry(reply, "leader", topology.isLeader(each) ? 1 : 0);
-      entry(reply, "health", each.health() == Health.SUSPECT ? "suspect" : each.health().word());
-      entry(reply, "host", each.host());
-      entry(reply, "redirect-port", each.redirectPort());
-      entry(reply, "proxy-port", each.proxyPort());
-      entry(reply, "peer-port", each.peerPort());
-      entry(reply, "match-index", each.matchIndex());
+      field(reply, "node", "n" + each.number());
+      field(reply, "vote", each.vote().word());
+      field(reply, "leader", topology.isLeader(each) ? 1 : 0);
+      field(reply, "health", each.health() == Health.SUSPECT ? "suspect" : each.health().word());
+      field(reply, "host", each.host());
+      field(reply, "redirect-port", each.redirectPort());
+      field(reply, "proxy-port", each.proxyPort());
+      field(reply, "peer-port", each.peerPort());
+      field(reply, "match-index", each.matchIndex());
     }
-  }
-
-  private static void entry(ReplySink reply, String name, @Nullable String value) {
-    reply.bulk(name);
-    reply.bulk(value == null ? "" : value);
-  }
-
-  private static void entry(ReplySink reply, String name, long value) {
-    reply.bulk(name);
-    reply.integer(value);
   }
 }

@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.PortKind;
 import heartwood.server.report.ClusterMember;
@@ -17,11 +19,7 @@ final class SentinelNodeInfo {
 
   void writeTo(ReplySink reply) {
     reply.map(facts.size());
-    facts.forEach(
-        (name, value) -> {
-          reply.bulk(name);
-          reply.bulk(value);
-        });
+    facts.forEach((name, value) -> field(reply, name, value));
   }
 
   /** The port of a member for plain clients. */

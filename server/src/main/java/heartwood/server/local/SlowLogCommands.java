@@ -4,6 +4,7 @@ import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Connection;
+import heartwood.server.command.Errors;
 import heartwood.server.command.Login;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.acl.Users;
@@ -35,7 +36,7 @@ final class SlowLogCommands {
    */
   private void get(Arguments args, Connection connection, ReplySink reply) {
     if (args.count() > 3) {
-      throw HelpCommands.wrongSubcommand(args);
+      throw Errors.wrongSubcommand(args);
     }
     long count = args.count() == 3 ? Numbers.requireLong(args, 2, BAD_COUNT) : DEFAULT_COUNT;
     if (count < -1) {

@@ -114,13 +114,13 @@ final class StatisticsSections {
    */
   void persistence(Connection connection, InfoLines lines) {
     Storage storage = statistics.storage();
-    String status = storage.wasLastCheckpointGood() ? "ok" : "err";
+
     lines.put("loading", storage.isLoading());
     lines.put("async_loading", false);
     lines.put("rdb_changes_since_last_save", storage.changesSinceCheckpoint());
     lines.put("rdb_bgsave_in_progress", storage.isCheckpointing() || exports.isSaving());
     lines.put("rdb_last_save_time", exports.lastSaveMillis(storage.lastCheckpointMillis()) / 1000);
-    lines.put("rdb_last_bgsave_status", exports.hasLastSaveFailed() ? "err" : status);
+    lines.put("rdb_last_bgsave_status", exports.hasLastSaveFailed() ? "err" : "ok");
     lines.put("rdb_last_bgsave_time_sec", -1);
     lines.put("rdb_current_bgsave_time_sec", -1);
     lines.put("rdb_saves", storage.checkpoints());

@@ -1,5 +1,7 @@
 package heartwood.server.local;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -24,21 +26,22 @@ public final class TrackingCommands {
       " mode%s before disabling tracking for this client, and then re-enabling it with a different"
           + " mode.";
 
-  private final TrackingTable copies;
+  private final TrackingTable trackingTable;
   private final ClientRegistry clients;
 
-  private TrackingCommands(TrackingTable copies, ClientRegistry clients) {
-    this.copies = copies;
+  private TrackingCommands(TrackingTable trackingTable, ClientRegistry clients) {
+    this.trackingTable = trackingTable;
     this.clients = clients;
   }
 
   /**
    * Registers all of these commands.
    *
-   * @param copies which keys the clients of this node have read
+   * @param trackingTable which keys the clients of this node have read
    */
-  public static void register(CommandTable table, TrackingTable copies, ClientRegistry clients) {
-    TrackingCommands commands = new TrackingCommands(copies, clients);
+  public static void register(
+      CommandTable table, TrackingTable trackingTable, ClientRegistry clients) {
+    TrackingCommands commands = new TrackingCommands(trackingTable, clients);
     table.connection("client|tracking", commands::tracking);
     table.connection("client|caching", TrackingCommands::caching);
     table.connection("client|trackinginfo", TrackingCommands::info);
@@ -54,13 +57,13 @@ public final class TrackingCommands {
     Tracking client = connection.state().tracking();
     if (args.is(2, "on")) {
       TrackingOptions options = wish.options(client.options());
-      if (!copies.hasRoom(client, options)) {
+      if (!trackingTable.hasRoom(client, options)) {
         throw new CommandException(
             "OOM command not allowed when tracked prefixes use a sixteenth of this node's memory");
       }
-      copies.start(client, options);
+      trackingTable.start(client, options);
     } else if (args.is(2, "off")) {
-      copies.stop(client);
+      trackingTable.stop(client);
     } else {
       throw Errors.syntax();
     }
@@ -224,8 +227,7 @@ public final class TrackingCommands {
     reply.bulk("flags");
     reply.set(flags.size());
     flags.forEach(reply::bulk);
-    reply.bulk("redirect");
-    reply.integer(client.redirect());
+    field(reply, "redirect", client.redirect());
     reply.bulk("prefixes");
     reply.array(prefixes.size());
     prefixes.forEach(prefix -> reply.bulk(prefix.duplicate()));

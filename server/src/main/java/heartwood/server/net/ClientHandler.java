@@ -4,10 +4,8 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Request;
 import heartwood.resp.netty.FrameLimits;
 import heartwood.resp.netty.RespDecoder;
-import heartwood.server.command.CommandSpec;
 import heartwood.server.command.PortKind;
 import heartwood.server.command.spec.AsciiWords;
-import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.client.Outcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
@@ -101,7 +99,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
-    server.statistics().onRead(bytes.readableBytes());
+    server.statistics().readBytes.add(bytes.readableBytes());
     lastTrafficTick = context.tickCount();
     ByteBuf rest = unread;
     SocketClient from = client;
@@ -205,25 +203,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     return isHeld;
   }
 
-  /** Another client of this node; null if there is none with this id. */
-  @Nullable SocketClient find(long id) {
-    return server.find(id);
-  }
-
-  boolean turnsAway(CommandSpec spec) {
-    return server.turnsAway(spec);
-  }
-
-  OutputLimits.Limit outputLimit(OutputLimits.ClientClass clientClass) {
-    return server.outputLimit(clientClass);
-  }
-
   ClientPace pace() {
     return pace;
-  }
-
-  boolean isOverLoginLimit(long bufferBytes) {
-    return server.isOverLoginLimit(bufferBytes);
   }
 
   /** A command was answered. */

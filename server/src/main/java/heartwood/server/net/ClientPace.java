@@ -49,7 +49,7 @@ final class ClientPace {
       reservedIn = rates;
       turnNanos = nowNanos + waitNanos;
       if (waitNanos > 0) {
-        server.statistics().onDelayed();
+        server.statistics().delayedCommands.increment();
       }
     }
     long leftNanos = turnNanos - nowNanos;

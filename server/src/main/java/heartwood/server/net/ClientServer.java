@@ -52,7 +52,7 @@ final class ClientServer implements ClientRegistry {
   private final LiveConfig config;
   private final Clock clock;
   private final ClientService service;
-  private final TrackingTable copies;
+  private final TrackingTable trackingTable;
   private final TrafficCounters statistics;
   private final SlowReaders slowReaders;
   private final Map<Long, SocketClient> clients = new ConcurrentSkipListMap<>();
@@ -77,7 +77,7 @@ final class ClientServer implements ClientRegistry {
       LiveConfig config,
       Clock clock,
       ClientService service,
-      TrackingTable copies,
+      TrackingTable trackingTable,
       TrafficCounters statistics,
       ReplyMemory room,
       AtomicLong lastClientId) {
@@ -88,7 +88,7 @@ final class ClientServer implements ClientRegistry {
     this.config = config;
     this.clock = clock;
     this.service = service;
-    this.copies = copies;
+    this.trackingTable = trackingTable;
     this.statistics = statistics;
     this.slowReaders = new SlowReaders(room);
     this.lastClientId = lastClientId;
@@ -197,7 +197,7 @@ final class ClientServer implements ClientRegistry {
   }
 
   private void refuse(Channel accepted, String refusal) {
-    statistics.onRejected();
+    statistics.rejectedConnections.increment();
     // The node spends no handshake on a client that it has no room for.
     if (tls.isOn(TlsPort.CLIENTS) && refusal.startsWith("-DENIED")) {
       accepted.pipeline().addLast(new DeferredRefusal(refusal));
@@ -223,20 +223,9 @@ final class ClientServer implements ClientRegistry {
 
   SocketClient accept(
       Channel channel, LoopContext context, PortKind portKind, ClientHandler handler) {
-    statistics.onAccepted();
+    statistics.connections.increment();
     long id = lastClientId.incrementAndGet();
-    SocketClient client =
-        new SocketClient(
-            id,
-            channel,
-            context,
-            portKind,
-            service.commands(),
-            service.hub(),
-            copies,
-            nowMillis(),
-            handler,
-            statistics);
+    SocketClient client = new SocketClient(id, channel, context, portKind, handler, this);
     logins(channel).greet(client.state());
     clients.put(id, client);
     return client;
@@ -294,6 +283,14 @@ final class ClientServer implements ClientRegistry {
 
   private Logins logins(Channel channel) {
     return contexts.apply(channel).dispatcher().logins();
+  }
+
+  ClientService service() {
+    return service;
+  }
+
+  TrackingTable trackingTable() {
+    return trackingTable;
   }
 
   TrafficCounters statistics() {

@@ -201,7 +201,7 @@ public final class NodeNetwork {
                 config,
                 clock,
                 service,
-                engine.copies(),
+                engine.trackingTable(),
                 traffic,
                 replies.room(),
                 lastClientId);

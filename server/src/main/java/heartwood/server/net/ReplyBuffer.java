@@ -10,7 +10,7 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /** A buffer on the heap for one reply at a time. Confined to its event loop. */
-final class ReplyBuffer implements ReplyScratch {
+public final class ReplyBuffer implements ReplyScratch {
   private static final int KEPT_BYTES = 1 << 20;
 
   private final ClientSink sink = new ClientSink();

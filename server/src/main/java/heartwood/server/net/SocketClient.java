@@ -14,10 +14,8 @@ import heartwood.server.config.OutputLimits;
 import heartwood.server.dispatch.client.HeldPushes;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.pubsub.Push;
-import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.report.Monitors.Monitor;
 import heartwood.server.tracking.Invalidation;
-import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.FileFault;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -53,17 +51,14 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   private final Channel channel;
   private final LoopContext context;
   private final PortKind portKind;
-  private final CommandTable commands;
   private final ClientState state;
-  private final SubscriberRegistry hub;
-  private final TrackingTable copies;
   private final HeldPushes heldPushes = new HeldPushes(this, this::tell);
   private final String address;
   private final String localAddress;
   private final boolean isUnixSocket;
   private final long createdMillis;
   private final ClientHandler handler;
-  private final TrafficCounters statistics;
+  private final ClientServer server;
   private volatile long lastRequestMillis;
   private volatile @Nullable CommandSpec lastCommand;
   private volatile long queryBytes;
@@ -96,28 +91,21 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
       Channel channel,
       LoopContext context,
       PortKind portKind,
-      CommandTable commands,
-      SubscriberRegistry hub,
-      TrackingTable copies,
-      long nowMillis,
       ClientHandler handler,
-      TrafficCounters statistics) {
+      ClientServer server) {
     this.id = id;
     this.channel = channel;
     this.context = context;
     this.portKind = portKind;
-    this.commands = commands;
     this.state = new ClientState(false);
-    this.hub = hub;
-    this.copies = copies;
     SocketAddress listener = channel.parent().localAddress();
     this.isUnixSocket = !(listener instanceof InetSocketAddress);
     this.address = isUnixSocket ? listener + ":0" : text(channel.remoteAddress());
     this.localAddress = isUnixSocket ? address : text(channel.localAddress());
-    this.createdMillis = nowMillis;
-    this.lastRequestMillis = nowMillis;
+    this.createdMillis = server.nowMillis();
+    this.lastRequestMillis = createdMillis;
     this.handler = handler;
-    this.statistics = statistics;
+    this.server = server;
     state
         .subscriptions()
         .receiver(
@@ -169,7 +157,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   /** Any thread. */
   private void dropMonitor() {
     if (context.dispatcher().observer().monitors().remove(this)) {
-      statistics.onOutputLimit();
+      server.statistics().disconnectionsByOutputLimit.increment();
       logger.warn("monitor disconnected, it reads too slowly client={}", address);
       channel.close();
     }
@@ -181,7 +169,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     if (redirect == 0) {
       sendInvalidation(invalidation, false);
     } else if (redirect > 0) {
-      SocketClient other = handler.find(redirect);
+      SocketClient other = server.find(redirect);
       if (other == null) {
         state.tracking().breakRedirect();
         sendBrokenRedirect(redirect);
@@ -242,7 +230,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   @Override
   public CommandTable commands(CommandTable ofData) {
-    return commands;
+    return server.service().commands();
   }
 
   @Override
@@ -279,7 +267,8 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   @Override
   void send(byte[] bytes, int offset, int length, int count) {
-    statistics.onWritten(length, count);
+    server.statistics().writtenBytes.add(length);
+    server.statistics().commands.add(count);
     handler.pace().onSent(state, length);
     if (!isFlushListed) {
       isFlushListed = true;
@@ -329,8 +318,8 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     isFlushListed = false;
     channel.flush();
     long waiting = replyBytes(); // Usually 0, which saves looking up the limit.
-    if (waiting > 0 && handler.outputLimit(clientClass()).isOverHard(waiting)) {
-      statistics.onOutputLimit();
+    if (waiting > 0 && server.outputLimit(clientClass()).isOverHard(waiting)) {
+      server.statistics().disconnectionsByOutputLimit.increment();
       cut("unread replies exceed the hard client-output-buffer-limit");
     } else if (waiting > MemoryBounds.MAX_CLIENT_REPLY_BYTES && context.room().isOverflowing()) {
       cutForRoom();
@@ -349,7 +338,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   /** Disconnects a client that has not logged in, if a buffer of this size is too large for it. */
   void limitBeforeLogin(long bufferBytes) {
-    if (!hasLoggedIn() && handler.isOverLoginLimit(bufferBytes)) {
+    if (!hasLoggedIn() && server.isOverLoginLimit(bufferBytes)) {
       cutBeforeLogin("it exceeded login-buffer-limit");
     }
   }
@@ -369,7 +358,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
 
   private void cutBeforeLogin(String reason) {
     if (!isGone()) {
-      statistics.onLoginLimit();
+      server.statistics().disconnectionsBeforeLogin.increment();
       cut(reason);
     }
   }
@@ -396,7 +385,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     } else if (overSoftSinceMillis == 0) {
       overSoftSinceMillis = nowMillis;
     } else if (nowMillis - overSoftSinceMillis > limit.softSeconds() * 1000) {
-      statistics.onOutputLimit();
+      server.statistics().disconnectionsByOutputLimit.increment();
       cut("unread replies exceeded the soft client-output-buffer-limit for too long");
     }
     if (unansweredCount() > 0 || waiting > 0 || handler.isHeld() || isTakenOver) {
@@ -483,7 +472,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     lastCommand = spec;
     hasLoggedIn(); // The command may be RESET.
     hasUsedCluster |= !(spec.action() instanceof CommandAction.OnConnection);
-    if (portKind == PortKind.SENTINEL && handler.turnsAway(spec)) {
+    if (portKind == PortKind.SENTINEL && server.turnsAway(spec)) {
       cut("this node reaches no leader");
     }
   }
@@ -561,8 +550,8 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   public void leaveModes() {
     state.monitoring(false);
     context.dispatcher().observer().monitors().remove(this);
-    hub.leave(state.subscriptions());
-    copies.stop(state.tracking());
+    server.service().hub().leave(state.subscriptions());
+    server.trackingTable().stop(state.tracking());
   }
 
   @Override

@@ -6,6 +6,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.server.StartException;
 import heartwood.server.config.Directives;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.directory.NodeData;
 import heartwood.storage.FileFault;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
@@ -49,10 +50,7 @@ public final class DataCheck {
               + " has no node's data: name the node's configuration file, or its directory with"
               + " --dir");
     }
-    try (LmdbLogStore log =
-        openLog(
-            directory.resolve("log"),
-            LmdbOptions.forLog().withMinMapSizeBytes(config.get(Directives.LOG_MAP_SIZE)))) {
+    try (LmdbLogStore log = openLog(directory.resolve("log"), NodeData.logOptions(config))) {
       NodeIdentity identity = log.identity();
       told.accept(
           String.format(
@@ -104,11 +102,9 @@ public final class DataCheck {
 
   private static boolean checkState(
       ServerConfig config, Path path, LmdbLogStore log, Consumer<String> told) {
-    LmdbOptions options =
-        LmdbOptions.forState().withMinMapSizeBytes(config.get(Directives.STATE_MAP_SIZE));
     StateCheck state;
     boolean isMarked;
-    try (StateDirectory directory = StateDirectory.open(path, options);
+    try (StateDirectory directory = StateDirectory.open(path, NodeData.stateOptions(config));
         LmdbTables tables = directory.openTablesAsTheyAre()) {
       directory
           .damage()

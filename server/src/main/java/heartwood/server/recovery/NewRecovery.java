@@ -21,7 +21,6 @@ import heartwood.server.version.Feature;
 import heartwood.storage.Applied;
 import heartwood.storage.StorageException;
 import heartwood.storage.lmdb.LmdbLogStore;
-import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.lmdb.LmdbTables;
 import heartwood.storage.snapshot.LogVerdict;
 import heartwood.storage.snapshot.StateDirectory;
@@ -87,7 +86,7 @@ final class NewRecovery implements Recovery {
    */
   static NewRecovery of(ServerConfig config, RecoveryFiles files) {
     Applied applied = appliedOf(config, files);
-    try (LmdbLogStore log = LmdbLogStore.open(files.log(), logOptions(config))) {
+    try (LmdbLogStore log = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
       return new NewRecovery(files, config, applied, log);
     }
   }
@@ -106,16 +105,10 @@ final class NewRecovery implements Recovery {
   }
 
   private static Applied appliedOf(ServerConfig config, RecoveryFiles files) {
-    LmdbOptions options =
-        LmdbOptions.forState().withMinMapSizeBytes(config.get(Directives.STATE_MAP_SIZE));
-    try (StateDirectory state = StateDirectory.open(files.state(), options);
+    try (StateDirectory state = StateDirectory.open(files.state(), NodeData.stateOptions(config));
         LmdbTables tables = state.openTables()) {
       return VersionedStore.appliedOf(tables);
     }
-  }
-
-  private static LmdbOptions logOptions(ServerConfig config) {
-    return LmdbOptions.forLog().withMinMapSizeBytes(config.get(Directives.LOG_MAP_SIZE));
   }
 
   @Override
@@ -202,10 +195,10 @@ final class NewRecovery implements Recovery {
     long term = Math.max(hardState.currentTerm(), applied.term()) + 1;
     long index = lastIndex + 1;
     List<LogEntry> founding = foundingEntries(index, term);
-    try (LmdbLogStore old = LmdbLogStore.open(files.log(), logOptions(config))) {
+    try (LmdbLogStore old = LmdbLogStore.open(files.log(), NodeData.logOptions(config))) {
       requireAsFound(old);
       try (LmdbLogStore fresh =
-          LmdbLogStore.create(files.recovered(), renewed, logOptions(config))) {
+          LmdbLogStore.create(files.recovered(), renewed, NodeData.logOptions(config))) {
         fresh.reset(applied.index(), applied.term());
         HardState meanwhile = new HardState(term, null, applied.index());
         for (long next = applied.index() + 1; next < index; next = fresh.lastIndex() + 1) {

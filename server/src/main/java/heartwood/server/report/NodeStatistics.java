@@ -129,7 +129,6 @@ public interface NodeStatistics {
    *     replays its log before it opens its ports
    * @param lastCheckpointMillis the time of the last checkpoint, on this node's clock
    * @param changesSinceCheckpoint the number of writes that were applied after it
-   * @param wasLastCheckpointGood whether the last checkpoint succeeded
    * @param overlayLimitBytes the limit in force, which grows with the data
    * @param logLimitBytes the size above which the log is compacted at present
    * @param replayMillis how long it took to apply the entries after the last checkpoint
@@ -139,7 +138,6 @@ public interface NodeStatistics {
       boolean isCheckpointing,
       long lastCheckpointMillis,
       long changesSinceCheckpoint,
-      boolean wasLastCheckpointGood,
       long checkpoints,
       long stateBytes,
       long revision,

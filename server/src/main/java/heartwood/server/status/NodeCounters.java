@@ -1,11 +1,14 @@
 package heartwood.server.status;
 
 import heartwood.raft.node.RaftNode;
+import heartwood.server.command.ClientState;
 import heartwood.server.dispatch.CommandEngine;
 import heartwood.server.keyspace.settings.SharedLimit;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.TrafficCounters;
+import heartwood.server.pubsub.ChannelKind;
+import heartwood.server.pubsub.SubscriberRegistry;
 import heartwood.server.replication.HorizonPoint;
 import heartwood.server.replication.LongReads;
 import heartwood.server.replication.ReplicatedKeyspace;
@@ -13,6 +16,7 @@ import heartwood.server.report.BackupStatus;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
 import heartwood.server.report.TlsStatus;
+import heartwood.server.tracking.TrackingTable;
 import heartwood.storage.history.HistoryStats;
 import heartwood.storage.version.VersionedStore;
 import java.io.IOException;
@@ -94,9 +98,9 @@ public final class NodeCounters implements NodeStatistics {
   public void sample() {
     long now = System.nanoTime();
     double seconds = Math.max(1, now - sampledNanos) / 1e9;
-    long newCommands = traffic.commands();
-    long newReadBytes = traffic.readBytes();
-    long newWrittenBytes = traffic.writtenBytes();
+    long newCommands = traffic.commands.sum();
+    long newReadBytes = traffic.readBytes.sum();
+    long newWrittenBytes = traffic.writtenBytes.sum();
     rates =
         new Rates(
             Math.max(0, Math.round((newCommands - sampledCommands) / seconds)),
@@ -112,19 +116,19 @@ public final class NodeCounters implements NodeStatistics {
   public Traffic traffic() {
     Rates present = rates;
     return new Traffic(
-        traffic.connections(),
-        traffic.rejectedConnections(),
-        traffic.disconnectionsByOutputLimit(),
-        traffic.commands(),
+        traffic.connections.sum(),
+        traffic.rejectedConnections.sum(),
+        traffic.disconnectionsByOutputLimit.sum(),
+        traffic.commands.sum(),
         present.commands(),
-        traffic.readBytes(),
-        traffic.writtenBytes(),
+        traffic.readBytes.sum(),
+        traffic.writtenBytes.sum(),
         present.readKilobytes(),
         present.writtenKilobytes(),
-        keyspace.hits(),
-        keyspace.misses(),
-        keyspace.expiredKeys(),
-        keyspace.expiredFields(),
+        keyspace.hits.sum(),
+        keyspace.misses.sum(),
+        keyspace.expiredKeys.sum(),
+        keyspace.expiredFields.sum(),
         engine.waitingCount());
   }
 
@@ -135,7 +139,28 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public Listeners listeners() {
-    return ListenerCounts.of(network.clients(), engine.exchange().hub(), engine.copies());
+    SubscriberRegistry hub = engine.exchange().hub();
+    TrackingTable trackingTable = engine.trackingTable();
+    int[] subscribers = new int[1];
+    int[] watching = new int[1];
+    network
+        .clients()
+        .forEach(
+            client -> {
+              ClientState state = client.state();
+              subscribers[0] += state.subscriptions().isAny() ? 1 : 0;
+              watching[0] += state.watchedCount() > 0 ? 1 : 0;
+            });
+    return new Listeners(
+        subscribers[0],
+        watching[0],
+        trackingTable.clientCount(),
+        hub.nameCount(ChannelKind.CHANNEL),
+        hub.nameCount(ChannelKind.PATTERN),
+        hub.nameCount(ChannelKind.SHARD),
+        trackingTable.keyCount(),
+        trackingTable.readerCount(),
+        trackingTable.prefixCount());
   }
 
   @Override
@@ -190,7 +215,6 @@ public final class NodeCounters implements NodeStatistics {
         present.isCheckpointPending(),
         present.durable().stamp(),
         state.applied().gaps().distance(present.durable().revision(), present.applied().revision()),
-        true, // A failed checkpoint stops the node.
         present.checkpointCount(),
         stateBytes.getAsLong(),
         present.applied().revision(),
@@ -223,7 +247,9 @@ public final class NodeCounters implements NodeStatistics {
   @Override
   public LimitCounts limitCounts() {
     return new LimitCounts(
-        dataBytes.getAsLong(), traffic.disconnectionsBeforeLogin(), traffic.delayedCommands());
+        dataBytes.getAsLong(),
+        traffic.disconnectionsBeforeLogin.sum(),
+        traffic.delayedCommands.sum());
   }
 
   @Override
@@ -239,8 +265,8 @@ public final class NodeCounters implements NodeStatistics {
         stats.mergedBytes(),
         point.writtenBytesSince(),
         state.statistics().authorCount(),
-        keyspace.checkpointWaits(),
-        TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos()),
+        keyspace.checkpointWaits.sum(),
+        TimeUnit.NANOSECONDS.toMillis(keyspace.checkpointWaitNanos.sum()),
         state.sweeper().historySettings(),
         keyspace.busiestKeys().top());
   }

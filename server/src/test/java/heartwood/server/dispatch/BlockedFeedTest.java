@@ -227,7 +227,7 @@ class BlockedFeedTest {
   void cachingClientIsToldToDropTheReply() {
     ScriptedClient client = node.proxiedClient();
     TrackingOptions options = new TrackingOptions(TrackingOptions.Mode.READ, false, 0, List.of());
-    node.engine.copies().start(client.state().tracking(), options);
+    node.engine.trackingTable().start(client.state().tracking(), options);
 
     client.send("XRANGE __changes__:* - +");
     node.settle();

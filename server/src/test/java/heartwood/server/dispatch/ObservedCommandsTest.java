@@ -132,7 +132,7 @@ class ObservedCommandsTest {
   @Test
   void writesOfANoloopClientAreCountedOnce() {
     TrackingOptions noLoop = new TrackingOptions(TrackingOptions.Mode.READ, true, 0, List.of());
-    rig.engine.copies().start(client.state().tracking(), noLoop);
+    rig.engine.trackingTable().start(client.state().tracking(), noLoop);
     send("SET k v", "INCR k", "MULTI", "DEL k", "EXEC");
 
     assertThat(counts()).containsOnly("set 1", "incr 1 failed 1", "multi 1", "del 1", "exec 1");

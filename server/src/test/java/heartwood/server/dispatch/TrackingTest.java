@@ -17,7 +17,7 @@ class TrackingTest {
   private ScriptedClient tracking(Mode mode, boolean isNoLoop) {
     ScriptedClient client = rig.proxiedClient();
     rig.engine
-        .copies()
+        .trackingTable()
         .start(client.state().tracking(), new TrackingOptions(mode, isNoLoop, 0, List.of()));
     return client;
   }
@@ -33,8 +33,8 @@ class TrackingTest {
     rig.settle();
 
     assertThat(client.heard).containsExactly("$-1", "! k");
-    assertThat(rig.engine.copies().keyCount()).isZero();
-    assertThat(rig.engine.copies().readerCount()).isZero();
+    assertThat(rig.engine.trackingTable().keyCount()).isZero();
+    assertThat(rig.engine.trackingTable().readerCount()).isZero();
   }
 
   @Test
@@ -62,8 +62,8 @@ class TrackingTest {
     client.send("GET k");
 
     assertThat(rig.forwarded).hasSize(1);
-    assertThat(rig.engine.copies().keyCount()).isEqualTo(1);
-    rig.engine.copies().onAllChanged();
+    assertThat(rig.engine.trackingTable().keyCount()).isEqualTo(1);
+    rig.engine.trackingTable().onAllChanged();
     rig.settle();
     assertThat(client.heard).isEmpty(); // The leader may still reply with an old value.
     client.deliver("$1 1");
@@ -79,8 +79,8 @@ class TrackingTest {
     client.deliver("$1 1");
 
     Set<ByteBuffer> keys = Set.of(ByteBuffer.wrap(new byte[] {'k'}));
-    rig.engine.copies().onChanged(keys, KeyspaceChanges.NO_AUTHOR);
-    rig.engine.copies().onChanged(keys, KeyspaceChanges.NO_AUTHOR);
+    rig.engine.trackingTable().onChanged(keys, KeyspaceChanges.NO_AUTHOR);
+    rig.engine.trackingTable().onChanged(keys, KeyspaceChanges.NO_AUTHOR);
     rig.settle();
 
     assertThat(client.heard).containsExactly("$1 1", "! k", "! k");
@@ -120,7 +120,7 @@ class TrackingTest {
     client.send("GET a", "GET b", "GET c");
     rig.settle();
 
-    assertThat(rig.engine.copies().keyCount()).isEqualTo(2);
+    assertThat(rig.engine.trackingTable().keyCount()).isEqualTo(2);
     assertThat(client.heard).hasSize(4).last().asString().startsWith("! ");
   }
 
@@ -133,7 +133,7 @@ class TrackingTest {
     rig.maxTrackedKeys = 1;
     rig.tick();
 
-    assertThat(rig.engine.copies().keyCount()).isEqualTo(1);
+    assertThat(rig.engine.trackingTable().keyCount()).isEqualTo(1);
     assertThat(client.heard).filteredOn(line -> line.startsWith("! ")).hasSize(2);
   }
 
@@ -175,7 +175,7 @@ class TrackingTest {
     client.send("AT 0 GET k");
     rig.settle();
 
-    assertThat(rig.engine.copies().keyCount()).isZero();
+    assertThat(rig.engine.trackingTable().keyCount()).isZero();
   }
 
   @Test
@@ -186,8 +186,10 @@ class TrackingTest {
 
     byte[] longKey = new byte[1000];
     for (int i = 0; i < 2000; i++) {
-      rig.engine.copies().remember(client.state().tracking(), longKey, false);
-      rig.engine.copies().onChanged(Set.of(ByteBuffer.wrap(longKey)), KeyspaceChanges.NO_AUTHOR);
+      rig.engine.trackingTable().remember(client.state().tracking(), longKey, false);
+      rig.engine
+          .trackingTable()
+          .onChanged(Set.of(ByteBuffer.wrap(longKey)), KeyspaceChanges.NO_AUTHOR);
     }
     rig.settle();
     client.deliver("$-1");

@@ -307,8 +307,7 @@ public final class FakeNode
 
   @Override
   public Storage storage() {
-    return new Storage(
-        false, false, NOW_MILLIS - 3000, 17, true, 9, 65_536, 321, 1 << 27, 1 << 28, 40);
+    return new Storage(false, false, NOW_MILLIS - 3000, 17, 9, 65_536, 321, 1 << 27, 1 << 28, 40);
   }
 
   @Override

@@ -62,8 +62,8 @@ class SweepTest {
     assertThat(replica.state.sweeper().wantsSweep()).isFalse();
     assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
     assertThat(follower.state.statistics().sizes()).containsExactly(new KeyspaceSizes(0, 1, 0));
-    assertThat(replica.counters.expiredKeys()).isZero();
-    assertThat(replica.counters.expiredFields()).isEqualTo(3);
+    assertThat(replica.counters.expiredKeys.sum()).isZero();
+    assertThat(replica.counters.expiredFields.sum()).isEqualTo(3);
   }
 
   @Test

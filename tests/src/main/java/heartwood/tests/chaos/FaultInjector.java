@@ -51,14 +51,14 @@ final class FaultInjector {
     isAlone = isWhole();
     beginNanos = clock.getAsLong();
     int leader = rig.leader();
-    int any = nodes().get(fault.pick() % nodes().size());
+    int any = rig.members().get(fault.pick() % rig.members().size());
     if (leader == 0) {
       leader = any; // There is no leader, so any node will do.
     }
     return switch (fault.form()) {
       case KILL_LEADER -> kill(fault, List.of(leader), rig.term(leader));
       case KILL_ANY -> kill(fault, List.of(any), any == leader ? rig.term(leader) : null);
-      case KILL_ALL -> kill(fault, nodes(), null);
+      case KILL_ALL -> kill(fault, rig.members(), null);
       case PAUSE_LEADER -> pause(fault, leader);
       case PAUSE_ANY -> pause(fault, any);
       case FILL_LEADER -> fill(fault, leader);
@@ -73,12 +73,8 @@ final class FaultInjector {
 
   /** Whether every node answers and knows a leader. */
   boolean isWhole() {
-    return nodes().stream()
+    return rig.members().stream()
         .allMatch(node -> "1".equals(rig.info(node, "raft").get("raft_has_leader")));
-  }
-
-  private List<Integer> nodes() {
-    return rig.members();
   }
 
   // ---- Processes ----
@@ -157,9 +153,9 @@ final class FaultInjector {
   }
 
   private String setLinks(Fault fault, int leader) {
-    List<Integer> others = new ArrayList<>(nodes());
+    List<Integer> others = new ArrayList<>(rig.members());
     others.remove((Integer) leader);
-    List<Integer> shuffled = new ArrayList<>(nodes());
+    List<Integer> shuffled = new ArrayList<>(rig.members());
     Collections.shuffle(shuffled, new Random(fault.pick()));
     switch (fault.form()) {
       case ISOLATE_LEADER -> cut(List.of(leader), others);
@@ -178,11 +174,11 @@ final class FaultInjector {
         return names(left) + " | " + names(right) + " through " + shuffled.get(0);
       }
       case SLOW_LINKS -> {
-        setAll(nodes(), nodes(), LinkCondition.slow(SLOW_MIN_MILLIS, SLOW_MAX_MILLIS));
+        setAll(rig.members(), rig.members(), LinkCondition.slow(SLOW_MIN_MILLIS, SLOW_MAX_MILLIS));
         return "all";
       }
       case JITTER -> {
-        setAll(nodes(), nodes(), LinkCondition.slow(0, JITTER_MAX_MILLIS));
+        setAll(rig.members(), rig.members(), LinkCondition.slow(0, JITTER_MAX_MILLIS));
         return "all";
       }
       case SLOW_LEADER -> {

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Puts each node's data on a small file system in memory, so that a test can fill up one node's
@@ -20,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 final class SmallDisks implements AutoCloseable {
   private static final String SIZE = "1g";
   private static final String BALLAST = "ballast";
-  private static final int MOUNT_SECONDS = 10;
 
   private final List<Path> mounted = new ArrayList<>();
   private final Thread atExit = new Thread(this::unmountAll, "small-disks");
@@ -50,13 +48,8 @@ final class SmallDisks implements AutoCloseable {
   private static void run(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8).trim();
-    try {
-      if (!process.waitFor(MOUNT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException(String.join(" ", command) + ": " + said);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(e);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(String.join(" ", command) + ": " + said);
     }
   }
 

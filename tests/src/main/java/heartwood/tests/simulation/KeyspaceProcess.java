@@ -6,9 +6,6 @@ import heartwood.raft.message.Member;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
-import heartwood.resp.ReplySink;
-import heartwood.resp.RespVersion;
-import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.config.LiveConfig;
@@ -18,10 +15,9 @@ import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.dispatch.EngineThreads;
 import heartwood.server.dispatch.FreeSpace;
 import heartwood.server.dispatch.LoopDispatcher;
-import heartwood.server.dispatch.ReplyScratch;
-import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.net.BoundedCapture;
+import heartwood.server.net.ReplyBuffer;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Origin;
@@ -36,8 +32,6 @@ import heartwood.simulation.Simulation;
 import heartwood.simulation.SimulationFailure;
 import heartwood.storage.StorageException;
 import heartwood.storage.version.VersionedStore;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,7 +133,8 @@ final class KeyspaceProcess {
   void attach(RaftNode raft) {
     engine.attachTo(raft);
     dispatcher =
-        engine.dispatcher(clientLoop, forwarder, new Scratch(), new PendingBytes(BACKLOG_BYTES));
+        engine.dispatcher(
+            clientLoop, forwarder, new ReplyBuffer(), new PendingBytes(BACKLOG_BYTES));
   }
 
   NodeId id() {
@@ -254,28 +249,6 @@ final class KeyspaceProcess {
     }
     if (ticks % SAMPLE_TICKS == 0) {
       engine.sample();
-    }
-  }
-
-  /** A buffer for replies that the event loop creates itself. */
-  private static final class Scratch implements ReplyScratch {
-    private final ByteBuf buffer = Unpooled.buffer();
-    private final ByteBufReplySink sink = new ByteBufReplySink(buffer, RespVersion.RESP2);
-
-    @Override
-    public ReplySink begin(DispatchedClient client) {
-      buffer.clear();
-      return sink;
-    }
-
-    @Override
-    public byte[] bytes() {
-      return buffer.array();
-    }
-
-    @Override
-    public int length() {
-      return buffer.writerIndex();
     }
   }
 }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * A node that runs commands. The tables of its state survive its processes. It also sends these
  * tables to peers as snapshots, and installs their snapshots. Confined to the simulation.
  */
-final class KeyspaceServer implements SimServer {
+final class KeyspaceServer extends SimSnapshots implements SimServer {
   /**
    * Large enough that the overlay never fills up. A full overlay blocks threads, and simulated
    * threads must not block.
@@ -76,14 +76,13 @@ final class KeyspaceServer implements SimServer {
   /** The fault of the next commit; null if it will succeed. */
   private @Nullable Fault nextFault;
 
-  private final SimSnapshots snapshots;
-
   KeyspaceServer(
       SimNode node,
       Configuration configuration,
       KeyspaceHistory history,
       Simulation simulation,
       KeyspaceWorkload workload) {
+    super(node.id());
     this.node = node;
     this.history = history;
     this.simulation = simulation;
@@ -93,7 +92,6 @@ final class KeyspaceServer implements SimServer {
         random.chance(OLD_PROGRAM_CHANCE)
             ? random.below(ClusterVersion.LATEST)
             : ClusterVersion.LATEST;
-    this.snapshots = new SimSnapshots(node.id());
     this.plan = simulation.plan().further();
     this.tables = new MemoryTables();
     VersionedStore.initialize(
@@ -175,7 +173,7 @@ final class KeyspaceServer implements SimServer {
     maxClusterVersion = ClusterVersion.LATEST;
     isWriting = false;
     nextFault = null;
-    snapshots.die(random);
+    maybeLoseSnapshots(random);
     tables = survivors();
     if (dead != null) {
       dead.links().closeAll();
@@ -205,17 +203,13 @@ final class KeyspaceServer implements SimServer {
   private MemoryTables survivors() {
     if (random.chance(plan.stateLossChance())) {
       MemoryTables before = tables.restartWithoutLastCommit();
-      Long index = before.names().contains("meta") ? appliedIndexOf(before) : null;
+      Long index = before.names().contains("meta") ? VersionedStore.appliedIndexOf(before) : null;
       if (index != null && index >= node.disk().baseIndex()) {
         simulation.coverage().hit("state without its last commit");
         return before.restart();
       }
     }
     return tables.restart();
-  }
-
-  private static @Nullable Long appliedIndexOf(MemoryTables tables) {
-    return VersionedStore.appliedIndexOf(tables);
   }
 
   @Override
@@ -366,18 +360,13 @@ final class KeyspaceServer implements SimServer {
   // ---- Snapshots ----
 
   @Override
-  public SimSnapshots snapshots() {
-    return snapshots;
-  }
-
-  @Override
   public SnapshotId stage() {
     if (random.chance(0.05)) {
       throw new LogException("injected: no room to stage");
     }
     byte[] bytes = TablesFile.encode(tables);
     Applied applied = VersionedStore.appliedOf(tables);
-    return snapshots.offer(applied.index(), applied.term(), bytes);
+    return offer(applied.index(), applied.term(), bytes);
   }
 
   @Override
@@ -386,7 +375,7 @@ final class KeyspaceServer implements SimServer {
         snapshot.lastIncludedIndex() > appliedIndex(),
         () -> node.id() + " does not go back to " + snapshot + " from " + appliedIndex());
     node.maybeCrash("before install");
-    byte[] bytes = snapshots.take(snapshot);
+    byte[] bytes = take(snapshot);
     state().endLongReads();
     state().store().close();
     tables = TablesFile.decode(bytes);

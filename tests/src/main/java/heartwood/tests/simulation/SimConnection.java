@@ -123,7 +123,7 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
                 invalidationCount = stale.keys() == null ? ALL_INVALIDATED : invalidationCount + 1);
     List<ByteBuffer> prefixes = List.of(StandardCharsets.UTF_8.encode(prefix));
     TrackingOptions options = new TrackingOptions(Mode.BROADCAST, false, 0, prefixes);
-    process.engine().copies().start(state.tracking(), options);
+    process.engine().trackingTable().start(state.tracking(), options);
   }
 
   /** How many invalidations the node has made for this connection. */
@@ -151,7 +151,7 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
 
   private void leave() {
     onLeft();
-    process.engine().copies().stop(state.tracking());
+    process.engine().trackingTable().stop(state.tracking());
     if (hasForwarded) {
       process.forwarder().forget(this);
     }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartwood.storage.Directories;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,14 +129,9 @@ final class ImageSystem {
       throw Failure.failed("the image needs " + command.get(0) + ", which is missing." + ADVICE);
     }
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    try {
-      if (process.waitFor() != 0) {
-        throw Failure.failed(
-            command.get(0) + " has failed:\n" + output.strip() + "\n" + ADVICE.strip());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
+    if (process.onExit().join().exitValue() != 0) {
+      throw Failure.failed(
+          command.get(0) + " has failed:\n" + output.strip() + "\n" + ADVICE.strip());
     }
     return output;
   }

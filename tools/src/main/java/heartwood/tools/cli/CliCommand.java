@@ -135,7 +135,7 @@ public final class CliCommand implements Callable<Integer> {
       }
       Shell shell = new Shell(client, form(isTerminal), out, false);
       if (command.isEmpty()) {
-        client.connect();
+        client.connection();
         return shell.executeLines(isStrict);
       }
       return repeat(shell);

@@ -6,6 +6,7 @@ import heartwood.resp.ProtocolException;
 import heartwood.resp.Request;
 import heartwood.resp.netty.FrameLimits;
 import heartwood.resp.netty.RespDecoder;
+import heartwood.server.command.Arguments;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -36,9 +37,7 @@ final class CommandWords {
       if (decoder.decode(bytes)) {
         Request request = decoder.request();
         for (int i = 0; i < request.count(); i++) {
-          byte[] word = new byte[request.length(i)];
-          request.copyTo(i, word, 0);
-          words.add(word);
+          words.add(Arguments.bytesOf(request, i));
         }
       }
       return words;

@@ -53,7 +53,7 @@ public final class LineEditor {
       // While it reads a line, JLine replaces this handler with its own.
       terminal.handle(Terminal.Signal.INT, signal -> shell.cancel());
       try {
-        client.connect();
+        client.connection();
         hints = DocHints.of(client.call("COMMAND", "DOCS"));
       } catch (IOException e) {
         shell.tellLost(e); // The prompt also shows the lost connection. Each command reconnects.

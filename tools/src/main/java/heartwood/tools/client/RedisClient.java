@@ -59,7 +59,7 @@ public final class RedisClient implements AutoCloseable {
   public static RedisClient logIn(ClientOptions options) throws IOException {
     List<String> refusals = new ArrayList<>();
     RedisClient client = new RedisClient(options, refusals::add, push -> {});
-    client.connect();
+    client.connection();
     if (!refusals.isEmpty()) {
       client.close();
       throw Failure.failed(options.address() + ": " + refusals.get(0));
@@ -76,16 +76,6 @@ public final class RedisClient implements AutoCloseable {
     return connection != null;
   }
 
-  /** Connects if there is no connection. */
-  public void connect() throws IOException {
-    ready();
-  }
-
-  /** The connection after the login, for pipelines. It connects if there is none. */
-  public RespConnection connection() throws IOException {
-    return ready();
-  }
-
   /** Sends a command and waits for its reply. */
   public Reply call(String... words) throws IOException {
     return call(Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toList());
@@ -95,7 +85,7 @@ public final class RedisClient implements AutoCloseable {
   public Reply call(List<byte[]> words) throws IOException {
     boolean isAsking = false;
     for (int hops = 0; ; hops++) {
-      RespConnection present = ready();
+      RespConnection present = connection();
       Reply reply;
       Redirect redirect;
       try {
@@ -184,7 +174,8 @@ public final class RedisClient implements AutoCloseable {
     options = target;
   }
 
-  private RespConnection ready() throws IOException {
+  /** The connection after the login. Connects if there is none. */
+  public RespConnection connection() throws IOException {
     boolean isFresh = System.nanoTime() - lastUsedNanos < FRESH_NANOS;
     if (connection != null && !isFresh && connection.isStale()) {
       close();

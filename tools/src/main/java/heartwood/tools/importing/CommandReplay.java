@@ -34,10 +34,6 @@ final class CommandReplay implements CommandStream.Visitor {
     this.unsupported = unsupported;
   }
 
-  static boolean isIgnored(String name) {
-    return ReplicatedForms.isIgnored(name);
-  }
-
   static boolean changesAllKeys(String name) {
     return ON_ALL_KEYS.contains(name);
   }
@@ -62,7 +58,7 @@ final class CommandReplay implements CommandStream.Visitor {
     String name = Words.name(command);
     if (name.equals("multi") || name.equals("exec")) {
       isInTransaction = name.equals("multi");
-    } else if (!isIgnored(name)) {
+    } else if (!ReplicatedForms.isIgnored(name)) {
       hold(name, database, command);
     }
     if (!isInTransaction || transactionBytes > MAX_TRANSACTION_BYTES) {

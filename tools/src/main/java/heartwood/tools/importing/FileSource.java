@@ -82,7 +82,7 @@ final class FileSource implements Source {
       transactionOffset = name.equals("multi") ? commandOffset : -1;
     }
     commandOffset = end;
-    if (!CommandReplay.isIgnored(name)) {
+    if (!ReplicatedForms.isIgnored(name)) {
       hasCommands = true;
       check.command(database, command);
     }

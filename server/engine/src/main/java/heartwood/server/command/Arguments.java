@@ -98,6 +98,13 @@ public final class Arguments implements Request {
     return of(bytes);
   }
 
+  /** A copy of one argument of a request. */
+  public static byte[] bytesOf(Request request, int argument) {
+    byte[] bytes = new byte[request.length(argument)];
+    request.copyTo(argument, bytes, 0);
+    return bytes;
+  }
+
   /** Reads encoded arguments at an offset and returns the offset after them. */
   public int decode(byte[] source, int offset) {
     bytes = source;

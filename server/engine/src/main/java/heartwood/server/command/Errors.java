@@ -1,5 +1,7 @@
 package heartwood.server.command;
 
+import java.util.Locale;
+
 /** The error replies of the data commands, in Redis' words. */
 public final class Errors {
   public static final String SYNTAX = "ERR syntax error";
@@ -40,5 +42,21 @@ public final class Errors {
 
   public static CommandException invalidExpireTime(String command) {
     return new CommandException("ERR invalid expire time in '" + command + "' command");
+  }
+
+  /** Redis' error for subcommands that check the number of arguments themselves. */
+  public static CommandException wrongSubcommand(Arguments args) {
+    return new CommandException(
+        "ERR unknown subcommand or wrong number of arguments for '"
+            + args.text(1)
+            + "'. Try "
+            + args.text(0).toUpperCase(Locale.ROOT)
+            + " HELP.");
+  }
+
+  public static void require(boolean condition, String error) {
+    if (!condition) {
+      throw new CommandException(error);
+    }
   }
 }

@@ -138,7 +138,7 @@ public record HistoryRead(
       words[2] = RedisText.ascii("withrev");
     }
     for (int i = head; i < words.length; i++) {
-      words[i] = bytes(request, i - head);
+      words[i] = Arguments.bytesOf(request, i - head);
     }
     return Arguments.of(words);
   }
@@ -166,12 +166,6 @@ public record HistoryRead(
     if (request.length(argument) > MAX_MOMENT_BYTES) {
       throw new CommandException("ERR invalid time: it is too long");
     }
-    return new String(bytes(request, argument), StandardCharsets.UTF_8);
-  }
-
-  private static byte[] bytes(Request request, int argument) {
-    byte[] bytes = new byte[request.length(argument)];
-    request.copyTo(argument, bytes, 0);
-    return bytes;
+    return new String(Arguments.bytesOf(request, argument), StandardCharsets.UTF_8);
   }
 }

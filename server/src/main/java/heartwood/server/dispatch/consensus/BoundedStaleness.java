@@ -73,42 +73,32 @@ public final class BoundedStaleness {
   }
 
   private void renew() {
-    NodeClock.Moment asked = clock.now();
-    node.readIndex(
-        new ReadRequest() {
-          @Override
-          public void ready() {
-            complete = asked;
-            isAsking.set(false);
-          }
-
-          @Override
-          public void failed() {
-            isAsking.set(false);
-          }
-
-          @Override
-          public int count() {
-            return 0;
-          }
-        });
+    askLeader(() -> isAsking.set(false), () -> isAsking.set(false));
   }
 
   /** Runs the reads once the leader has said how old the state is. Raft loop. */
   public void read(CommandBatch batch) {
+    askLeader(
+        () -> ends.executeStale(batch),
+        () -> {
+          refused.add(batch.count());
+          apply.execute(() -> ends.tooStale(batch));
+        });
+  }
+
+  private void askLeader(Runnable onReady, Runnable onFailed) {
     NodeClock.Moment asked = clock.now();
     node.readIndex(
         new ReadRequest() {
           @Override
           public void ready() {
             complete = asked;
-            ends.executeStale(batch);
+            onReady.run();
           }
 
           @Override
           public void failed() {
-            refused.add(batch.count());
-            apply.execute(() -> ends.tooStale(batch));
+            onFailed.run();
           }
 
           @Override

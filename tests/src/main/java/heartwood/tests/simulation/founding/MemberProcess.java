@@ -60,7 +60,7 @@ final class MemberProcess implements StateMachine, NodeListener {
             OPTIONS,
             simulation.random.nextLong(),
             log,
-            new NoSnapshots(),
+            new NoSnapshots(identity.nodeId()),
             this,
             first,
             this::send,

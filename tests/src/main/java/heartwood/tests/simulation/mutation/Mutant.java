@@ -1,5 +1,7 @@
 package heartwood.tests.simulation.mutation;
 
+import java.util.Locale;
+
 /**
  * A deliberate mistake in the product's source. Immutable.
  *
@@ -14,21 +16,15 @@ public record Mutant(
   /** The mode of the simulation. */
   public enum Mode {
     /** Consensus alone, with a few registers as its state. */
-    CORE("core"),
+    CORE,
     /** Whole nodes with commands, store and clients. */
-    NODE("node"),
+    NODE,
     /** Empty nodes that found or join a cluster. */
-    FOUNDING("founding");
-
-    private final String word;
-
-    Mode(String word) {
-      this.word = word;
-    }
+    FOUNDING;
 
     /** The name on the command line. */
     String word() {
-      return word;
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

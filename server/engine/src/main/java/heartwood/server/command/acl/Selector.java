@@ -1,6 +1,7 @@
 package heartwood.server.command.acl;
 
 import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.acl.Denial.Reason;
 import heartwood.server.command.spec.CommandFlag;
@@ -97,7 +98,8 @@ public final class Selector {
       KeySpec spec = found.spec(i);
       int position = found.position(i);
       if (!spec.flags().contains("not_key")
-          && !keys.allows(bytes(request, position), accessOf(KeyFlags.of(request, spec)))) {
+          && !keys.allows(
+              Arguments.bytesOf(request, position), accessOf(KeyFlags.of(request, spec)))) {
         return new Denial(Reason.KEY, shown(request, position), position);
       }
     }
@@ -128,7 +130,7 @@ public final class Selector {
           default -> 0;
         };
     for (int position = 1; position <= last; position++) {
-      if (!allowsChannel(bytes(request, position), isPattern)) {
+      if (!allowsChannel(Arguments.bytesOf(request, position), isPattern)) {
         return new Denial(Reason.CHANNEL, shown(request, position), position);
       }
     }
@@ -152,14 +154,8 @@ public final class Selector {
     return keys.allowsAny(Patterns.READ);
   }
 
-  private static byte[] bytes(Request request, int argument) {
-    byte[] bytes = new byte[request.length(argument)];
-    request.copyTo(argument, bytes, 0);
-    return bytes;
-  }
-
   private static String shown(Request request, int argument) {
-    return shown(bytes(request, argument));
+    return shown(Arguments.bytesOf(request, argument));
   }
 
   static String shown(byte[] name) {

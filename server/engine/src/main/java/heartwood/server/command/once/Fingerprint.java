@@ -1,6 +1,7 @@
 package heartwood.server.command.once;
 
 import heartwood.resp.Request;
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.script.Sha1;
 import heartwood.server.command.transaction.QueuedCommand;
@@ -25,8 +26,7 @@ public final class Fingerprint {
     int id = spec.id() == EVAL ? EVALSHA : spec.id();
     long hash = Hash64.mix(id, database);
     for (int i = spec.facts().container() == null ? 1 : 2; i < request.count(); i++) {
-      byte[] argument = new byte[request.length(i)];
-      request.copyTo(i, argument, 0);
+      byte[] argument = Arguments.bytesOf(request, i);
       hash = Hash64.hash(hash, i == 1 && id == EVALSHA ? scriptName(spec, argument) : argument);
     }
     return hash;

@@ -1,5 +1,6 @@
 package heartwood.server.command.script;
 
+import static heartwood.server.command.ReplyParts.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -8,10 +9,10 @@ import heartwood.rdb.FunctionPayload;
 import heartwood.rdb.RdbException;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.dump.DumpCommands;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.name.GlobPattern;
@@ -234,18 +235,15 @@ final class FunctionCommands {
 
   private static void describe(Library library, boolean withCode, ReplySink reply) {
     reply.map(withCode ? 4 : 3);
-    reply.bulk("library_name");
-    reply.bulk(library.name());
-    reply.bulk("engine");
-    reply.bulk("LUA");
+    field(reply, "library_name", library.name());
+    field(reply, "engine", "LUA");
     reply.bulk("functions");
     reply.array(library.functions().size());
     for (Definition function : library.functions()) {
       reply.map(3);
-      reply.bulk("name");
-      reply.bulk(function.name());
+      field(reply, "name", function.name());
       reply.bulk("description");
-      Bulks.orNull(reply, function.description());
+      ReplyParts.bulkOrNull(reply, function.description());
       reply.bulk("flags");
       reply.set(Integer.bitCount(function.flags()));
       for (int bit = 0; bit < Script.FLAGS.size(); bit++) {
@@ -255,8 +253,7 @@ final class FunctionCommands {
       }
     }
     if (withCode) {
-      reply.bulk("library_code");
-      reply.bulk(library.code());
+      field(reply, "library_code", library.code());
     }
   }
 
@@ -285,10 +282,8 @@ final class FunctionCommands {
     reply.map(1);
     reply.bulk("LUA");
     reply.map(2);
-    reply.bulk("libraries_count");
-    reply.integer(libraryCount);
-    reply.bulk("functions_count");
-    reply.integer(functionCount);
+    field(reply, "libraries_count", libraryCount);
+    field(reply, "functions_count", functionCount);
   }
 
   private static CommandException wrongArguments(Arguments args) {

@@ -1,6 +1,8 @@
 package heartwood.server.command.script;
 
 import heartwood.lua.Sandbox;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * A thread whose stack has room for the deepest calls that a script may make. The threads that run
@@ -22,37 +24,15 @@ public final class ScriptThread extends Thread {
       task.run();
       return;
     }
-    Throwable[] failure = new Throwable[1];
-    ScriptThread thread =
-        new ScriptThread(
-            () -> {
-              try {
-                task.run();
-              } catch (RuntimeException | Error e) {
-                failure[0] = e;
-              }
-            },
-            Thread.currentThread().getName() + "-script");
-    thread.start();
-    awaitEnd(thread);
-    if (failure[0] instanceof RuntimeException e) {
-      throw e;
-    } else if (failure[0] instanceof Error e) {
-      throw e;
-    }
-  }
-
-  private static void awaitEnd(Thread thread) {
-    boolean isInterrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        isInterrupted = true; // The task uses this thread's keyspace, so it must end first.
+    String name = Thread.currentThread().getName() + "-script";
+    try {
+      // join() ignores interrupts. The task uses this thread's keyspace, so it must end first.
+      CompletableFuture.runAsync(task, work -> new ScriptThread(work, name).start()).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
       }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
+      throw e.getCause() instanceof RuntimeException failure ? failure : e;
     }
   }
 }

@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.LongAdder;
  * that keys write, and the waits for checkpoints. Thread-safe.
  */
 public final class KeyspaceCounters {
-  private final LongAdder hits = new LongAdder();
-  private final LongAdder misses = new LongAdder();
-  private final LongAdder expiredKeys = new LongAdder();
-  private final LongAdder expiredFields = new LongAdder();
-  private final LongAdder checkpointWaits = new LongAdder();
-  private final LongAdder checkpointWaitNanos = new LongAdder();
+  public final LongAdder hits = new LongAdder();
+  public final LongAdder misses = new LongAdder();
+  public final LongAdder expiredKeys = new LongAdder();
+  public final LongAdder expiredFields = new LongAdder();
+  public final LongAdder checkpointWaits = new LongAdder();
+  public final LongAdder checkpointWaitNanos = new LongAdder();
   private final BusiestKeys busiestKeys = new BusiestKeys();
 
   /** Called after a read that looked up keys. */
@@ -31,30 +31,6 @@ public final class KeyspaceCounters {
   public void onCheckpointWait(long nanos) {
     checkpointWaits.increment();
     checkpointWaitNanos.add(nanos);
-  }
-
-  public long checkpointWaits() {
-    return checkpointWaits.sum();
-  }
-
-  public long checkpointWaitNanos() {
-    return checkpointWaitNanos.sum();
-  }
-
-  public long hits() {
-    return hits.sum();
-  }
-
-  public long misses() {
-    return misses.sum();
-  }
-
-  public long expiredKeys() {
-    return expiredKeys.sum();
-  }
-
-  public long expiredFields() {
-    return expiredFields.sum();
   }
 
   public BusiestKeys busiestKeys() {

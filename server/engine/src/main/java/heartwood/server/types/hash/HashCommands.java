@@ -3,11 +3,11 @@ package heartwood.server.types.hash;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.common.FoundKeys;
 import heartwood.server.command.data.common.LongDouble;
 import heartwood.server.command.data.common.RandomDraw;
@@ -131,7 +131,7 @@ public final class HashCommands {
 
   /** HGET key field: replies with the value, or null. */
   private static void hget(Arguments args, Keyspace keyspace, ReplySink reply) {
-    Bulks.orNull(reply, HashValue.open(keyspace, args.bytes(1)).get(args.bytes(2)));
+    ReplyParts.bulkOrNull(reply, HashValue.open(keyspace, args.bytes(1)).get(args.bytes(2)));
   }
 
   /**
@@ -141,7 +141,7 @@ public final class HashCommands {
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
     reply.array(args.count() - 2);
     for (int i = 2; i < args.count(); i++) {
-      Bulks.orNull(reply, hash.get(args.bytes(i)));
+      ReplyParts.bulkOrNull(reply, hash.get(args.bytes(i)));
     }
   }
 

@@ -2,8 +2,8 @@ package heartwood.server.types.hash;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.common.ExpiryCondition;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
@@ -182,7 +182,7 @@ public final class HashExpiryCommands {
     boolean isDeleted = false;
     for (int i = first; i < args.count(); i++) {
       byte[] field = args.bytes(i);
-      Bulks.orNull(reply, hash.get(field));
+      ReplyParts.bulkOrNull(reply, hash.get(field));
       if (hasTime && expiry <= keyspace.clock().expiredUntilMillis()) {
         isDeleted |= hash.remove(field);
       } else if (hasTime || persists) {
@@ -209,7 +209,7 @@ public final class HashExpiryCommands {
     reply.array(args.count() - first);
     boolean isDeleted = false;
     for (int i = first; i < args.count(); i++) {
-      Bulks.orNull(reply, hash.get(args.bytes(i)));
+      ReplyParts.bulkOrNull(reply, hash.get(args.bytes(i)));
       isDeleted |= hash.remove(args.bytes(i));
     }
     if (isDeleted) {

@@ -1,5 +1,7 @@
 package heartwood.server.types.hash;
 
+import static heartwood.server.command.Errors.require;
+
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.Errors;
@@ -76,12 +78,6 @@ record HsetexOptions(
             args, keyword + 1, Integer.MAX_VALUE, FieldArguments.INVALID_FIELD_COUNT);
     if (count * 2 != args.count() - keyword - 2) {
       throw Errors.wrongArgumentCount("hsetex");
-    }
-  }
-
-  private static void require(boolean condition, String error) {
-    if (!condition) {
-      throw new CommandException(error);
     }
   }
 }

@@ -2,9 +2,9 @@ package heartwood.server.types.mixed;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.common.FoundBytes;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
@@ -65,7 +65,7 @@ public final class SortCommands {
     reply.array(Math.toIntExact(count));
     for (byte[] element : elements) {
       for (SortPattern get : gets) {
-        Bulks.orNull(reply, get.valueFor(element, keyspace));
+        ReplyParts.bulkOrNull(reply, get.valueFor(element, keyspace));
       }
     }
   }

@@ -11,7 +11,6 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** XGROUP, XACK and XPENDING. */
@@ -44,20 +43,11 @@ final class StreamGroupCommands {
             throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
           }
         } else {
-          throw wrongSubcommand(args);
+          throw Errors.wrongSubcommand(args);
         }
       }
       return new Options(mayCreateStream, entriesRead);
     }
-  }
-
-  static CommandException wrongSubcommand(Arguments args) {
-    return new CommandException(
-        "ERR unknown subcommand or wrong number of arguments for '"
-            + args.text(1)
-            + "'. Try "
-            + args.text(0).toUpperCase(Locale.ROOT)
-            + " HELP.");
   }
 
   private static StreamValue requireStream(Arguments args, Keyspace keyspace) {

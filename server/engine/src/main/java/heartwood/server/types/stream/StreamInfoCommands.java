@@ -1,5 +1,7 @@
 package heartwood.server.types.stream;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -37,11 +39,11 @@ final class StreamInfoCommands {
     boolean isFull = args.count() > 3;
     long count = USUAL_COUNT;
     if (isFull && (!args.is(3, "full") || (args.count() != 4 && args.count() != 6))) {
-      throw StreamGroupCommands.wrongSubcommand(args);
+      throw Errors.wrongSubcommand(args);
     }
     if (args.count() == 6) {
       if (!args.is(4, "count")) {
-        throw StreamGroupCommands.wrongSubcommand(args);
+        throw Errors.wrongSubcommand(args);
       }
       long given = Numbers.requireLong(args, 5);
       count = given < 0 ? USUAL_COUNT : given == 0 ? Long.MAX_VALUE : given;
@@ -52,12 +54,12 @@ final class StreamInfoCommands {
     }
     long blocks = stream.blockCount();
     reply.map((isFull ? 9 : 10) + (stream.hasIdempotentIds() ? 6 : 0));
-    number("length", stream.size(), reply);
-    number("radix-tree-keys", blocks, reply);
-    number("radix-tree-nodes", blocks + 1, reply);
+    field(reply, "length", stream.size());
+    field(reply, "radix-tree-keys", blocks);
+    field(reply, "radix-tree-nodes", blocks + 1);
     id("last-generated-id", stream.lastId(), reply);
     id("max-deleted-entry-id", stream.highestDeletedId(), reply);
-    number("entries-added", stream.entriesAdded(), reply);
+    field(reply, "entries-added", stream.entriesAdded());
     id("recorded-first-entry-id", stream.firstId(), reply);
     if (stream.hasIdempotentIds()) { // Older clients expect the fields of Redis 7, by position.
       idempotentIds(stream.idempotentIds(), reply);
@@ -72,7 +74,7 @@ final class StreamInfoCommands {
         fullGroup(group, count, keyspace, reply);
       }
     } else {
-      number("groups", stream.groups().size(), reply);
+      field(reply, "groups", stream.groups().size());
       edge("first-entry", stream, false, reply);
       edge("last-entry", stream, true, reply);
     }
@@ -80,17 +82,12 @@ final class StreamInfoCommands {
 
   private static void idempotentIds(IdempotentIds ids, ReplySink reply) {
     IdempotentIds.Statistics statistics = ids.statistics();
-    number("idmp-duration", ids.seconds(), reply);
-    number("idmp-maxsize", ids.maxPerProducer(), reply);
-    number("pids-tracked", statistics.producerCount(), reply);
-    number("iids-tracked", statistics.idCount(), reply);
-    number("iids-added", statistics.addedCount(), reply);
-    number("iids-duplicates", statistics.duplicateCount(), reply);
-  }
-
-  private static void number(String name, long value, ReplySink reply) {
-    reply.bulk(name);
-    reply.integer(value);
+    field(reply, "idmp-duration", ids.seconds());
+    field(reply, "idmp-maxsize", ids.maxPerProducer());
+    field(reply, "pids-tracked", statistics.producerCount());
+    field(reply, "iids-tracked", statistics.idCount());
+    field(reply, "iids-added", statistics.addedCount());
+    field(reply, "iids-duplicates", statistics.duplicateCount());
   }
 
   private static void numberOrNull(String name, long value, ReplySink reply) {
@@ -103,8 +100,7 @@ final class StreamInfoCommands {
   }
 
   private static void id(String name, StreamId id, ReplySink reply) {
-    reply.bulk(name);
-    reply.bulk(id.toString());
+    field(reply, name, id.toString());
   }
 
   private static void edge(String name, StreamValue stream, boolean isLast, ReplySink reply) {
@@ -126,14 +122,13 @@ final class StreamInfoCommands {
   private static void fullGroup(StreamGroup group, long count, Keyspace keyspace, ReplySink reply) {
     List<StreamConsumer> consumers = group.consumers();
     reply.map(group.hasDeliveryIndex() ? 8 : 7);
-    reply.bulk("name");
-    reply.bulk(group.name());
+    field(reply, "name", group.name());
     id("last-delivered-id", group.lastDelivered(), reply);
     numberOrNull("entries-read", group.entriesRead(), reply);
     numberOrNull("lag", group.lag(), reply);
-    number("pel-count", StreamConsumer.pendingCount(consumers) + group.releasedCount(), reply);
+    field(reply, "pel-count", StreamConsumer.pendingCount(consumers) + group.releasedCount());
     if (group.hasDeliveryIndex()) {
-      number("nacked-count", group.releasedCount(), reply);
+      field(reply, "nacked-count", group.releasedCount());
     }
     List<PendingEntry> pending = new ArrayList<>();
     group.forEachPending(StreamId.ZERO, StreamId.MAX, false, limited(pending, count, keyspace));
@@ -166,11 +161,10 @@ final class StreamInfoCommands {
   private static void fullConsumer(
       StreamGroup group, StreamConsumer consumer, long count, Keyspace keyspace, ReplySink reply) {
     reply.map(5);
-    reply.bulk("name");
-    reply.bulk(consumer.name());
-    number("seen-time", consumer.seenMillis(), reply);
-    number("active-time", consumer.activeMillis(), reply);
-    number("pel-count", consumer.pendingCount(), reply);
+    field(reply, "name", consumer.name());
+    field(reply, "seen-time", consumer.seenMillis());
+    field(reply, "active-time", consumer.activeMillis());
+    field(reply, "pel-count", consumer.pendingCount());
     List<PendingEntry> pending = new ArrayList<>();
     group.forEachPendingOf(consumer, StreamId.ZERO, limited(pending, count, keyspace));
     reply.bulk("pending");
@@ -190,10 +184,9 @@ final class StreamInfoCommands {
     for (StreamGroup group : groups) {
       List<StreamConsumer> consumers = group.consumers();
       reply.map(6);
-      reply.bulk("name");
-      reply.bulk(group.name());
-      number("consumers", consumers.size(), reply);
-      number("pending", StreamConsumer.pendingCount(consumers) + group.releasedCount(), reply);
+      field(reply, "name", group.name());
+      field(reply, "consumers", consumers.size());
+      field(reply, "pending", StreamConsumer.pendingCount(consumers) + group.releasedCount());
       id("last-delivered-id", group.lastDelivered(), reply);
       numberOrNull("entries-read", group.entriesRead(), reply);
       numberOrNull("lag", group.lag(), reply);
@@ -209,12 +202,10 @@ final class StreamInfoCommands {
     for (StreamConsumer each : consumers) {
       long active = each.activeMillis();
       reply.map(4);
-      reply.bulk("name");
-      reply.bulk(each.name());
-      number("pending", each.pendingCount(), reply);
-      number("idle", Math.max(0, now - each.seenMillis()), reply);
-      number(
-          "inactive", active == StreamConsumer.NEVER ? active : Math.max(0, now - active), reply);
+      field(reply, "name", each.name());
+      field(reply, "pending", each.pendingCount());
+      field(reply, "idle", Math.max(0, now - each.seenMillis()));
+      field(reply, "inactive", active == StreamConsumer.NEVER ? active : Math.max(0, now - active));
     }
   }
 }

@@ -1,8 +1,9 @@
 package heartwood.server.types.string;
 
+import static heartwood.server.command.Errors.require;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
@@ -115,12 +116,6 @@ final class IncrexCommand {
     keyspace.events().ofKey(NotificationClass.STRING, event, entry);
     if (setsExpiry || (hadExpiry && options.persists())) {
       keyspace.events().ofKey(NotificationClass.GENERIC, setsExpiry ? "expire" : "persist", entry);
-    }
-  }
-
-  private static void require(boolean condition, String error) {
-    if (!condition) {
-      throw new CommandException(error);
     }
   }
 }

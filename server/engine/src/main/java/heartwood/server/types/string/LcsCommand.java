@@ -1,5 +1,7 @@
 package heartwood.server.types.string;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -167,7 +169,6 @@ public final class LcsCommand {
         reply.integer(match.length());
       }
     }
-    reply.bulk("len");
-    reply.integer(length);
+    field(reply, "len", length);
   }
 }

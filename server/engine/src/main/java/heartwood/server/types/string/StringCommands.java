@@ -2,11 +2,11 @@ package heartwood.server.types.string;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
@@ -70,7 +70,7 @@ public final class StringCommands {
       write(keyspace, entry, args, 2, options, expiry);
     }
     if (options.get()) {
-      Bulks.orNull(reply, former);
+      ReplyParts.bulkOrNull(reply, former);
     } else if (mayWrite) {
       reply.ok();
     } else {
@@ -106,7 +106,7 @@ public final class StringCommands {
     byte[] former = copyOrNull(StringValue.open(keyspace, entry));
     entry.setExpiry(KeyEntry.NO_EXPIRY);
     write(keyspace, entry, args, 2);
-    Bulks.orNull(reply, former);
+    ReplyParts.bulkOrNull(reply, former);
   }
 
   /** GETDEL key: deletes the key, and replies with its string or null. */
@@ -116,7 +116,7 @@ public final class StringCommands {
     if (former != null) {
       delete(keyspace, string.entry());
     }
-    Bulks.orNull(reply, former);
+    ReplyParts.bulkOrNull(reply, former);
   }
 
   /** DELEX key [condition operand]: replies 1 if it has deleted the key, otherwise 0. */

@@ -2,10 +2,10 @@ package heartwood.server.command.data.generic;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Numbers;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.common.FoundKeys;
 import heartwood.server.command.data.common.ScanOptions;
 import heartwood.server.keyspace.Keyspace;
@@ -62,7 +62,7 @@ public final class ScanCommands {
 
   /** RANDOMKEY: replies with a random key, or null if there is none. */
   private static void randomkey(Arguments args, Keyspace keyspace, ReplySink reply) {
-    Bulks.orNull(reply, keyspace.scan().random());
+    ReplyParts.bulkOrNull(reply, keyspace.scan().random());
   }
 
   /** CLUSTER COUNTKEYSINSLOT slot. */

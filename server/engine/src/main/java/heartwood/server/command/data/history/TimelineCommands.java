@@ -1,5 +1,7 @@
 package heartwood.server.command.data.history;
 
+import static heartwood.server.command.ReplyParts.field;
+
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -63,24 +65,18 @@ public final class TimelineCommands {
     reply.map(10);
     infoMoment("horizon", keyspace, keyspace.past().horizon(), reply);
     infoMoment("last", keyspace, last, reply);
-    infoNumber("history-retention-ms", settings.retentionMillis(), reply);
-    infoNumber("history-max-bytes", settings.maxBytes(), reply);
-    infoNumber("pins", new Pins(keyspace).all().size(), reply);
-    reply.bulk("incarnation");
-    reply.bulk(Moment.incarnationText(keyspace.incarnation()));
+    field(reply, "history-retention-ms", settings.retentionMillis());
+    field(reply, "history-max-bytes", settings.maxBytes());
+    field(reply, "pins", new Pins(keyspace).all().size());
+    field(reply, "incarnation", Moment.incarnationText(keyspace.incarnation()));
   }
 
   private static void infoMoment(String name, Keyspace keyspace, long revision, ReplySink reply) {
     long millis = keyspace.stampOf(revision);
-    infoNumber(name + "-revision", revision, reply);
-    infoNumber(name + "-ms", millis, reply);
+    field(reply, name + "-revision", revision);
+    field(reply, name + "-ms", millis);
     reply.bulk(name + "-iso");
     reply.bulk(Timeline.iso(millis));
-  }
-
-  private static void infoNumber(String name, long value, ReplySink reply) {
-    reply.bulk(name);
-    reply.integer(value);
   }
 
   private record Difference(byte[] key, KeyDiff.Change change, long first, long second) {}

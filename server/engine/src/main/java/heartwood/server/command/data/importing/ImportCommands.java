@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.keyspace.ImportMode;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
@@ -99,7 +99,7 @@ public final class ImportCommands {
 
   /** IMPORT STATUS: replies with the position, or null. */
   private static void status(Arguments args, Keyspace keyspace, ReplySink reply) {
-    Bulks.orNull(reply, keyspace.importMode().position());
+    ReplyParts.bulkOrNull(reply, keyspace.importMode().position());
   }
 
   private static void requireRunning(ImportMode mode) {

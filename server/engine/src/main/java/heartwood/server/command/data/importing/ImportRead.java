@@ -2,8 +2,8 @@ package heartwood.server.command.data.importing;
 
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.Bulks;
 import heartwood.server.command.CommandException;
+import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.dump.ValueDump;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
@@ -41,7 +41,7 @@ final class ImportRead {
     reply.array(2 * found.size());
     for (Found each : found) {
       reply.integer(each.expiry());
-      Bulks.orNull(reply, each.payload());
+      ReplyParts.bulkOrNull(reply, each.payload());
     }
   }
 
