@@ -4,6 +4,7 @@ import heartwood.server.NodeControl;
 import heartwood.server.ServerNode;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.net.socket.LoopbackPorts;
 import java.time.Clock;
 import org.jspecify.annotations.Nullable;
 

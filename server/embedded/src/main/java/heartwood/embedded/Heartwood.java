@@ -3,6 +3,7 @@ package heartwood.embedded;
 import heartwood.server.AdjustableClock;
 import heartwood.server.ServerNode;
 import heartwood.server.config.MemberAddress;
+import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.storage.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package heartwood.rdb;
 
 /** Redis' checksum: CRC-64 with the Jones polynomial, reflected, starting at 0. Stateless. */
-final class Crc64 {
+public final class Crc64 {
   private static final long POLYNOMIAL = 0x95ac9329ac4bc9b5L;
   private static final long[] TABLE = new long[256];
 
@@ -17,7 +17,7 @@ final class Crc64 {
 
   private Crc64() {}
 
-  static long update(long before, byte[] bytes, int from, int to) {
+  public static long update(long before, byte[] bytes, int from, int to) {
     long crc = before;
     for (int i = from; i < to; i++) {
       crc = TABLE[(int) (crc ^ bytes[i]) & 0xff] ^ (crc >>> 8);

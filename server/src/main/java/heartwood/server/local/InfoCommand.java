@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /**
  * INFO: describes the node in {@code name:value} lines, in sections. Monitoring tools rely on it.
@@ -19,7 +20,8 @@ final class InfoCommand {
 
   private static final Set<String> EVERYTHING = Set.of("all", "everything");
 
-  private record NamedSection(String name, boolean isDefault, InfoSection section) {}
+  private record NamedSection(
+      String name, boolean isDefault, BiConsumer<Connection, InfoLines> section) {}
 
   private final List<NamedSection> sections;
 
@@ -62,7 +64,7 @@ final class InfoCommand {
             new NamedSection("Cluster", true, ofCluster::cluster),
             new NamedSection("Raft", true, ofCluster::raft),
             new NamedSection("History", true, statistics::history),
-            new NamedSection("TLS", true, new TlsSection(node.statistics())),
+            new NamedSection("TLS", true, statistics::tls),
             new NamedSection("Keyspace", true, statistics::keyspace));
   }
 
@@ -83,7 +85,7 @@ final class InfoCommand {
       boolean isNamed = wanted.contains(section.name().toLowerCase(Locale.ROOT));
       if (wantsAll || isNamed || (wantsDefault && section.isDefault())) {
         InfoLines lines = new InfoLines(section.name());
-        section.section().write(connection, lines);
+        section.section().accept(connection, lines);
         texts.add(lines.toString());
       }
     }

@@ -1,6 +1,7 @@
 package heartwood.storage.lmdb;
 
 import heartwood.raft.log.HardState;
+import heartwood.raft.log.LogException;
 
 /**
  * The state of a group's log without its entries. Every transaction that changes any of it writes
@@ -50,5 +51,14 @@ record GroupState(
   GroupState withJournalSequence(long sequence) {
     return new GroupState(
         baseIndex, baseTerm, baseChain, lastIndex, sizeBytes, hardState, sequence);
+  }
+
+  void requireEntry(long index) {
+    if (index <= baseIndex) {
+      throw new LogException.Compacted("index: " + index + " (base: " + baseIndex + ")");
+    }
+    if (index > lastIndex) {
+      throw new LogException("index: " + index + " (last: " + lastIndex + ")");
+    }
   }
 }

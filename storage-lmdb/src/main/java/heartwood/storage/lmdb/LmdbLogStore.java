@@ -252,14 +252,7 @@ public final class LmdbLogStore implements LogStore, PeerBindings {
 
   @Override
   public List<LogEntry> read(long fromIndex, long toIndex, int maxBytes) {
-    GroupState state = view.state();
-    if (fromIndex <= state.baseIndex()) {
-      throw new LogException.Compacted(
-          "index: " + fromIndex + " (base: " + state.baseIndex() + ")");
-    }
-    if (fromIndex > state.lastIndex()) {
-      throw new LogException("index: " + fromIndex + " (last: " + state.lastIndex() + ")");
-    }
+    view.state().requireEntry(fromIndex);
     while (true) {
       LogTail.Part here = tail.read(fromIndex, toIndex, maxBytes);
       if (fromIndex >= here.firstIndex()) {

@@ -165,13 +165,7 @@ final class LogTable implements AutoCloseable {
       Reader reader, long fromIndex, long toIndex, int maxBytes, JournalReader journal) {
     // Read the bounds in the same transaction as the rows: the view may be one commit older.
     GroupState state = meta.group(reader.txn, GROUP);
-    if (fromIndex <= state.baseIndex()) {
-      throw new LogException.Compacted(
-          "index: " + fromIndex + " (base: " + state.baseIndex() + ")");
-    }
-    if (fromIndex > state.lastIndex()) {
-      throw new LogException("index: " + fromIndex + " (last: " + state.lastIndex() + ")");
-    }
+    state.requireEntry(fromIndex);
     List<LogEntry> entries = new ArrayList<>();
     long bytes = 0;
     long chain = state.baseChain();

@@ -3,9 +3,9 @@ package heartwood.tools.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import heartwood.resp.Reply;
+import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
-import heartwood.tools.cluster.FreePorts;
 import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.net.URI;
@@ -86,7 +86,7 @@ final class PeerServer extends StartedServer {
     Files.createDirectories(directory);
     processes.clear();
     if (ports.isEmpty()) {
-      ports = FreePorts.find(2 * nodes);
+      ports = Stream.generate(LoopbackPorts::reserve).limit(2L * nodes).toList();
     }
     return ClientOptions.of(
         HOST,

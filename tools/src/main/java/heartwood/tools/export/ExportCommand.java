@@ -3,7 +3,7 @@ package heartwood.tools.export;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import heartwood.rdb.RdbChecksum;
+import heartwood.rdb.Crc64;
 import heartwood.storage.FileFault;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ConnectOptions;
@@ -187,7 +187,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   /** Verifies the checksum on the way. */
   private static void copy(InputStream in, long bytes, OutputStream out) throws IOException {
-    RdbChecksum checksum = new RdbChecksum();
+    long crc = 0;
     try (Progress progress = Progress.begin("copying", bytes)) {
       for (long done = 0; done < bytes; ) {
         byte[] chunk = in.readNBytes((int) Math.min(CHUNK_BYTES, bytes - done));
@@ -195,13 +195,13 @@ public final class ExportCommand implements Callable<Integer> {
           throw Failure.failed(
               "the node closed the connection at offset " + done + " of " + bytes + ".");
         }
-        checksum.add(chunk);
+        crc = Crc64.update(crc, chunk, 0, chunk.length);
         out.write(chunk);
         done += chunk.length;
         progress.add(chunk.length);
       }
     }
-    if (!checksum.isRight()) {
+    if (crc != 0) { // The CRC of any bytes that are followed by their own CRC is 0.
       throw Failure.failed("the file was damaged in transit: wrong checksum.");
     }
   }

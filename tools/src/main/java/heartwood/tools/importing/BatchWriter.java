@@ -52,7 +52,7 @@ final class BatchWriter {
   private int wordCount;
 
   private int database;
-  private Tally skipped;
+  private NamedCount skipped;
 
   /** The position after the last batch that was sent. */
   private Position sent;
@@ -106,12 +106,13 @@ final class BatchWriter {
 
   private static @Nullable Position tryBegin(
       RetryingClient cluster, Settings settings, String source, String run, List<Mark> start) {
-    Position position = new Position(source, run, 0, true, settings.follows(), start, Tally.NONE);
+    Position position =
+        new Position(source, run, 0, true, settings.follows(), start, NamedCount.NONE);
     Reply reply = cluster.call("IMPORT", "BEGIN", position.text());
     // A cluster with data replies ERR. Its other refusals have codes of their own.
     if (String.valueOf(Words.error(reply)).startsWith("ERR ")) {
       requireReplaceable(cluster, settings);
-      position = new Position(source, run, 0, false, settings.follows(), start, Tally.NONE);
+      position = new Position(source, run, 0, false, settings.follows(), start, NamedCount.NONE);
       reply = cluster.call("IMPORT", "BEGIN", position.text(), "REPLACE");
     }
     return isDone(reply) ? position : null;
@@ -185,12 +186,12 @@ final class BatchWriter {
     marks.set(shard, mark);
   }
 
-  Tally skipped() {
+  NamedCount skipped() {
     return skipped;
   }
 
   /** Sets what was left out of the commands so far. */
-  void setSkipped(Tally all) {
+  void setSkipped(NamedCount all) {
     skipped = all;
   }
 
@@ -253,7 +254,7 @@ final class BatchWriter {
       add(0, Words.of("FLUSHALL"));
       add(0, Words.of("FUNCTION", "FLUSH"));
     }
-    skipped = Tally.NONE;
+    skipped = NamedCount.NONE;
     marks.clear();
     marks.addAll(Collections.nCopies(shardCount, Mark.START));
     flush();

@@ -41,11 +41,11 @@ final class Comparison implements FileVisitor {
   private List<ChangedKeys> changes = List.of();
 
   private long equalCount;
-  private Tally changed = Tally.NONE;
-  private Tally expiring = Tally.NONE;
-  private Tally unsupported = Tally.NONE;
-  private Tally differences = Tally.NONE;
-  private Tally copiedAgain = Tally.NONE;
+  private NamedCount changed = NamedCount.NONE;
+  private NamedCount expiring = NamedCount.NONE;
+  private NamedCount unsupported = NamedCount.NONE;
+  private NamedCount differences = NamedCount.NONE;
+  private NamedCount copiedAgain = NamedCount.NONE;
 
   /** The keys that differ, by database. Null if some are extra, or if they are too many. */
   private @Nullable Map<Integer, List<byte[]>> differing = new TreeMap<>();
@@ -198,7 +198,7 @@ final class Comparison implements FileVisitor {
     if (second.equalCount + second.expiring.count() == differences.count()) {
       equalCount += second.equalCount;
       copiedAgain = differences;
-      differences = Tally.NONE;
+      differences = NamedCount.NONE;
     }
   }
 
@@ -220,7 +220,7 @@ final class Comparison implements FileVisitor {
     report("The source has %s that Heartwood cannot hold:%s", unsupported);
   }
 
-  private void report(String format, Tally keyNames) {
+  private void report(String format, NamedCount keyNames) {
     if (keyNames.count() > 0) {
       settings.report(format, RdbLoad.count(keyNames.count(), "key", "keys"), keyNames.lines());
     }

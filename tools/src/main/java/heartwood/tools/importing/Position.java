@@ -24,11 +24,11 @@ record Position(
     boolean wasEmpty,
     boolean followed,
     List<Mark> marks,
-    Tally skipped) {
+    NamedCount skipped) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   Position {
-    skipped = Objects.requireNonNullElse(skipped, Tally.NONE); // Release 0.2.0 stores none.
+    skipped = Objects.requireNonNullElse(skipped, NamedCount.NONE); // Release 0.2.0 stores none.
   }
 
   static Position parse(String text) {
@@ -48,7 +48,7 @@ record Position(
         "another program or version has begun an import. End it with heartwood import --abort.");
   }
 
-  Position next(List<Mark> newMarks, Tally newSkipped) {
+  Position next(List<Mark> newMarks, NamedCount newSkipped) {
     return new Position(
         source, run, batches + 1, wasEmpty, followed, List.copyOf(newMarks), newSkipped);
   }

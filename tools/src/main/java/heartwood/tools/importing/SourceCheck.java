@@ -29,8 +29,8 @@ final class SourceCheck implements FileVisitor {
   private final long maxElementBytes;
   private final DryRun dryRun = new DryRun();
   private final Set<ByteBuffer> libraries = new HashSet<>();
-  private Tally problems = Tally.NONE;
-  private Tally skipped = Tally.NONE;
+  private NamedCount problems = NamedCount.NONE;
+  private NamedCount skipped = NamedCount.NONE;
   private long keyCount;
   private long commandCount;
   private boolean areAllSkippable = true;

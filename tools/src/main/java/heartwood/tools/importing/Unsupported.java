@@ -41,7 +41,7 @@ final class Unsupported {
     if (!settings.skipsUnsupported()) {
       throw Failure.failed("cannot import " + description + ". " + ADVICE);
     }
-    Tally before = writer.skipped();
+    NamedCount before = writer.skipped();
     writer.setSkipped(before.plus(description));
     if (writer.skipped().names().size() > before.names().size()) {
       settings.report("Skipped %s.", description);
@@ -49,7 +49,7 @@ final class Unsupported {
   }
 
   void reportCount() {
-    Tally skipped = writer.skipped();
+    NamedCount skipped = writer.skipped();
     if (skipped.count() > 0) {
       settings.report(
           "Skipped %s in all:%s",

@@ -7,11 +7,11 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.Directives;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
-import heartwood.tools.cluster.FreePorts;
 import heartwood.tools.console.ExitCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three small nodes in this JVM, on loopback, with a random name and password. Their files are
@@ -76,7 +77,7 @@ final class WarmUpCluster implements AutoCloseable {
 
   synchronized void start() throws IOException {
     deleteLeftovers();
-    List<Integer> ports = FreePorts.find(2 * NODES);
+    List<Integer> ports = Stream.generate(LoopbackPorts::reserve).limit(2L * NODES).toList();
     List<MemberAddress> members =
         IntStream.range(0, NODES)
             .mapToObj(i -> new MemberAddress(i + 1, HOST, 0, ports.get(i), ports.get(NODES + i), 0))

@@ -9,9 +9,9 @@ import heartwood.resp.Reply;
 import heartwood.server.ServerNode;
 import heartwood.server.config.ConfigReader;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.net.socket.LoopbackPorts;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RespConnection;
-import heartwood.tools.cluster.FreePorts;
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.io.IOException;
@@ -120,7 +120,7 @@ class TracingTest {
   }
 
   private void startCluster(Path directory, String endpoint) throws Exception {
-    List<Integer> ports = FreePorts.find(2);
+    List<Integer> ports = Stream.generate(LoopbackPorts::reserve).limit(2).toList();
     String common =
         "--cluster-id traced --cluster-bootstrap yes --cluster-enabled no --port 0"
             + " --election-timeout-ms 1000 --leader-wait-ms 60000"

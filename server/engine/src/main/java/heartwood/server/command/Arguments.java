@@ -5,6 +5,7 @@ import heartwood.storage.history.Varint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Predicate;
 
 /**
  * A command's name and arguments as slices of one byte array, in the format of the log entry.
@@ -223,5 +224,14 @@ public final class Arguments implements Request {
 
   private static int varintBytes(int value) {
     return value == 0 ? 1 : (38 - Integer.numberOfLeadingZeros(value)) / 7;
+  }
+
+  /** Passes a copy of each argument from one on to an action, and counts where it returns true. */
+  public long countFrom(int first, Predicate<byte[]> action) {
+    long hits = 0;
+    for (int i = first; i < count; i++) {
+      hits += action.test(bytes(i)) ? 1 : 0;
+    }
+    return hits;
   }
 }

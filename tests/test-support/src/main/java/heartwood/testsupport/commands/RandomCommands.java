@@ -1,5 +1,7 @@
 package heartwood.testsupport.commands;
 
+import static heartwood.testsupport.commands.RandomFamily.line;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,10 +95,6 @@ public final class RandomCommands {
           case 12 -> line("HGETEX", key(), "PX", soon(), "FIELDS", "1", field());
           default -> line("DBSIZE");
         });
-  }
-
-  private static String[] line(String... words) {
-    return words;
   }
 
   public static byte[][] bytes(String[] words) {

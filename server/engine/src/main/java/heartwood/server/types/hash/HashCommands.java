@@ -81,12 +81,7 @@ public final class HashCommands {
   /** HDEL key field [field ...]: replies with the number of fields that existed. */
   private static void hdel(Arguments args, Keyspace keyspace, ReplySink reply) {
     HashValue hash = HashValue.open(keyspace, args.bytes(1));
-    long removed = 0;
-    for (int i = 2; i < args.count(); i++) {
-      if (hash.remove(args.bytes(i))) {
-        removed++;
-      }
-    }
+    long removed = args.countFrom(2, hash::remove);
     if (removed > 0) {
       deletedFields(keyspace, hash);
     }

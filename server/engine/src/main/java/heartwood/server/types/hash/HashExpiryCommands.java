@@ -5,9 +5,11 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.ReplyParts;
 import heartwood.server.command.data.common.ExpiryCondition;
+import heartwood.server.keyspace.CommandClock;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +34,10 @@ public final class HashExpiryCommands {
     table.write("hgetex", HashExpiryCommands::hgetex);
     table.write("hgetdel", HashExpiryCommands::hgetdel);
     table.write("hsetex", HashExpiryCommands::hsetex);
-    registerTime(
-        table, "httl", (keyspace, expiry) -> seconds(keyspace.clock().millisUntil(expiry)));
-    registerTime(table, "hpttl", (keyspace, expiry) -> keyspace.clock().millisUntil(expiry));
-    registerTime(table, "hexpiretime", (keyspace, expiry) -> seconds(expiry));
-    registerTime(table, "hpexpiretime", (keyspace, expiry) -> expiry);
+    registerTime(table, "httl", (clock, expiry) -> seconds(clock.millisUntil(expiry)));
+    registerTime(table, "hpttl", CommandClock::millisUntil);
+    registerTime(table, "hexpiretime", (clock, expiry) -> seconds(expiry));
+    registerTime(table, "hpexpiretime", (clock, expiry) -> expiry);
   }
 
   private static void registerExpire(
@@ -102,12 +103,6 @@ public final class HashExpiryCommands {
     return CHANGED;
   }
 
-  /** Converts an expiry to the time that a command replies with. */
-  @FunctionalInterface
-  private interface Time {
-    long of(Keyspace keyspace, long expiry);
-  }
-
   /** What a command does with a field that expires. Returns the reply for the field. */
   @FunctionalInterface
   private interface OfField {
@@ -118,11 +113,16 @@ public final class HashExpiryCommands {
    * HTTL key FIELDS count field [field ...]: replies for each field with a time, -1 if it does not
    * expire, -2 if there is no such field. Unlike TTL, seconds are rounded up.
    */
-  private static void registerTime(CommandTable table, String name, Time time) {
+  private static void registerTime(
+      CommandTable table, String name, ToLongBiFunction<CommandClock, Long> time) {
     table.read(
         name,
         (args, keyspace, reply) ->
-            forEach(args, keyspace, reply, (hash, field, expiry) -> time.of(keyspace, expiry)));
+            forEach(
+                args,
+                keyspace,
+                reply,
+                (hash, field, expiry) -> time.applyAsLong(keyspace.clock(), expiry)));
   }
 
   private static long seconds(long millis) {

@@ -41,12 +41,7 @@ public final class SetCommands {
   /** SADD key member [member ...]: replies with the number of members that are new. */
   private static void sadd(Arguments args, Keyspace keyspace, ReplySink reply) {
     SetValue set = SetValue.open(keyspace, args.bytes(1));
-    long added = 0;
-    for (int i = 2; i < args.count(); i++) {
-      if (set.add(args.bytes(i))) {
-        added++;
-      }
-    }
+    long added = args.countFrom(2, set::add);
     if (added > 0) {
       keyspace.events().ofKey(NotificationClass.SET, "sadd", set.entry());
     }
@@ -56,12 +51,7 @@ public final class SetCommands {
   /** SREM key member [member ...]: replies with the number of members that existed. */
   private static void srem(Arguments args, Keyspace keyspace, ReplySink reply) {
     SetValue set = SetValue.open(keyspace, args.bytes(1));
-    long removed = 0;
-    for (int i = 2; i < args.count(); i++) {
-      if (set.remove(args.bytes(i))) {
-        removed++;
-      }
-    }
+    long removed = args.countFrom(2, set::remove);
     if (removed > 0) {
       tellRemoval(keyspace, "srem", set);
     }

@@ -91,12 +91,7 @@ public final class SortedSetCommands {
   /** ZREM key member [member ...]: replies with the number of members that existed. */
   private static void zrem(Arguments args, Keyspace keyspace, ReplySink reply) {
     SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
-    long removed = 0;
-    for (int i = 2; i < args.count(); i++) {
-      if (set.remove(args.bytes(i))) {
-        removed++;
-      }
-    }
+    long removed = args.countFrom(2, set::remove);
     if (removed > 0) {
       SharedNotifications.removedParts(keyspace, NotificationClass.SORTED_SET, "zrem", set.entry());
     }

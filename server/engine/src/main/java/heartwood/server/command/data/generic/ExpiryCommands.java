@@ -7,11 +7,13 @@ import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.command.Numbers;
 import heartwood.server.command.data.common.ExpiryCondition;
+import heartwood.server.keyspace.CommandClock;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.ToLongBiFunction;
 
 /**
  * The expiry of keys. All times refer to the stamp of the log. A time in the past deletes the key
@@ -29,10 +31,11 @@ public final class ExpiryCommands {
     registerExpire(table, "expireat", true, true);
     registerExpire(table, "pexpireat", false, true);
     table.write("persist", ExpiryCommands::persist);
-    table.read("ttl", ExpiryCommands::ttl);
-    table.read("pttl", ExpiryCommands::pttl);
-    table.read("expiretime", ExpiryCommands::expiretime);
-    table.read("pexpiretime", ExpiryCommands::pexpiretime);
+    // TTL rounds to the nearest second, but is at least 1 while the key exists.
+    registerTime(table, "ttl", (clock, expiry) -> Math.max(1, seconds(clock.millisUntil(expiry))));
+    registerTime(table, "pttl", CommandClock::millisUntil);
+    registerTime(table, "expiretime", (clock, expiry) -> seconds(expiry));
+    registerTime(table, "pexpiretime", (clock, expiry) -> expiry);
   }
 
   private static void registerExpire(
@@ -114,43 +117,22 @@ public final class ExpiryCommands {
     reply.integer(hadExpiry ? 1 : 0);
   }
 
-  /** TTL key: seconds, rounded to the nearest, but at least 1 while the key exists. */
-  private static void ttl(Arguments args, Keyspace keyspace, ReplySink reply) {
-    KeyEntry entry = keyspace.find(args.bytes(1));
-    if (hasExpiry(entry, reply)) {
-      long millis = keyspace.clock().millisUntil(entry.expiry());
-      reply.integer(Math.max(1, seconds(millis)));
-    }
-  }
-
-  private static void pttl(Arguments args, Keyspace keyspace, ReplySink reply) {
-    KeyEntry entry = keyspace.find(args.bytes(1));
-    if (hasExpiry(entry, reply)) {
-      reply.integer(keyspace.clock().millisUntil(entry.expiry()));
-    }
-  }
-
-  private static void expiretime(Arguments args, Keyspace keyspace, ReplySink reply) {
-    KeyEntry entry = keyspace.find(args.bytes(1));
-    if (hasExpiry(entry, reply)) {
-      reply.integer(seconds(entry.expiry()));
-    }
-  }
-
-  private static void pexpiretime(Arguments args, Keyspace keyspace, ReplySink reply) {
-    KeyEntry entry = keyspace.find(args.bytes(1));
-    if (hasExpiry(entry, reply)) {
-      reply.integer(entry.expiry());
-    }
-  }
-
-  /** Replies -2 if there is no key, and -1 if it has no expiry. */
-  private static boolean hasExpiry(KeyEntry entry, ReplySink reply) {
-    if (entry.expiry() != KeyEntry.NO_EXPIRY) {
-      return true;
-    }
-    reply.integer(entry.exists() ? NO_EXPIRY : NO_KEY);
-    return false;
+  /**
+   * TTL key, and its relatives: replies with a time, -2 if there is no key, or -1 if it has no
+   * expiry.
+   */
+  private static void registerTime(
+      CommandTable table, String name, ToLongBiFunction<CommandClock, Long> time) {
+    table.read(
+        name,
+        (args, keyspace, reply) -> {
+          KeyEntry entry = keyspace.find(args.bytes(1));
+          if (entry.expiry() == KeyEntry.NO_EXPIRY) {
+            reply.integer(entry.exists() ? NO_EXPIRY : NO_KEY);
+          } else {
+            reply.integer(time.applyAsLong(keyspace.clock(), entry.expiry()));
+          }
+        });
   }
 
   private static long seconds(long millis) {

@@ -8,14 +8,14 @@ import java.util.stream.Stream;
  *
  * @param names without duplicates
  */
-record Tally(long count, List<String> names) {
-  static final Tally NONE = new Tally(0, List.of());
+record NamedCount(long count, List<String> names) {
+  static final NamedCount NONE = new NamedCount(0, List.of());
 
   private static final int MAX_NAMES = 20;
 
-  Tally plus(String name) {
+  NamedCount plus(String name) {
     boolean isListed = names.size() < MAX_NAMES && !names.contains(name);
-    return new Tally(
+    return new NamedCount(
         count + 1, isListed ? Stream.concat(names.stream(), Stream.of(name)).toList() : names);
   }
 

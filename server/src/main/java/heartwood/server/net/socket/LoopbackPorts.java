@@ -1,4 +1,4 @@
-package heartwood.embedded;
+package heartwood.server.net.socket;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,17 +13,17 @@ import java.net.Socket;
  * socket in between. A closed connection leaves the port in TIME_WAIT instead. For about a minute
  * the system then gives it only to a socket that asks for its number. Stateless.
  */
-final class LoopbackPorts {
-  static final String HOST = "127.0.0.1";
+public final class LoopbackPorts {
+  public static final String HOST = "127.0.0.1";
 
   private LoopbackPorts() {}
 
   /** Reserves a port that the system chooses. */
-  static int reserve() {
+  public static int reserve() {
     return reserve(0);
   }
 
-  static int reserve(int port) {
+  public static int reserve(int port) {
     try (ServerSocket server = new ServerSocket();
         Socket client = new Socket(Proxy.NO_PROXY)) {
       server.setReuseAddress(true);
