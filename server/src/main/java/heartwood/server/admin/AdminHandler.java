@@ -254,9 +254,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     faults
         .answer(request)
-        .thenAcceptAsync(
-            result -> answer(context, request, text(result.status(), result.text())),
-            context.executor());
+        .thenAcceptAsync(response -> answer(context, request, response), context.executor());
     return null;
   }
 

@@ -2,6 +2,7 @@ package heartwood.server.admin;
 
 import heartwood.server.fault.Faults;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
@@ -21,14 +22,11 @@ import org.slf4j.LoggerFactory;
 record FaultRequests(Faults faults, Executor threads) {
   private static final Logger logger = LoggerFactory.getLogger(FaultRequests.class);
 
-  /** The answer in plain text. */
-  record Answer(HttpResponseStatus status, String text) {}
-
   /** Injects the fault. The future completes once the fault has happened, and never fails. */
-  CompletableFuture<Answer> answer(FullHttpRequest request) {
+  CompletableFuture<FullHttpResponse> answer(FullHttpRequest request) {
     if (faults.present() == null) {
       return CompletableFuture.completedFuture(
-          new Answer(
+          AdminHandler.text(
               HttpResponseStatus.FORBIDDEN,
               "This node causes no failures. Start it with the directive dev yes, or the cluster"
                   + " with --dev.\n"));
@@ -37,17 +35,17 @@ record FaultRequests(Faults faults, Executor threads) {
     return CompletableFuture.supplyAsync(() -> cause(form), threads);
   }
 
-  private Answer cause(String form) {
+  private FullHttpResponse cause(String form) {
     try {
       Map<String, List<String>> fields = new QueryStringDecoder(form, false).parameters();
       String name = first(fields, "fault");
       faults.cause(name, number(first(fields, name.equals("delay") ? "millis" : "node")));
-      return new Answer(HttpResponseStatus.OK, "ok\n");
+      return AdminHandler.text(HttpResponseStatus.OK, "ok\n");
     } catch (IllegalArgumentException e) {
-      return new Answer(HttpResponseStatus.BAD_REQUEST, e.getMessage() + "\n");
+      return AdminHandler.text(HttpResponseStatus.BAD_REQUEST, e.getMessage() + "\n");
     } catch (RuntimeException e) {
       logger.warn("fault injection failed", e);
-      return new Answer(HttpResponseStatus.CONFLICT, e.getMessage() + "\n");
+      return AdminHandler.text(HttpResponseStatus.CONFLICT, e.getMessage() + "\n");
     }
   }
 

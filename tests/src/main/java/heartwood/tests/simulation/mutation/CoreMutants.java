@@ -1,7 +1,6 @@
 package heartwood.tests.simulation.mutation;
 
 import heartwood.tests.simulation.mutation.Mutant.Mode;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -37,94 +36,65 @@ final class CoreMutants {
   private CoreMutants() {}
 
   static List<Mutant> all() {
-    List<Mutant> all = new ArrayList<>();
-    addElections(all);
-    addReplication(all);
-    addCommitment(all);
-    addDurability(all);
-    addMembershipAndSnapshots(all);
-    addReadsAndReplies(all);
-    return all;
-  }
-
-  private static Mutant core(String name, String file, String snippet, String replacement) {
-    return new Mutant(name, file, snippet, replacement, Mode.CORE);
-  }
-
-  private static void addElections(List<Mutant> all) {
-    all.add(
+    return List.of(
+        // Elections.
         core(
             "votes twice in a term",
             ELECTION,
             "request.term() == currentTerm && (votedFor == null || votedFor.equals(from))",
-            "request.term() == currentTerm"));
-    all.add(
+            "request.term() == currentTerm"),
         core(
             "votes for a log that is behind",
             ELECTION,
             "&& state.log().isUpToDate(request.lastLogIndex(), request.lastLogTerm())",
-            ""));
-    all.add(
+            ""),
         core(
             "half of the votes is a majority",
             QUORUM,
             "count(voters, yes) > voters.size() / 2",
-            "count(voters, yes) >= voters.size() / 2"));
-  }
-
-  private static void addReplication(List<Mutant> all) {
-    all.add(
+            "count(voters, yes) >= voters.size() / 2"),
+        // Replication.
         core(
             "leaves the entry before unchecked",
             FOLLOWER_LOG,
             "!log.matches(prevLogIndex, append.prevLogTerm())) {",
-            "prevLogIndex > log.lastIndex()) {"));
-    all.add(
+            "prevLogIndex > log.lastIndex()) {"),
         core(
             "keeps an entry that conflicts",
             FOLLOWER_LOG,
             "if (entry.index() > log.baseIndex() && !log.matches(entry.index(), entry.term())) {",
-            "if (entry.index() > log.lastIndex()) {"));
-    all.add(
+            "if (entry.index() > log.lastIndex()) {"),
         core(
             "forgets that what was cut was durable",
             OUTBOX,
             "state.setDurableIndex(Math.min(state.durableIndex(), fromIndex - 1));",
-            ""));
-    all.add(
+            ""),
         core(
             "sends what the disk is about to cut",
             RAFT + "node/EntrySender.java",
             "long lastIndex = Math.min(toIndex, cache.firstIndex() - 1);",
-            "long lastIndex = Math.min(toIndex, log.lastIndex());"));
-  }
-
-  private static void addCommitment(List<Mutant> all) {
-    all.add(
+            "long lastIndex = Math.min(toIndex, log.lastIndex());"),
+        // Commitment.
         core(
             "commits without a majority",
             QUORUM,
             "indexes[(indexes.length - 1) / 2]",
-            "indexes[indexes.length - 1]"));
-    all.add(
+            "indexes[indexes.length - 1]"),
         core(
             "commits an older term by counting",
             LEADER_LOG,
             "if (index <= commitIndex || log.termAt(index) != state.currentTerm()) {",
-            "if (index <= commitIndex) {"));
-    all.add(
+            "if (index <= commitIndex) {"),
         core(
             "learns a commit beyond what matches",
             FOLLOWER_LOG,
             "learnCommitIndex(Math.min(append.leaderCommit(), lastNewIndex));",
-            "learnCommitIndex(Math.min(append.leaderCommit(), log.lastIndex()));"));
-    all.add(
+            "learnCommitIndex(Math.min(append.leaderCommit(), log.lastIndex()));"),
         core(
             "a heartbeat commits beyond what matches",
             RAFT + "core/Heartbeats.java",
             "long known = Math.min(state.commitIndex(), progress.matchIndex());",
-            "long known = state.commitIndex();"));
-    all.add(
+            "long known = state.commitIndex();"),
         core(
             "the outgoing majority is not asked",
             QUORUM,
@@ -134,36 +104,29 @@ final class CoreMutants {
                     : index;
             """
                 .indent(0),
-            "return index;\n"));
-    all.add(
+            "return index;\n"),
         core(
             "applies entries twice",
             APPLIER,
             "stateMachine.apply(entry, own);",
             "stateMachine.apply(entry, own);"
-                + " if (entry.index() % 50 == 0) { stateMachine.apply(entry, null); }"));
-    all.add(
+                + " if (entry.index() % 50 == 0) { stateMachine.apply(entry, null); }"),
         core(
             "applies from where the commit began",
             APPLIER,
             "long index = applied + 1;",
-            "long index = range.fromIndex;"));
-  }
-
-  private static void addDurability(List<Mutant> all) {
-    all.add(
+            "long index = range.fromIndex;"),
+        // Durability.
         core(
             "acknowledges before the sync",
             FOLLOWER_LOG,
             "if (claimed <= state.durableIndex()) {",
-            "if (claimed <= log.lastIndex()) {"));
-    all.add(
+            "if (claimed <= log.lastIndex()) {"),
         core(
             "a leader counts its own unwritten entries",
             LEADER_LOG,
             "? state.disk().claimable(state.durableIndex())",
-            "? log.lastIndex()"));
-    all.add(
+            "? log.lastIndex()"),
         core(
             "does not write its vote",
             STATE,
@@ -172,8 +135,7 @@ final class CoreMutants {
                 hardStateChanged = true;
             """
                 .indent(0),
-            "votedFor = candidate;\n"));
-    all.add(
+            "votedFor = candidate;\n"),
         core(
             "does not write a newer term",
             STATE,
@@ -183,70 +145,56 @@ final class CoreMutants {
                 hardStateChanged = true;
             """
                 .indent(0),
-            "currentTerm = term;\nvotedFor = null;\n"));
-    all.add(
+            "currentTerm = term;\nvotedFor = null;\n"),
         core(
             "sends before term and vote are durable",
             OUTBOX,
             "if (state.hardStateChanged() || hardStateSequence > durableSequence) {",
-            "if (false) {"));
-    all.add(
+            "if (false) {"),
         core(
             "cuts the log beyond the checkpoint",
             RAFT + "node/LogCompaction.java",
             "long upTo = Math.min(cut, Math.min(stateMachine.durableIndex(),"
                 + " core.durableIndex()));",
-            "long upTo = Math.min(cut, core.durableIndex());"));
-  }
-
-  private static void addMembershipAndSnapshots(List<Mutant> all) {
-    all.add(
+            "long upTo = Math.min(cut, core.durableIndex());"),
+        // Membership and snapshots.
         core(
             "one majority is enough to be elected",
             QUORUM,
             "&& (!configuration.isJoint() || majorityAgrees(configuration.outgoing(), yes))",
-            ""));
-    all.add(
+            ""),
         core(
             "changes voters without a joint configuration",
             MEMBERSHIP,
             "append(configuration.enterJoint(voters));",
-            "append(configuration.enterJoint(voters).leaveJoint());"));
-    all.add(
+            "append(configuration.enterJoint(voters).leaveJoint());"),
         core(
             "begins a change within a joint one",
             MEMBERSHIP,
             "return isSettled() ? null : ProposalRejected.Reason.CHANGING;",
-            "return null;"));
-    all.add(
+            "return null;"),
         core(
             "keeps a configuration that was cut",
             FOLLOWER_LOG,
             "configurations.truncate(fromIndex);",
-            ""));
-    all.add(
+            ""),
         core(
             "an installed snapshot leaves the log",
             PULL,
             "log.reset(index, snapshot.lastIncludedTerm());",
-            ""));
-    all.add(
+            ""),
         core(
             "a start leaves a log behind the state",
             CORE_START,
             "      log.reset(index, term);\n",
-            ""));
-    all.add(
+            ""),
         core(
             "a start ignores the snapshot's term",
             CORE_START,
             "log.write(new LogBatch(List.of(), new HardState(term, null,"
                 + " hardState.commitIndex())));",
-            ""));
-  }
-
-  private static void addReadsAndReplies(List<Mutant> all) {
-    all.add(
+            ""),
+        // Reads and replies.
         core(
             "reads without asking a majority",
             LEADER_READS,
@@ -254,60 +202,55 @@ final class CoreMutants {
                 + "        && Quorum.agrees(\n"
                 + "            state.configuration(), node -> isSelf(node) ||"
                 + " queue.isConfirmedBy(node))) {",
-            "if (queue.isOut()) {"));
-    all.add(
+            "if (queue.isOut()) {"),
         core(
             "any round confirms any read",
             RAFT + "core/ReadIndexQueue.java",
             "if (isOut && confirmedRound == round) {",
-            "if (isOut) {"));
-    all.add(
+            "if (isOut) {"),
         core(
             "reads before it knows the commit",
             LEADER_READS,
             "if (queue.canBegin() && leaderLog.knowsCommitted()) {",
-            "if (queue.canBegin()) {"));
-    all.add(
+            "if (queue.canBegin()) {"),
         core(
             "a voter forgets what it promised",
             RAFT + "core/VotePromise.java",
             "return ticksLeft > 0;",
-            "return ticksLeft > 1_000_000;"));
-    all.add(
+            "return ticksLeft > 1_000_000;"),
         core(
             "a lease lasts twice as long",
             RAFT + "node/LeaderLease.java",
             "term == ofTerm && clock.nanosSince(since) < lengthNanos",
-            "term == ofTerm && clock.nanosSince(since) < 2 * lengthNanos"));
-    all.add(
+            "term == ofTerm && clock.nanosSince(since) < 2 * lengthNanos"),
         core(
             "any answer is one to a follower's question",
             RAFT + "core/FollowerReads.java",
             "return askedReadId > 0 && askedId == requestId;",
-            "return askedReadId > 0;"));
-    all.add(
+            "return askedReadId > 0;"),
         core(
             "reads before it has applied",
             APPLIER,
             "waitingReads.getFirst().index() <= stateMachine.appliedIndex()",
-            "waitingReads.getFirst().index() >= 0"));
-    all.add(
+            "waitingReads.getFirst().index() >= 0"),
         core(
             "calls what was overwritten not executed",
             PROPOSALS,
             "replaced.proposal().unknown();",
-            "replaced.proposal().notExecuted();"));
-    all.add(
+            "replaced.proposal().notExecuted();"),
         core(
             "calls what it lost sight of not executed",
             PROPOSALS,
             "abandoned.forEach(pending -> pending.proposal().unknown());",
-            "abandoned.forEach(pending -> pending.proposal().notExecuted());"));
-    all.add(
+            "abandoned.forEach(pending -> pending.proposal().notExecuted());"),
         core(
             "acknowledges another's entry at its place",
             PROPOSALS,
             "if (isHere && core.termAt(index) == pending.term()) {",
             "if (isHere) {"));
+  }
+
+  private static Mutant core(String name, String file, String snippet, String replacement) {
+    return new Mutant(name, file, snippet, replacement, Mode.CORE);
   }
 }

@@ -1,7 +1,6 @@
 package heartwood.tests.simulation.mutation;
 
 import heartwood.tests.simulation.mutation.Mutant.Mode;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,35 +23,122 @@ final class NodeMutants {
   private NodeMutants() {}
 
   static List<Mutant> all() {
-    List<Mutant> all = new ArrayList<>();
-    addTime(all);
-    addAnswers(all);
-    addState(all);
-    addQueues(all);
-    all.addAll(ForwardMutants.all());
-    addOnce(all);
-    addFeed(all);
-    return all;
-  }
-
-  private static Mutant node(String name, String file, String snippet, String replacement) {
-    return new Mutant(name, file, snippet, replacement, Mode.NODE);
-  }
-
-  private static void addFeed(List<Mutant> all) {
-    all.add(
+    return List.of(
+        // Time.
+        node(
+            "expires by the local clock",
+            STATE,
+            "state.store().write(revision, spec.id()),\n"
+                + "            new CommandContext(state.stampMillis(), seed, revision).as(rights)",
+            "state.store().write(revision, spec.id()),\n            new CommandContext("
+                + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"),
+        node(
+            "reads do not wait for time",
+            BATCH_READS,
+            "if (state.isInitialized() && isOfNow && dependsOnLaterTime(sinceMillis)) {",
+            "if (state.isInitialized() && isOfNow && sinceMillis == Long.MIN_VALUE) {"),
+        node(
+            "lets time go back",
+            PRESENT,
+            "stampMillis = Math.max(stampMillis, millis);",
+            "stampMillis = millis;"),
+        node(
+            "draws chance of its own",
+            STATE,
+            "long seed = EntryFormat.seed(payload);",
+            "long seed = System.nanoTime();"),
+        // Answers.
+        node(
+            "a read is overtaken by a later write",
+            WRITE_PATH,
+            "open.addLast(batch);",
+            "if (rides) { apply.execute(() -> ends.execute(batch)); return; }"
+                + " open.addLast(batch);"),
+        node(
+            "a refusal overtakes an answer",
+            PROPOSALS,
+            "if (!own.isEmpty()) {\n        applyLater(fromIndex, index, own);",
+            "if (own.size() > 1000) {\n        applyLater(fromIndex, index, own);"),
+        node(
+            "a read that fails overtakes one that waits",
+            SERVER + "replication/WaitingReads.java",
+            "add(new Waiting(batch, 0, false, refusal));",
+            "refusal.run();"),
+        node(
+            "calls what is unknown not executed",
+            WRITE_PATH,
+            "apply.execute(() -> ends.unknown(failed.batches()));",
+            "apply.execute(() -> ends.notExecuted(failed.batches()));"),
+        node(
+            "executes reads without a round",
+            "raft/src/main/java/heartwood/raft/core/LeaderReads.java",
+            "if (queue.isOut()\n"
+                + "        && Quorum.agrees(\n"
+                + "            state.configuration(), node -> isSelf(node) ||"
+                + " queue.isConfirmedBy(node))) {",
+            "if (queue.isOut()) {"),
+        // State.
+        node(
+            "keeps half a checkpoint",
+            DRIVER,
+            "UnfinishedCheckpoint.rollBack(tables, target, sliceSize);",
+            ""),
+        node("forgets the revision at a start", PRESENT, "    revision = stored.revision();\n", ""),
+        node("forgets the time at a start", PRESENT, "    stampMillis = stored.stamp();\n", ""),
+        node(
+            "leaves a command of an entry out",
+            STATE,
+            "if (proposal == null) {",
+            "if (proposal == null && EntryFormat.commandCount(payload) > 3) {"
+                + " offset = payload.length; } else if (proposal == null) {"),
+        // Queues.
+        node(
+            "serves a waiting client twice",
+            ENGINE + "command/BlockedRetry.java",
+            "isDone = !served.get(client) && isReady(",
+            "isDone = isReady("),
+        node(
+            "a short timeout hides an element",
+            BLOCKED,
+            "return blocked.isInEntry || blocked.isFirst || due.contains(blocked);",
+            "return blocked.isInEntry;"),
+        node(
+            "a timeout ends a client that an entry may serve",
+            BLOCKED,
+            "return blocked.isInEntry || blocked.isFirst || due.contains(blocked);",
+            "return blocked.isFirst || due.contains(blocked);"),
+        // ONCE.
+        node(
+            "followers store no tokens",
+            STATE,
+            "OnceToken token = CommandHeader.token(payload, offset);",
+            "OnceToken token = reply == nobody ? null : CommandHeader.token(payload, offset);"),
+        node(
+            "a command that comes back loses its token",
+            SERVER + "dispatch/client/UnexecutedCommand.java",
+            "CommandHeader.token(bytes, offset)",
+            "null"),
+        node(
+            "an expired token is taken for new",
+            ENGINE + "command/once/OnceExecutor.java",
+            "token.timeMillis() < OnceTokens.floorMillis(keyspace)",
+            "false"),
+        node(
+            "a longer retention revives swept tokens",
+            ENGINE + "command/settings/SharedSetting.java",
+            "OnceTokens.keepFloor(keyspace);",
+            ""),
+        // The change feed.
         node(
             "the feed repeats the entry at its cursor",
             ENGINE + "command/feed/FeedRead.java",
             "new ChangeScan(present, position, to)",
-            "new ChangeScan(present, position.before(), to)"));
-    all.add(
+            "new ChangeScan(present, position.before(), to)"),
         node(
             "the feed skips the change that wakes a reader",
             ENGINE + "command/feed/FeedWatch.java",
             "if (matched != null) {",
-            "position = change.id(); if (matched != null) {"));
-    all.add(
+            "position = change.id(); if (matched != null) {"),
         node(
             "the feed is read without a read index",
             SERVER + "dispatch/blocking/FeedWaits.java",
@@ -61,138 +147,7 @@ final class NodeMutants {
                 + " if (reader != null) { return; }"));
   }
 
-  private static void addOnce(List<Mutant> all) {
-    all.add(
-        node(
-            "followers store no tokens",
-            STATE,
-            "OnceToken token = CommandHeader.token(payload, offset);",
-            "OnceToken token = reply == nobody ? null : CommandHeader.token(payload, offset);"));
-    all.add(
-        node(
-            "a command that comes back loses its token",
-            SERVER + "dispatch/client/UnexecutedCommand.java",
-            "CommandHeader.token(bytes, offset)",
-            "null"));
-    all.add(
-        node(
-            "an expired token is taken for new",
-            ENGINE + "command/once/OnceExecutor.java",
-            "token.timeMillis() < OnceTokens.floorMillis(keyspace)",
-            "false"));
-    all.add(
-        node(
-            "a longer retention revives swept tokens",
-            ENGINE + "command/settings/SharedSetting.java",
-            "OnceTokens.keepFloor(keyspace);",
-            ""));
-  }
-
-  private static void addTime(List<Mutant> all) {
-    all.add(
-        node(
-            "expires by the local clock",
-            STATE,
-            "state.store().write(revision, spec.id()),\n"
-                + "            new CommandContext(state.stampMillis(), seed, revision).as(rights)",
-            "state.store().write(revision, spec.id()),\n            new CommandContext("
-                + "Math.max(state.stampMillis(), System.currentTimeMillis()), seed, revision).as(rights)"));
-    all.add(
-        node(
-            "reads do not wait for time",
-            BATCH_READS,
-            "if (state.isInitialized() && isOfNow && dependsOnLaterTime(sinceMillis)) {",
-            "if (state.isInitialized() && isOfNow && sinceMillis == Long.MIN_VALUE) {"));
-    all.add(
-        node(
-            "lets time go back",
-            PRESENT,
-            "stampMillis = Math.max(stampMillis, millis);",
-            "stampMillis = millis;"));
-    all.add(
-        node(
-            "draws chance of its own",
-            STATE,
-            "long seed = EntryFormat.seed(payload);",
-            "long seed = System.nanoTime();"));
-  }
-
-  private static void addAnswers(List<Mutant> all) {
-    all.add(
-        node(
-            "a read is overtaken by a later write",
-            WRITE_PATH,
-            "open.addLast(batch);",
-            "if (rides) { apply.execute(() -> ends.execute(batch)); return; }"
-                + " open.addLast(batch);"));
-    all.add(
-        node(
-            "a refusal overtakes an answer",
-            PROPOSALS,
-            "if (!own.isEmpty()) {\n        applyLater(fromIndex, index, own);",
-            "if (own.size() > 1000) {\n        applyLater(fromIndex, index, own);"));
-    all.add(
-        node(
-            "a read that fails overtakes one that waits",
-            SERVER + "replication/WaitingReads.java",
-            "add(new Waiting(batch, 0, false, refusal));",
-            "refusal.run();"));
-    all.add(
-        node(
-            "calls what is unknown not executed",
-            WRITE_PATH,
-            "apply.execute(() -> ends.unknown(failed.batches()));",
-            "apply.execute(() -> ends.notExecuted(failed.batches()));"));
-    all.add(
-        node(
-            "executes reads without a round",
-            "raft/src/main/java/heartwood/raft/core/LeaderReads.java",
-            "if (queue.isOut()\n"
-                + "        && Quorum.agrees(\n"
-                + "            state.configuration(), node -> isSelf(node) ||"
-                + " queue.isConfirmedBy(node))) {",
-            "if (queue.isOut()) {"));
-  }
-
-  private static void addQueues(List<Mutant> all) {
-    all.add(
-        node(
-            "serves a waiting client twice",
-            ENGINE + "command/BlockedRetry.java",
-            "isDone = !served.get(client) && isReady(",
-            "isDone = isReady("));
-    all.add(
-        node(
-            "a short timeout hides an element",
-            BLOCKED,
-            "return blocked.isInEntry || blocked.isFirst || due.contains(blocked);",
-            "return blocked.isInEntry;"));
-    all.add(
-        node(
-            "a timeout ends a client that an entry may serve",
-            BLOCKED,
-            "return blocked.isInEntry || blocked.isFirst || due.contains(blocked);",
-            "return blocked.isFirst || due.contains(blocked);"));
-  }
-
-  private static void addState(List<Mutant> all) {
-    all.add(
-        node(
-            "keeps half a checkpoint",
-            DRIVER,
-            "UnfinishedCheckpoint.rollBack(tables, target, sliceSize);",
-            ""));
-    all.add(
-        node(
-            "forgets the revision at a start", PRESENT, "    revision = stored.revision();\n", ""));
-    all.add(
-        node("forgets the time at a start", PRESENT, "    stampMillis = stored.stamp();\n", ""));
-    all.add(
-        node(
-            "leaves a command of an entry out",
-            STATE,
-            "if (proposal == null) {",
-            "if (proposal == null && EntryFormat.commandCount(payload) > 3) {"
-                + " offset = payload.length; } else if (proposal == null) {"));
+  private static Mutant node(String name, String file, String snippet, String replacement) {
+    return new Mutant(name, file, snippet, replacement, Mode.NODE);
   }
 }
