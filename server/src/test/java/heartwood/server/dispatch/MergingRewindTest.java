@@ -233,6 +233,28 @@ class MergingRewindTest {
     assertThat(call("GET k")).isEqualTo("c");
   }
 
+  @Test
+  void aUserLearnsOnlyAboutItsOwnKeys() {
+    call("ACL SETUSER app on >secret +@history ~own:*");
+    damage("MSET own:1 a foreign a");
+    String login = "AUTH app secret|TIMELINE ";
+
+    assertThat(call(login + "AUTHORS " + to + " " + until)).isEqualTo("0 default  1");
+    assertThat(call(login + "CONFLICTS own:1 " + to + " " + until)).isEqualTo("0");
+    assertThat(call(login + "CONFLICTS foreign " + to + " " + until)).startsWith("-NOPERM");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"k TO @0 UNTIL now BY u", "MATCH * TO @0 UNTIL now BY u", "MATCH * TO @0 EXCLUDE k"})
+  void clusterVersion3KnowsNoneOfTheOptions(String arguments) {
+    DispatchRig old = new DispatchRig().lead().upgradeTo(3);
+
+    ScriptedClient caller = old.proxiedClient().send("REWIND " + arguments);
+    old.settle();
+
+    assertThat(caller.heard).containsExactly("-ERR syntax error");
+  }
+
   private void damage(String... connections) {
     to = "@" + rig.state.revision();
     for (String commands : connections) {

@@ -9,6 +9,7 @@ import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.StorageException;
 import heartwood.storage.WriteTxn;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -319,6 +320,7 @@ final class StoreModel {
       }
     }
     checkChanges(past, from, to);
+    checkKeys(past, from, to);
     for (int i = 0; i < 3; i++) {
       long time = 995 + random.nextLong(stamp - 990);
       Map.Entry<Long, Long> floor = stamps.floorEntry(time);
@@ -388,6 +390,20 @@ final class StoreModel {
       assertThat(walk.next()).isFalse();
     }
     return versions;
+  }
+
+  private void checkKeys(Past past, long first, long last) {
+    List<String> expected =
+        byRevision.subMap(byRevision.floorKey(first), true, last, true).values().stream()
+            .flatMap(rows -> remembered(rows).keySet().stream())
+            .filter(key -> key.startsWith("k"))
+            .distinct()
+            .sorted()
+            .limit(50)
+            .toList();
+    assertThat(past.keys(RowText.key("k"), RowText.key("l"), first, last, 50))
+        .map(key -> RowText.keyText(ByteBuffer.wrap(key)))
+        .isEqualTo(expected);
   }
 
   private void checkChanges(Past past, long after, long to) {

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace.history;
 
+import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.author.Author;
 import java.util.LinkedHashSet;
@@ -18,23 +19,27 @@ public final class KeyAuthors {
       Keyspace keyspace, RevisionAuthors authors, byte[] key, long after, long until) {
     Set<@Nullable Author> found = new LinkedHashSet<>();
     long[] top = {until};
-    boolean isWhole;
-    do {
-      isWhole =
-          new KeyHistory(keyspace, key)
-              .walk(
-                  after + 1,
-                  top[0],
-                  event -> {
-                    keyspace.budget().onRow();
-                    top[0] = event.revision() - 1;
-                    Author author = authors.of(event.revision());
-                    if (author != null || !LaterWrites.isSweep(keyspace, event)) {
-                      found.add(author);
-                    }
-                    return true;
-                  });
-    } while (!isWhole && top[0] > after);
-    return found;
+    try {
+      boolean isWhole;
+      do {
+        isWhole =
+            new KeyHistory(keyspace, key)
+                .walk(
+                    after + 1,
+                    top[0],
+                    event -> {
+                      keyspace.budget().onRow();
+                      top[0] = event.revision() - 1;
+                      Author author = authors.of(event.revision());
+                      if (author != null || !LaterWrites.isSweep(keyspace, event)) {
+                        found.add(author);
+                      }
+                      return true;
+                    });
+      } while (!isWhole && top[0] > after);
+      return found;
+    } catch (BelowFloorException e) {
+      return Set.of(); // One of its values was purged under another name.
+    }
   }
 }

@@ -27,6 +27,8 @@ public final class KeyHistory {
   /** The most versions that one walk may read, including those of the database's mapping. */
   public static final int MAX_VERSIONS = 100_000;
 
+  static final int TOO_MANY_CHANGES = -1;
+
   private static final long UNKNOWN = -1;
 
   private final Keyspace keyspace;
@@ -202,6 +204,13 @@ public final class KeyHistory {
    * revision.
    */
   public int operationOf(long revision) {
+    return operationOf(revision, Long.MAX_VALUE);
+  }
+
+  /**
+   * The same, or {@link #TOO_MANY_CHANGES} if the key is not among the revision's first changes.
+   */
+  int operationOf(long revision, long maxChanges) {
     int first;
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       if (!changes.next()) {
@@ -215,8 +224,10 @@ public final class KeyHistory {
     int namespace = keyspace.at(revision, 0).databases().counts().namespace;
     byte[] rawKey = keyspace.layout().directoryKey(namespace, key);
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
-      while (changes.next()) {
-        if (changes.key().equals(ByteBuffer.wrap(rawKey))) {
+      for (long count = 0; changes.next(); count++) {
+        if (count == maxChanges) {
+          return TOO_MANY_CHANGES;
+        } else if (changes.key().equals(ByteBuffer.wrap(rawKey))) {
           return changes.operation();
         }
       }

@@ -21,6 +21,9 @@ final class KeyPast {
   /** Each open moment holds a keyspace. */
   private static final int MAX_OPEN_MOMENTS = 64;
 
+  /** In a revision with more changes, a key that is gone counts as removed by DEL. */
+  private static final int MAX_CHANGES = 256;
+
   /** A key at a moment. The entry stays valid after writes. */
   record Version(Keyspace keyspace, KeyEntry entry) {}
 
@@ -76,8 +79,11 @@ final class KeyPast {
    * Whether a client removed the key as a whole. That is a write to all units, even absent ones.
    */
   boolean isRemoval(HistoryEvent event) {
-    return event.type() == null
-        && operations.isOfWholeKeys(new KeyHistory(keyspace, key).operationOf(event.revision()));
+    if (event.type() != null) {
+      return false;
+    }
+    int operation = new KeyHistory(keyspace, key).operationOf(event.revision(), MAX_CHANGES);
+    return operation == KeyHistory.TOO_MANY_CHANGES || operations.isOfWholeKeys(operation);
   }
 
   /**

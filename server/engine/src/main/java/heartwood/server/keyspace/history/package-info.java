@@ -1,6 +1,7 @@
 /**
  * Reads and restores the past of a keyspace. It names no type, and asks {@code KeyType}, {@code
- * ScalarType} and {@code MemberType} instead. Confined to the thread of the keyspace.
+ * ScalarType}, {@code MemberType} and {@code UnitType} instead. Confined to the thread of the
+ * keyspace.
  *
  * <ul>
  *   <li>{@code KeyHistory} and {@code FieldHistory} list the versions of one name. Begin there.
@@ -8,6 +9,9 @@
  *       feed.
  *   <li>{@code KeyRewinder} writes old values again, {@code RewindJob} does that in slices, and
  *       {@code ExactRewind} does it for a restore.
+ *   <li>{@code KeyUndo} undoes a {@code Damage} in one key of such a job. {@code KeyTrace} and
+ *       {@code UnitTrace} find the writes, {@code Verdict} judges each unit, and {@code KeyMerge}
+ *       builds the result. {@code KeyConflicts} lists what stays damaged.
  *   <li>{@code Pins} keep moments, and {@code HistoryPurge} removes the history of a key.
  * </ul>
  */

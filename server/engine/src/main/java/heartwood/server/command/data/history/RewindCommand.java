@@ -56,6 +56,9 @@ public final class RewindCommand {
    */
   private static final int UNDO_BYTES = 8 << 10;
 
+  /** The switch reads each key of such a page at several moments, which costs this many rows. */
+  private static final int UNDO_ROWS = 10;
+
   private static final int MAX_VERSIONS_BACK = 1000;
   private static final String TOO_MANY_VERSIONS =
       "ERR more than " + KeyHistory.MAX_VERSIONS + " versions to read: ";
@@ -386,7 +389,7 @@ public final class RewindCommand {
     private boolean add(byte[] key, Keyspace then) {
       keys.add(key);
       KeyEntry was = then.find(key);
-      pageRows += rowsOf(was);
+      pageRows += rowsOf(was) + (options.damage.isEmpty() ? 0 : UNDO_ROWS);
       pageBytes += KeyRewinder.keyBytes(was) + (options.damage.isEmpty() ? 0 : UNDO_BYTES);
       return hasRoom();
     }
