@@ -13,11 +13,16 @@ final class NodeScript {
 
   /** Runs a program to its end, which must be a success, and returns what it printed. */
   static String run(String file, Object... arguments) {
+    return requireInstalled()
+        .run(Stream.concat(Stream.of(DIRECTORY.resolve(file)), Stream.of(arguments)).toArray());
+  }
+
+  /** Skips the test unless Node.js and the clients are installed. */
+  static RedisTool requireInstalled() {
     RedisTool node = RedisTool.require("node");
     Installed.require(
         Files.isDirectory(DIRECTORY.resolve("node_modules")),
         "the result of npm ci in tests/" + DIRECTORY);
-    return node.run(
-        Stream.concat(Stream.of(DIRECTORY.resolve(file)), Stream.of(arguments)).toArray());
+    return node;
   }
 }

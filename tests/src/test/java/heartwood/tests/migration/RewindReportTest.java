@@ -1,13 +1,19 @@
 package heartwood.tests.migration;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import heartwood.resp.Reply;
+import heartwood.tests.process.Await;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,22 +57,164 @@ class RewindReportTest extends MigrationRig {
     heartwood.run("TIMELINE PURGE secret", "SET ledger later");
 
     for (String mode : List.of(" --dry-run", " --yes", " --yes --list")) {
-      List<String> lines = rewind(options + mode).expect(0).lines().toList();
-
-      assertThat(String.join("\n", lines.subList(lines.size() - 5, lines.size())))
+      assertThat(lastLines(rewind(options + mode).expect(0)))
           .containsSubsequence(
-              "1 key of database 0 kept",
-              "ledger",
               "1 key of database 0 not restored (history trimmed",
               "counter",
               "1 key of database 0 not restored (history purged",
               "secret",
               "1 key of database 3 not restored (no history",
               "session:1",
-              "Kept keys may still hold damage");
+              "leave 1 key damaged",
+              "ledger",
+              "before \"old\", after \"bad\", now \"later\"")
+          .endsWith(" incomplete.\n");
     }
     assertThat(Replied.texts(heartwood.call("MGET", "price", "counter")))
         .containsExactly("old", "30");
+  }
+
+  @Test
+  void largestLossesAreNamedAndTheFileHasAll() throws IOException {
+    heartwood.run("SADD few a b", "RPUSH many a b c d e", "HSET ledger cents 900 currency EUR");
+    IntStream.range(0, 10).forEach(i -> heartwood.run("SET id:" + i + " 7"));
+    String options = "--db 0 --yes " + damage("FLUSHALL") + " --conflicts " + conflictFile();
+    heartwood.run("SADD few c", "RPUSH many f", "HINCRBY ledger cents 5");
+    IntStream.range(0, 10).forEach(i -> heartwood.run("INCR id:" + i));
+
+    assertThat(lastLines(rewind(options).expect(0)))
+        .containsSubsequence(
+            "leave 13 keys damaged",
+            "\"many\" in database 0, list, created again",
+            "before list of 5 (\"a\" \"b\" \"c\" \"d\" ...), after absent, now list of 1 (\"f\")",
+            "before set of 2, after absent, now set of 1",
+            "\"ledger\"",
+            "before \"7\", after absent, now \"1\"",
+            "and 3 more",
+            "A kept counter can hand out old ids again");
+    assertThat(conflicts()).hasSize(13);
+
+    assertThat(lastLines(rewind(options + " --on-conflict merge").expect(0)))
+        .contains("leave 12 keys damaged")
+        .doesNotContain("\"few\"");
+    assertThat(Replied.texts(heartwood.call("HMGET", "ledger", "cents", "currency")))
+        .containsExactly("5", "EUR");
+    assertThat(conflicts()).hasSize(12);
+
+    assertThat(lastLines(rewind(options + " --on-conflict restore").expect(0)))
+        .contains("restore drops the later writes of")
+        .doesNotContain("incomplete");
+    assertThat(Replied.texts(heartwood.call("HMGET", "ledger", "cents"))).containsExactly("900");
+    assertThat(conflicts()).isNotEmpty();
+  }
+
+  @Test
+  void fileHasEveryConflictOfAKeyAndAnyBytes() throws IOException {
+    String write = "for i = 1, 250 do redis.call('HSET', 'h\\255', i .. '\\254', ARGV[1]) end";
+    heartwood.call("EVAL", write.replace("ARGV[1]", "'\\253'"), "0");
+    String options = "--db 0 --dry-run --on-conflict merge " + damage("FLUSHALL");
+    heartwood.call("EVAL", write, "0", "x".repeat(5000));
+
+    assertThat(rewind(options + " --conflicts " + conflictFile()).expect(0))
+        .contains("\"h\\xff\" in database 0, hash, 250 conflicts");
+
+    assertThat(conflicts())
+        .allSatisfy(
+            conflict -> {
+              assertThat(conflict.path("key_base64").binaryValue()).containsExactly('h', 255);
+              assertThat(conflict.at("/before/content_base64/0").asText()).isEqualTo("/Q==");
+              assertThat(conflict.at("/before/truncated").asBoolean()).isFalse();
+              assertThat(conflict.path("after").isNull()).isTrue();
+              assertThat(conflict.at("/now/truncated").asBoolean()).isTrue();
+            })
+        .extracting(conflict -> conflict.path("name_base64").asText())
+        .hasSize(250)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void printedCommandUndoesAMergeAndLeavesWhatClientsWrote() {
+    heartwood.run("HSET h a old b old");
+    String interval = damage("DEL h");
+    heartwood.run("HSET h c between");
+    String output = rewind("--db 0 --yes --on-conflict merge " + interval).expect(0);
+    heartwood.run("HSET h d after");
+    assertThat(Replied.texts(heartwood.call("HKEYS", "h"))).containsOnly("a", "b", "c", "d");
+
+    rewind("--yes " + output.substring(output.lastIndexOf("--db")).strip()).expect(0);
+
+    assertThat(Replied.texts(heartwood.call("HKEYS", "h"))).containsOnly("c", "d");
+  }
+
+  @Test
+  void badInputChangesNothing() {
+    heartwood.run("SET k good");
+    String options = "--yes " + damage("SET k bad");
+
+    assertThat(rewind(options + " --all --on-conflict both").expect(2)).contains("merge");
+    assertThat(rewind(options + " --by default --only-rewound").expect(2)).contains("--by");
+    assertThat(rewind(options + " --all --conflicts " + directory.resolve("no/file")).expect(1))
+        .contains("does not exist");
+    assertThat(rewind(options + " --db 0 --by defualt").expect(0))
+        .containsPattern("default +\\(no name\\) +1 +no")
+        .contains("No write in the interval matches --by 'defualt'");
+
+    assertThat(Replied.texts(heartwood.call("MGET", "k"))).containsExactly("bad");
+    assertThat(Replied.elements(heartwood.call("TIMELINE", "PINS"))).isEmpty();
+  }
+
+  @Test
+  void clusterOfVersion3KeepsConflictsAndRefusesTheRest() {
+    try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "3")) {
+      Await.until(
+          "version 3",
+          Client.BOUND,
+          () -> "3".equals(old.info(1, "raft").get("raft_cluster_version")));
+      old.call(1, "MSET", "a", "old", "b", "old");
+      old.call(1, "TIMELINE", "PIN", "before", "now");
+      old.call(1, "FLUSHALL");
+      old.call(1, "TIMELINE", "PIN", "after", "now");
+      old.call(1, "SET", "b", "later");
+      String line =
+          "rewind --db 0 --yes --to #before --until #after -p " + old.address(1).proxyPort();
+
+      for (String option :
+          List.of(
+              "--by default",
+              "--client *",
+              "--exclude a",
+              "--on-conflict restore",
+              "--conflicts " + conflictFile())) {
+        assertThat(run(line + " " + option).expect(1)).contains("need cluster version 4");
+      }
+      assertThat(old.integer(1, "EXISTS", "a")).isZero();
+
+      assertThat(run(line + " --on-conflict keep").expect(0))
+          .containsSubsequence("Changed 1 keys", "leave 1 key damaged", "\"b\"", "incomplete");
+    }
+  }
+
+  /** Runs a command, and returns the options for its interval. */
+  private String damage(String command) {
+    String before = now();
+    heartwood.run(command);
+    return "--to " + before + " --until " + now();
+  }
+
+  /** What follows the last table of results. */
+  private static String lastLines(String output) {
+    return output.substring(output.lastIndexOf("\n\n"));
+  }
+
+  private Path conflictFile() {
+    return directory.resolve("conflicts.jsonl");
+  }
+
+  private List<JsonNode> conflicts() throws IOException {
+    return new JsonMapper()
+        .readerFor(JsonNode.class)
+        .<JsonNode>readValues(Files.readString(conflictFile(), US_ASCII))
+        .readAll();
   }
 
   private String now() {
@@ -74,7 +222,10 @@ class RewindReportTest extends MigrationRig {
   }
 
   private ToolRun rewind(String options) {
-    Stream<Object> start = Stream.of("rewind", "-p", heartwood.port);
-    return new ToolRun(Stream.concat(start, Stream.of(options.split(" ", -1))).toArray());
+    return run("rewind -p " + heartwood.port + " " + options);
+  }
+
+  private static ToolRun run(String line) {
+    return new ToolRun((Object[]) line.split(" ", -1));
   }
 }

@@ -25,6 +25,8 @@ public final class ToolRights {
           "REWIND DB TO now",
           "TIMELINE RESOLVE now",
           "TIMELINE NOW",
+          "TIMELINE AUTHORS now now",
+          "TIMELINE CONFLICTS key now now",
           "TIMELINE PIN name now",
           "TIMELINE UNPIN name");
   public static final ToolRights CHANGES =

@@ -30,6 +30,7 @@ final class Tally {
   private final Set<Long> missing = new HashSet<>();
 
   private final Map<Integer, Map<Outcome, Row>> rows = new TreeMap<>();
+  private final Losses losses = new Losses();
 
   private static final class Row {
     private final List<String> examples = new ArrayList<>();
@@ -37,17 +38,24 @@ final class Tally {
   }
 
   /** Returns false if the key was counted before. */
-  boolean add(int database, Outcome outcome, byte[] key) {
-    if (MISSING.contains(outcome) && !missing.add(Hash64.hash(database, key))) {
+  boolean add(Rewind.Key key) {
+    if (MISSING.contains(key.outcome()) && !missing.add(Hash64.hash(key.database(), key.name()))) {
       return false;
     }
     Row row =
-        rows.computeIfAbsent(database, each -> new EnumMap<>(Outcome.class))
-            .computeIfAbsent(outcome, each -> new Row());
+        rows.computeIfAbsent(key.database(), each -> new EnumMap<>(Outcome.class))
+            .computeIfAbsent(key.outcome(), each -> new Row());
     if (row.count++ < NAMED) {
-      row.examples.add(KeyText.quote(key));
+      row.examples.add(KeyText.quote(key.name()));
+    }
+    if (key.conflictCount() > 0) {
+      losses.add(key);
     }
     return true;
+  }
+
+  Losses losses() {
+    return losses;
   }
 
   long count(Outcome... outcomes) {
@@ -63,7 +71,7 @@ final class Tally {
 
   /** The number of keys that get another value, or are deleted. */
   long changed() {
-    return count(Outcome.RESTORED, Outcome.DELETED);
+    return count(Outcome.RESTORED, Outcome.DELETED, Outcome.MERGED);
   }
 
   /** One line for each database and result; empty if there are no keys. */
@@ -81,10 +89,11 @@ final class Tally {
     return rows.isEmpty() ? "" : table.toString();
   }
 
-  /** The lines that name the keys which do not get their old value; empty if there are none. */
+  /** The lines that name the keys whose old value is gone; empty if there are none. */
   List<String> leftOut() {
     List<String> lines = new ArrayList<>();
-    for (Outcome outcome : EnumSet.range(Outcome.EXPIRED, Outcome.EXCLUDED)) {
+    for (Outcome outcome :
+        EnumSet.of(Outcome.EXPIRED, Outcome.TRIMMED, Outcome.PURGED, Outcome.EXCLUDED)) {
       rows.forEach(
           (database, ofDatabase) -> {
             Row row = ofDatabase.get(outcome);
@@ -92,9 +101,8 @@ final class Tally {
               lines.add(
                   String.format(
                       Locale.ROOT,
-                      "WARNING: %,d %s of database %d %s: %s%s",
-                      row.count,
-                      row.count == 1 ? "key" : "keys",
+                      "WARNING: %s of database %d %s: %s%s",
+                      keys(row.count),
                       database,
                       describe(outcome, false),
                       String.join(" ", row.examples),
@@ -102,12 +110,11 @@ final class Tally {
             }
           });
     }
-    if (count(Outcome.SKIPPED) > 0) {
-      lines.add(
-          "Kept keys may still hold damage. AT reads their old values, and REWIND key TO moment"
-              + " restores one in place of its later writes.");
-    }
     return lines;
+  }
+
+  static String keys(long count) {
+    return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "key" : "keys");
   }
 
   private static String describe(Outcome outcome, boolean isPreview) {

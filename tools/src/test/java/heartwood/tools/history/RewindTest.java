@@ -2,10 +2,12 @@ package heartwood.tools.history;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RetryingClient;
+import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,9 +17,23 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RewindTest {
+  private static final String PAGE =
+      "*4 :1 $1 0 :9 *1 *7 $1 k $8 restored :1 $6 string :0 :0 :0 ".replace(" ", "\r\n");
+
   @Test
   void pageThatAChangeOfLeaderInterruptedIsSentAgain() throws IOException {
-    String page = "*4 :1 $1 0 :9 *1 *2 $1 k $8 restored ".replace(" ", "\r\n");
+    assertThat(keysAfter(ErrorReplies.INTERRUPTED)).containsExactly("k");
+  }
+
+  @Test
+  void pageWithAPermanentErrorIsNotSentAgain() {
+    assertThatThrownBy(() -> keysAfter("ERR too large"))
+        .isInstanceOf(Failure.class)
+        .hasMessage("REWIND failed in database 0: ERR too large");
+  }
+
+  /** Rewinds at a node that replies with an error first, and then with a page. */
+  private static List<String> keysAfter(String error) throws IOException {
     List<String> keys = new ArrayList<>();
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         RetryingClient client =
@@ -26,13 +42,12 @@ class RewindTest {
                     ClientOptions.of(
                         server.getInetAddress().getHostAddress(), server.getLocalPort())));
         Socket node = server.accept()) {
-      node.getOutputStream()
-          .write(("-" + ErrorReplies.INTERRUPTED + "\r\n" + page).getBytes(US_ASCII));
+      node.getOutputStream().write(("-" + error + "\r\n" + PAGE).getBytes(US_ASCII));
 
-      new Rewind(1, 2, List.of(0), "*", false, true)
-          .run(client, false, (database, outcome, key) -> keys.add(new String(key, US_ASCII)));
+      new Rewind(client, 1, 2, new Selection(), OnConflict.KEEP, true)
+          .keys(0, false)
+          .forEach(key -> keys.add(new String(key.name(), US_ASCII)));
     }
-
-    assertThat(keys).containsExactly("k");
+    return keys;
   }
 }

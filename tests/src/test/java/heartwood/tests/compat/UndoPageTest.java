@@ -1,0 +1,253 @@
+package heartwood.tests.compat;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import heartwood.resp.Reply;
+import heartwood.tests.docs.DocPages;
+import heartwood.tests.process.Await;
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import heartwood.tools.Main;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Flushes a shop under traffic, and runs the recipe of docs/undo.md in a shell. Only its port, its
+ * revisions and the ledger's amount are changed.
+ */
+@Tag("long")
+class UndoPageTest {
+  private static final Duration BOUND = Duration.ofMinutes(3);
+  private static final String STEP_INDENT = " ".repeat(7);
+  private static final int CENTS = 5;
+
+  @AutoClose private final LocalCluster cluster = LocalCluster.of(1);
+  private final int port = cluster.address(1).proxyPort();
+  private final Path directory;
+  private final AtomicInteger orderCount = new AtomicInteger();
+
+  /** The orders that the group has delivered. Confined to the shop's thread while that runs. */
+  private final List<String> shipped = new ArrayList<>();
+
+  private volatile boolean isOpen = true;
+
+  UndoPageTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @Test
+  void shopRecoversFromAFlushUnderTraffic() throws Exception {
+    NodeScript.requireInstalled();
+    RedisTool.require("redis-cli");
+    cluster.awaitVersion();
+    call("SET unflushed yes");
+    call("HSET ledger cents 0 currency EUR");
+    call("XGROUP CREATE orders shipping 0 MKSTREAM");
+    Future<String> mail = start(() -> NodeScript.run("shop.js", port));
+    Future<?> shop = start(this::takeOrders);
+    await(mail, () -> cluster.integer(1, "LLEN", "bull:mail:active") == 1);
+    awaitMoreOrders(shop);
+
+    call("FLUSHALL");
+    long flush = lastRevisionOf("unflushed");
+    awaitMoreOrders(shop);
+    await(mail, () -> call("GET bull:mail:id").equals(call("ECHO 30")));
+    String output = runRecipe(flush);
+    awaitMoreOrders(shop);
+    isOpen = false;
+    shop.get();
+    call("SET closed yes");
+
+    assertThat(mail.get()).contains("jobs ran once");
+    assertThat(output)
+        .containsSubsequence("Changed ", "leave 2 keys damaged", "\"ledger\"", "\"visitor\"")
+        .containsSubsequence("The undo is incomplete", "job 1 was active")
+        .containsOnlyOnce("job 2 is now 2-" + (flush - 1));
+    assertThat(conflicts()).containsOnlyKeys("ledger", "visitor");
+    List<String> orders = IntStream.range(0, orderCount.get()).mapToObj(i -> "" + i).toList();
+    assertThat(shipped).containsExactlyInAnyOrderElementsOf(orders);
+    assertThat(Replied.texts(call("SMEMBERS charged"))).containsExactlyInAnyOrderElementsOf(orders);
+    assertThat(Replied.texts(call("HMGET ledger cents currency")))
+        .containsExactly("" + CENTS * orders.size(), "EUR");
+    for (String order : orders) {
+      assertThat(Replied.text(call("HGET session:" + order + " order"))).isEqualTo(order);
+      assertThat(Replied.number(call("TTL session:" + order))).isPositive();
+    }
+  }
+
+  @Test
+  void terminalIsAskedHowToTreatConflicts() {
+    cluster.awaitVersion();
+    call("HSET ledger cents 900 currency EUR");
+    call("FLUSHALL");
+    long flush = lastRevisionOf("ledger");
+    call("HINCRBY ledger cents 5");
+
+    String output =
+        shell(
+            "both\nm\ny\n",
+            "\"$JAVA_HOME/bin/java\" -Dheartwood.terminals=in -cp \"$HEARTWOOD_CLASSPATH\" "
+                + Main.class.getName()
+                + " rewind --db 0 -p %d --to @%d --until @%d".formatted(port, flush - 1, flush));
+
+    assertThat(output)
+        .containsSubsequence(
+            "No key can be changed",
+            "A kept counter can hand out old ids again",
+            "keep, merge, restore or quit [keep]: keep, merge, restore or quit [keep]: ",
+            "to merge",
+            "Change 1 keys?",
+            "--on-conflict merge",
+            "field \"cents\": before \"900\", after absent, now \"5\"");
+    assertThat(Replied.texts(call("HMGET ledger cents currency"))).containsExactly("5", "EUR");
+  }
+
+  /** Shipping lags behind by ten orders, so the flush takes entries that it has not read yet. */
+  private Void takeOrders() throws IOException {
+    try (RawConnection client = cluster.connect(1)) {
+      for (int order = 0; isOpen; order = orderCount.incrementAndGet()) {
+        transact(
+            client,
+            "HSET session:" + order + " order " + order,
+            "EXPIRE session:" + order + " 3600",
+            "SET visitor " + order,
+            "HINCRBY ledger cents " + CENTS,
+            "SADD charged " + order,
+            "XADD orders * order " + order);
+        if (order >= 10) {
+          ship(client, 1);
+        }
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos()); // Limits the rate.
+      }
+      ship(client, orderCount.get());
+    }
+    return null;
+  }
+
+  private void ship(RawConnection client, int count) throws IOException {
+    Reply reply =
+        client.call(words("XREADGROUP GROUP shipping one COUNT " + count + " STREAMS orders >"));
+    if (String.valueOf(RawConnection.errorOf(reply)).startsWith("NOGROUP")) {
+      return;
+    }
+    for (Reply entry : Replied.elements(element(element(reply, 0), 1))) {
+      shipped.add(Replied.text(element(element(entry, 1), 1)));
+      client.call("XACK", "orders", "shipping", Replied.text(element(entry, 0)));
+    }
+  }
+
+  /** Runs the script twice, because the page allows that. */
+  private String runRecipe(long flush) throws IOException {
+    String page = Files.readString(DocPages.root().resolve("docs/undo.md"));
+    String[] parts = page.substring(page.indexOf("## A flush under traffic")).split("```(js)?", -1);
+    Files.writeString(directory.resolve("requeue.js"), parts[1]);
+    StringBuilder output = new StringBuilder();
+    for (String line : parts[0].lines().toList()) {
+      if (line.startsWith(STEP_INDENT)) {
+        String step =
+            line.replace("48213", "BEFORE")
+                .replace("48214", "FLUSH")
+                .replaceAll("\\b6379\\b", "" + port)
+                .replace("BEFORE", "" + (flush - 1))
+                .replace("FLUSH", "" + flush);
+        if (step.contains("HINCRBY")) {
+          String before =
+              requireNonNull(conflicts().get("ledger")).at("/before/content/0").asText();
+          step = step.replaceFirst("\\d+$", before);
+        }
+        output.append(shell("y\n", step.contains("requeue.js") ? step + " && " + step : step));
+      }
+    }
+    return output.toString();
+  }
+
+  private String shell(String input, String command) {
+    return RedisTool.require("env")
+        .runWithInput(
+            input,
+            "PATH="
+                + DocPages.root().resolve("tools/dist/src/main/tree/bin")
+                + ":"
+                + System.getenv("PATH"),
+            "NODE_PATH=" + DocPages.root().resolve("tests/src/test/js/node_modules"),
+            "JAVA_HOME=" + System.getProperty("java.home"),
+            "HEARTWOOD_CLASSPATH=" + System.getProperty("java.class.path"),
+            "sh",
+            "-c",
+            "cd \"$0\" && " + command,
+            directory);
+  }
+
+  private Map<String, JsonNode> conflicts() throws IOException {
+    Map<String, JsonNode> byKey = new HashMap<>();
+    for (String line : Files.readAllLines(directory.resolve("conflicts.jsonl"))) {
+      JsonNode conflict = new JsonMapper().readTree(line);
+      assertThat(byKey.put(conflict.path("key").asText(), conflict)).as(line).isNull();
+    }
+    return byKey;
+  }
+
+  private long lastRevisionOf(String key) {
+    return Replied.number(element(element(call("HISTORY " + key + " NOVALUES COUNT 1"), 0), 0));
+  }
+
+  private void awaitMoreOrders(Future<?> shop) throws Exception {
+    int wanted = orderCount.get() + 20;
+    await(shop, () -> orderCount.get() >= wanted);
+  }
+
+  private static void await(Future<?> task, BooleanSupplier condition) throws Exception {
+    Await.until("the shop goes on", BOUND, () -> task.isDone() || condition.getAsBoolean());
+    if (task.isDone()) {
+      throw new AssertionError("ended early: " + task.get());
+    }
+  }
+
+  private Reply call(String line) {
+    return cluster.call(1, words(line));
+  }
+
+  private static void transact(RawConnection client, String... lines) throws IOException {
+    client.call("MULTI");
+    for (String line : lines) {
+      client.call(words(line));
+    }
+    assertThat(Replied.elements(client.call("EXEC")))
+        .noneMatch(Reply.SimpleError.class::isInstance);
+  }
+
+  private static String[] words(String line) {
+    return line.split(" ", -1);
+  }
+
+  private static Reply element(Reply array, int position) {
+    return Replied.elements(array).get(position);
+  }
+
+  private static <T> Future<T> start(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    new Thread(task, "shop").start();
+    return task;
+  }
+}

@@ -1,0 +1,91 @@
+package heartwood.tools.history;
+
+import static java.util.Collections.emptyIterator;
+import static java.util.Comparator.comparingLong;
+
+import heartwood.rdb.KeyText;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/** Counts the keys with conflicts, and describes the largest losses. Confined to one thread. */
+final class Losses {
+  private static final int NAMED_KEYS = 10;
+  private static final int CONFLICTS_PER_KEY = 3;
+
+  private final NavigableSet<Rewind.Key> largest =
+      new TreeSet<>(
+          comparingLong((Rewind.Key key) -> -key.loss())
+              .thenComparingInt(Rewind.Key::database)
+              .thenComparing(Rewind.Key::name, Arrays::compareUnsigned));
+  private long keyCount;
+  private long recreatedCount;
+
+  void add(Rewind.Key key) {
+    keyCount++;
+    recreatedCount += key.isRecreated() ? 1 : 0;
+    largest.add(key);
+    if (largest.size() > NAMED_KEYS) {
+      largest.pollLast();
+    }
+  }
+
+  long keyCount() {
+    return keyCount;
+  }
+
+  /** Reads the values of the keys that it names. Empty if there are no conflicts. */
+  List<String> lines(Rewind rewind, boolean isPreview) {
+    List<String> lines = new ArrayList<>();
+    if (keyCount == 0) {
+      return lines;
+    }
+    boolean staysDamaged = rewind.onConflict() != OnConflict.RESTORE;
+    lines.add(
+        staysDamaged
+            ? "WARNING: later writes leave "
+                + Tally.keys(keyCount)
+                + " damaged"
+                + (rewind.isVersion4() ? ". The largest losses come first:" : ":")
+            : "WARNING: restore drops the later writes of " + Tally.keys(keyCount) + ":");
+    for (Rewind.Key key : largest) {
+      lines.add("  " + title(key));
+      Iterator<Conflict> conflicts =
+          staysDamaged || isPreview
+              ? rewind.conflicts(key, CONFLICTS_PER_KEY).iterator()
+              : emptyIterator();
+      for (int i = 0; i < CONFLICTS_PER_KEY && conflicts.hasNext(); i++) {
+        lines.add("    " + conflicts.next().text());
+      }
+    }
+    if (keyCount > NAMED_KEYS) {
+      lines.add(String.format(Locale.ROOT, "  and %,d more", keyCount - NAMED_KEYS));
+    }
+    if (recreatedCount > 0) {
+      lines.add(
+          "A key that was created again ("
+              + Tally.keys(recreatedCount)
+              + " here) may be another record with the same id, such as a new job."
+              + " merge blends the two, and restore drops the new one: leave it out with --exclude.");
+    }
+    lines.add(
+        staysDamaged
+            ? "A kept counter can hand out old ids again. Raise it above its old value."
+            : "A restored counter can hand out the latest ids again. Raise it above them.");
+    return lines;
+  }
+
+  private static String title(Rewind.Key key) {
+    return KeyText.quote(key.name())
+        + (" in database " + key.database())
+        + (key.type().isEmpty() ? "" : ", " + key.type())
+        + (key.conflictCount() > 1
+            ? String.format(Locale.ROOT, ", %,d conflicts", key.conflictCount())
+            : "")
+        + (key.isRecreated() ? ", created again" : "");
+  }
+}

@@ -1,0 +1,267 @@
+package heartwood.tools.history;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartwood.rdb.KeyText;
+import heartwood.resp.Reply;
+import heartwood.server.keyspace.history.KeyRewinder.Outcome;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.ExitCode;
+import heartwood.tools.console.Output;
+import heartwood.tools.console.OutputFile;
+import heartwood.tools.console.Progress;
+import heartwood.tools.console.Terminals;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * One run of {@code heartwood rewind}: preview, questions, undo, report. Confined to one thread.
+ */
+final class RewindRun {
+  /** The options that say how to run. Read-only once parsed. */
+  static final class Options {
+    @Option(
+        names = "--on-conflict",
+        paramLabel = "keep|restore|merge",
+        description =
+            "What to do with a key that was written again after the damage."
+                + " Default: keep; with --by or --client, merge.")
+    @Nullable OnConflict onConflict;
+
+    @Option(
+        names = "--conflicts",
+        paramLabel = "FILE",
+        description = "Write all conflicts to this file, as JSON lines. It is replaced.")
+    @Nullable Path conflictFile;
+
+    @Option(names = "--dry-run", description = "Show the preview, and change no key.")
+    private boolean isDryRun;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean isConfirmed;
+
+    @Option(names = "--list", description = "Print every key with its database and result.")
+    private boolean lists;
+  }
+
+  private final Options options;
+  private final String program;
+  private final PrintWriter out;
+  private final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+  private final Writers writers;
+  private Rewind rewind;
+
+  /**
+   * @param program the beginning of the commands that it prints
+   */
+  RewindRun(Rewind rewind, Options options, String program, PrintWriter out) {
+    this.rewind = rewind;
+    this.options = options;
+    this.program = program;
+    this.out = out;
+    writers = new Writers(rewind);
+  }
+
+  /** Returns the exit code. */
+  int run() throws IOException {
+    String table = writers.table();
+    if (!table.isEmpty()) {
+      say("%n%s", table.stripTrailing());
+    }
+    Tally preview = preview();
+    if (mayChoose() && preview.losses().keyCount() > 0) {
+      OnConflict choice = askOnConflict();
+      if (choice == null) {
+        return decline();
+      } else if (choice != rewind.onConflict()) {
+        rewind = rewind.with(choice);
+        preview = preview();
+      }
+    }
+    if (options.isDryRun || preview.changed() == 0) {
+      return ExitCode.OK;
+    } else if (!options.isConfirmed && !confirm(preview)) {
+      return decline();
+    }
+    undo(preview);
+    return ExitCode.OK;
+  }
+
+  private Tally preview() throws IOException {
+    Tally preview = pass(true, Progress.UNKNOWN);
+    List<String> warnings = warnings(preview, true);
+    if (writers.isAuthorAbsent()) {
+      say("No write in the interval matches%s.", rewind.selection().authorOptions());
+    }
+    if (preview.changed() == 0) {
+      say(warnings.isEmpty() ? "Nothing to undo." : "No key can be changed.");
+    } else if (options.isDryRun) {
+      say("This would change %,d keys. No key was changed.", preview.changed());
+    }
+    sayWarnings(warnings);
+    return preview;
+  }
+
+  private void undo(Tally preview) throws IOException {
+    Selection selection = rewind.selection();
+    boolean isDefault = rewind.onConflict() == selection.defaultOnConflict();
+    say("If this is interrupted, resume it with:");
+    say(
+        "  %s%s%s%s",
+        commandLine(rewind.toRevision(), rewind.untilRevision()),
+        selection.authorOptions(),
+        isDefault ? "" : " --on-conflict " + rewind.onConflict(),
+        Selection.option("--conflicts", conflictFile(false)));
+    Tally done = pass(false, preview.count(Outcome.values()));
+    Reply now = RewindCommand.require(rewind.cluster().call("TIMELINE", "NOW"), "TIMELINE");
+    say("Changed %,d keys. To undo this rewind:", done.changed());
+    say(
+        "  %s --only-rewound%s",
+        commandLine(rewind.untilRevision(), Words.number(Words.list(now).get(0))),
+        rewind.onConflict() == OnConflict.MERGE ? " --on-conflict merge" : "");
+    sayWarnings(warnings(done, false));
+  }
+
+  private String commandLine(long first, long last) {
+    return program + rewind.selection().keyOptions() + " --to @" + first + " --until @" + last;
+  }
+
+  /** Goes over all keys once, and prints the totals. */
+  private Tally pass(boolean isPreview, long keyCount) throws IOException {
+    Tally tally = new Tally();
+    Path path = conflictFile(isPreview);
+    try (Output file = path == null ? null : OutputFile.create(path, true);
+        Progress progress = Progress.beginKeys(isPreview ? "comparing" : "rewinding", keyCount)) {
+      for (int database : rewind.selection().databases()) {
+        for (Rewind.Key key : rewind.keys(database, isPreview)) {
+          if (!tally.add(key)) {
+            continue;
+          }
+          progress.add(1);
+          if (options.lists && isPreview == options.isDryRun) {
+            String outcome = key.outcome().name().toLowerCase(Locale.ROOT);
+            say("%d %s %s", database, outcome, KeyText.quoteWhole(key.name()));
+          }
+          if (file != null && key.conflictCount() > 0) {
+            for (Conflict conflict : rewind.conflicts(key, Rewind.PAGE_SIZE)) {
+              file.stream().write((conflict.json(key) + "\n").getBytes(US_ASCII));
+            }
+          }
+        }
+      }
+      if (file != null) {
+        file.commit();
+      }
+    }
+    say("%n%s", tally.table(isPreview));
+    return tally;
+  }
+
+  /** The file that a pass writes. A restore ends its conflicts, so the preview's file stays. */
+  private @Nullable Path conflictFile(boolean isPreview) {
+    return isPreview || rewind.onConflict() != OnConflict.RESTORE ? options.conflictFile : null;
+  }
+
+  /** All that does not get its old value, and the later writes that are dropped. */
+  private List<String> warnings(Tally tally, boolean isPreview) {
+    List<String> lines = new ArrayList<>(writers.warnings());
+    lines.addAll(tally.leftOut());
+    boolean isIncomplete = !lines.isEmpty();
+    if (tally.losses().keyCount() > 0) {
+      isIncomplete |= rewind.onConflict() != OnConflict.RESTORE;
+      lines.addAll(tally.losses().lines(rewind, isPreview));
+      lines.add(whereConflictsAre(isPreview));
+    }
+    if (isIncomplete) {
+      lines.add(isPreview ? "The undo would be incomplete." : "The undo is incomplete.");
+    }
+    return lines;
+  }
+
+  private String whereConflictsAre(boolean isPreview) {
+    if (!rewind.isVersion4()) {
+      return "--list prints all kept keys, and AT reads their old values.";
+    }
+    String all = isPreview || conflictFile(false) != null ? "All" : "The preview's";
+    if (options.conflictFile != null) {
+      return all + " conflicts are in " + options.conflictFile + ".";
+    }
+    return rewind.onConflict() == OnConflict.RESTORE && !isPreview
+        ? "HISTORY shows the dropped writes."
+        : "--conflicts FILE saves all conflicts."
+            + (rewind.onConflict() == OnConflict.KEEP
+                ? " --on-conflict merge restores the parts that were not written again."
+                : "");
+  }
+
+  private void sayWarnings(List<String> warnings) {
+    warnings.forEach(line -> say("%s", line));
+    if (!rewind.isVersion4()) {
+      say(
+          "Keys whose history was trimmed, purged or excluded are not restored."
+              + " To name them, this needs cluster version 4.");
+    }
+  }
+
+  private boolean mayChoose() {
+    return Terminals.isInput()
+        && rewind.isVersion4()
+        && options.onConflict == null
+        && !options.isDryRun
+        && !options.isConfirmed;
+  }
+
+  /** Returns null if the user quits. */
+  private @Nullable OnConflict askOnConflict() throws IOException {
+    say("%nHow should the conflicts be treated?");
+    for (OnConflict choice : OnConflict.values()) {
+      say("  %-8s %s", choice, choice.meaning);
+    }
+    while (true) {
+      String answer = ask("keep, merge, restore or quit [" + rewind.onConflict() + "]: ");
+      if (answer != null && answer.isEmpty()) {
+        return rewind.onConflict();
+      } else if (answer == null || "quit".startsWith(answer)) {
+        return null;
+      }
+      for (OnConflict choice : OnConflict.values()) {
+        if (choice.toString().startsWith(answer)) {
+          return choice;
+        }
+      }
+    }
+  }
+
+  private boolean confirm(Tally preview) throws IOException {
+    String answer = ask(String.format(Locale.ROOT, "Change %,d keys? [y/N] ", preview.changed()));
+    return "y".equals(answer) || "yes".equals(answer);
+  }
+
+  /** Returns the answer in lower case, or null at the end of the input. */
+  private @Nullable String ask(String question) throws IOException {
+    out.print(question);
+    out.flush();
+    String answer = in.readLine();
+    return answer == null ? null : answer.strip().toLowerCase(Locale.ROOT);
+  }
+
+  private int decline() {
+    say("No key was changed.%s", Terminals.isInput() ? "" : " Without a terminal, add --yes.");
+    return ExitCode.FAILED;
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency of this module.
+  private void say(String format, Object... arguments) {
+    out.println(String.format(Locale.ROOT, format, arguments));
+    out.flush();
+  }
+}

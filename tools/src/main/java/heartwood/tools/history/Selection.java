@@ -1,0 +1,117 @@
+package heartwood.tools.history;
+
+import static java.util.stream.Collectors.joining;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say which keys a rewind takes, and whose writes. Read-only once parsed. */
+final class Selection {
+  static final List<Integer> ALL_DATABASES =
+      IntStream.range(0, Keyspace.DEFAULT_DATABASES).boxed().toList();
+
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "Only keys with this pattern: in database 0, unless --db or --all is given.")
+  private @Nullable String pattern;
+
+  @Option(names = "--db", paramLabel = "N", description = "The keys of this database.")
+  private @Nullable Integer database;
+
+  @Option(names = "--all", description = "The keys of all databases.")
+  private boolean isAll;
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "PATTERN",
+      description = "Leave out the keys with this pattern. May be repeated.")
+  List<String> excluded = new ArrayList<>();
+
+  @Option(
+      names = "--by",
+      paramLabel = "USER",
+      description = "Only the writes of this user: to all keys, unless --match or --db is given.")
+  @Nullable String user;
+
+  @Option(
+      names = "--client",
+      paramLabel = "PATTERN",
+      description = "Like --by, for connections whose name (CLIENT SETNAME) has this pattern.")
+  @Nullable String client;
+
+  @Option(names = "--only-rewound", description = "Only what a rewind wrote.")
+  boolean isOnlyRewound;
+
+  /** Fails if the options select nothing, or contradict each other. */
+  void requireValid() {
+    if (isAll && database != null) {
+      throw Failure.usage("give either --db or --all");
+    } else if (isOnlyRewound && hasAuthor()) {
+      throw Failure.usage("--only-rewound does not go with --by or --client");
+    } else if (!isAll && database == null && pattern == null && !hasAuthor()) {
+      throw Failure.usage(
+          "say what to rewind: --match PATTERN, --db N, --all, --by USER or --client PATTERN");
+    }
+  }
+
+  List<Integer> databases() {
+    if (database != null) {
+      return List.of(database);
+    }
+    return isAll || pattern == null ? ALL_DATABASES : List.of(0);
+  }
+
+  String pattern() {
+    return pattern == null ? "*" : pattern;
+  }
+
+  boolean hasAuthor() {
+    return user != null || client != null;
+  }
+
+  OnConflict defaultOnConflict() {
+    return hasAuthor() ? OnConflict.MERGE : OnConflict.KEEP;
+  }
+
+  void addExcluded(List<byte[]> command) {
+    excluded.forEach(each -> command.addAll(Words.of("EXCLUDE", each)));
+  }
+
+  void addAuthor(List<byte[]> command) {
+    if (user != null) {
+      command.addAll(Words.of("BY", user));
+    }
+    if (client != null) {
+      command.addAll(Words.of("CLIENT", client));
+    }
+    if (isOnlyRewound) {
+      command.add(Words.word("ONLYREWOUND"));
+    }
+  }
+
+  /** The options that select the same keys, for a shell. */
+  String keyOptions() {
+    return option("--match", pattern)
+        + (database == null ? "" : " --db " + database)
+        + (database == null && (isAll || pattern == null) ? " --all" : "")
+        + excluded.stream().map(each -> option("--exclude", each)).collect(joining());
+  }
+
+  String authorOptions() {
+    return option("--by", user)
+        + option("--client", client)
+        + (isOnlyRewound ? " --only-rewound" : "");
+  }
+
+  /** An option with its value quoted for a shell; empty without a value. */
+  static String option(String name, @Nullable Object value) {
+    return value == null ? "" : " " + name + " '" + value.toString().replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,128 @@
+package heartwood.tools.history;
+
+import static java.util.Comparator.comparing;
+
+import heartwood.rdb.KeyText;
+import heartwood.resp.Reply;
+import heartwood.server.keyspace.name.GlobPattern;
+import heartwood.tools.client.Words;
+import heartwood.tools.console.Progress;
+import heartwood.tools.console.TextTable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Who wrote how many of the selected keys in the interval. Confined to one thread. */
+final class Writers {
+  private static final int MAX_ROWS = 20;
+
+  /**
+   * @param user null if the revisions have no author
+   * @param client empty if the connection had no name, and null if its name is unknown
+   */
+  private record Writer(@Nullable String user, @Nullable String client) {}
+
+  private final Selection selection;
+  private final Map<Writer, Long> keyCounts = new HashMap<>();
+
+  /** Reads the authors. It finds none before cluster version 4. */
+  Writers(Rewind rewind) {
+    selection = rewind.selection();
+    if (!rewind.isVersion4()) {
+      return;
+    }
+    try (Progress progress = Progress.beginKeys("finding the writers", Progress.UNKNOWN)) {
+      for (int database : selection.databases()) {
+        for (List<Reply> row : rewind.authors(database)) {
+          long keyCount = Words.number(row.get(2));
+          keyCounts.merge(new Writer(text(row.get(0)), text(row.get(1))), keyCount, Long::sum);
+          progress.add(keyCount);
+        }
+      }
+    }
+  }
+
+  private static @Nullable String text(Reply reply) {
+    return reply instanceof Reply.Null ? null : Words.text(reply);
+  }
+
+  /** The selected writers come first, and then those with the most keys. Empty without writers. */
+  String table() {
+    List<Writer> writers = new ArrayList<>(keyCounts.keySet());
+    writers.sort(
+        comparing((Writer writer) -> !isSelected(writer))
+            .thenComparingLong(writer -> -keyCounts.getOrDefault(writer, 0L))
+            .thenComparing(Writer::toString));
+    TextTable table = new TextTable("USER", "CLIENT", "KEYS WRITTEN", "UNDO");
+    for (Writer writer : writers.subList(0, Math.min(writers.size(), MAX_ROWS))) {
+      table.row(
+          writer.user == null ? "(no author)" : escaped(writer.user),
+          clientText(writer),
+          String.format(Locale.ROOT, "%,d", keyCounts.get(writer)),
+          !selection.hasAuthor() ? "" : isSelected(writer) ? "yes" : "no");
+    }
+    String more = String.format(Locale.ROOT, "and %,d more%n", writers.size() - MAX_ROWS);
+    return writers.isEmpty() ? "" : table + (writers.size() > MAX_ROWS ? more : "");
+  }
+
+  private static String clientText(Writer writer) {
+    if (writer.client == null) {
+      return writer.user == null ? "" : "(name unknown)";
+    }
+    return writer.client.isEmpty() ? "(no name)" : escaped(writer.client);
+  }
+
+  /** A name is shown without quotes, but must not send control characters to the terminal. */
+  private static String escaped(String name) {
+    String quoted = KeyText.quoteWhole(Words.word(name));
+    return quoted.substring(1, quoted.length() - 1);
+  }
+
+  /** Whether --by or --client selects none of the writers, as after a typing error. */
+  boolean isAuthorAbsent() {
+    return selection.hasAuthor() && count(this::isSelected) == 0;
+  }
+
+  /** The lines about writes that may be the selected author's, and stay. */
+  List<String> warnings() {
+    List<String> lines = new ArrayList<>();
+    long withoutAuthor = count(writer -> writer.user == null);
+    if (selection.hasAuthor() && withoutAuthor > 0) {
+      lines.add(
+          "WARNING: writes to "
+              + Tally.keys(withoutAuthor)
+              + " have no author, as before cluster version 4. They are not undone.");
+    }
+    long unknown = count(writer -> writer.client == null && isSelectedUser(writer));
+    if (selection.client != null && unknown > 0) {
+      lines.add(
+          "WARNING: writes to "
+              + Tally.keys(unknown)
+              + " have an unknown client name. They are not undone: --by alone selects them.");
+    }
+    return lines;
+  }
+
+  private long count(Predicate<Writer> filter) {
+    return keyCounts.entrySet().stream()
+        .filter(entry -> filter.test(entry.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
+  private boolean isSelected(Writer writer) {
+    return isSelectedUser(writer)
+        && (selection.client == null
+            || (writer.client != null
+                && new GlobPattern(Words.word(selection.client))
+                    .matches(Words.word(writer.client))));
+  }
+
+  private boolean isSelectedUser(Writer writer) {
+    return writer.user != null && (selection.user == null || selection.user.equals(writer.user));
+  }
+}
