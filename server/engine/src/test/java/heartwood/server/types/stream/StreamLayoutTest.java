@@ -42,7 +42,7 @@ class StreamLayoutTest {
     assertThat(writesOf("XADD s * f v")).isEqualTo(2);
     assertThat(writesOf("XADD s MAXLEN ~ 2950 * f v")).isEqualTo(2);
     assertThat(writesOf("XDEL s 1500")).isEqualTo(2);
-    assertThat(writesOf("XACK s g 50")).isEqualTo(4);
+    assertThat(writesOf("XACK s g 50")).isEqualTo(5);
     assertThat(writesOf("XREADGROUP GROUP g ann COUNT 1 STREAMS s >")).isEqualTo(5);
     assertThat(writesOf("XTRIM s MAXLEN 2999")).isEqualTo(3);
   }

@@ -14,13 +14,15 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Value;
+import heartwood.server.keyspace.collection.Unit;
+import heartwood.server.keyspace.collection.UnitType;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A toy type, with a row for each note. RDB has no code for it, so it borrows that of lists. */
-enum NotesType implements DataType {
+enum NotesType implements DataType, UnitType {
   NOTES;
 
   private static final byte NOTE_KIND = 1;
@@ -31,14 +33,17 @@ enum NotesType implements DataType {
     }
 
     void add(byte[] note) {
+      add(entry.size(), note);
+    }
+
+    void add(long number, byte[] note) {
       if (!entry.exists()) {
         entry.setObject(NOTES, keyspace.writer().newObjectId());
       }
       keyspace.writer().touch(entry);
       keyspace
           .writer()
-          .putElement(
-              entry, KeyLayout.numberedKey(entry.objectId(), NOTE_KIND, entry.size()), note);
+          .putElement(entry, KeyLayout.numberedKey(entry.objectId(), NOTE_KIND, number), note);
       entry.setSize(entry.size() + 1);
     }
 
@@ -94,6 +99,37 @@ enum NotesType implements DataType {
   private static void notes(Arguments args, Keyspace keyspace, ReplySink reply) {
     List<byte[]> notes = new Notes(keyspace, keyspace.find(args.bytes(1))).all();
     reply.bulk(String.join(" ", notes.stream().map(note -> new String(note, UTF_8)).toList()));
+  }
+
+  @Override
+  public byte firstUnitKind() {
+    return NOTE_KIND;
+  }
+
+  @Override
+  public byte lastUnitKind() {
+    return NOTE_KIND;
+  }
+
+  @Override
+  public Unit unitIn(Keyspace keyspace, KeyEntry entry, ByteBuffer rawKey, ByteBuffer row) {
+    byte[] number = KeyLayout.bytes(rawKey.slice().position(KeyLayout.ELEMENT_HEAD));
+    return new Unit(
+        "note", number, List.of(ByteBuffer.wrap(KeyLayout.bytes(row))), KeyEntry.NO_EXPIRY);
+  }
+
+  /** Notes never change, so a merge only adds them. */
+  @Override
+  public boolean putUnit(
+      Keyspace keyspace, KeyEntry draft, Unit unit, Keyspace then, KeyEntry source) {
+    new Notes(keyspace, draft)
+        .add(ByteBuffer.wrap(unit.name()).getLong(), KeyLayout.bytes(unit.content().get(0)));
+    return true;
+  }
+
+  @Override
+  public void removeUnit(Keyspace keyspace, KeyEntry draft, Unit unit) {
+    throw new UnsupportedOperationException("no command removes a note");
   }
 
   @Override

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.DataType;
 import heartwood.server.command.data.dump.ValueDump;
@@ -16,6 +18,7 @@ import heartwood.server.command.feed.FeedRead;
 import heartwood.server.command.feed.FeedRequest;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.history.ChangeId;
+import heartwood.server.keyspace.job.JobLimits;
 import heartwood.server.types.DataCommands;
 import heartwood.server.types.string.StringType;
 import heartwood.storage.memory.MemoryTables;
@@ -55,6 +58,28 @@ class ToyTypeTest {
     assertThat(call("REWIND k TO @" + first)).contains("restored");
     assertThat(call("NOTES k")).isEqualTo("\"a\"");
     assertThat(call("REWIND k TO @" + first)).contains("unchanged");
+  }
+
+  @Test
+  void isMergedByItsOwnUnits() {
+    call("DEL k");
+    String interval = "@" + (server.revision - 1) + " UNTIL @" + server.revision;
+    call("NOTE k x");
+    Arguments rewind =
+        Arguments.of(CommandLine.parse("REWIND k TO " + interval + " ONCONFLICT MERGE"));
+    TreeSink reply = new TreeSink();
+
+    server.executor.write(
+        table.requireId(SlicedRewind.BEGIN).keyspaceCommand(),
+        SlicedRewind.begin(rewind, JobLimits.DEFAULT),
+        0,
+        store.write(++server.revision, SlicedRewind.BEGIN),
+        server.context(),
+        reply);
+    server.endEntry();
+
+    assertThat(reply.take().toString()).contains("\"merged\"", "\"notes\", 1, 1, 1");
+    assertThat(call("NOTES k")).isEqualTo("\"x b\"");
   }
 
   @Test
