@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 
 /**
  * Measures the hot path: GET and SET of 100-byte values with random keys among a million, with the
- * raw keys of directory rows. Also measures the cost of a checkpoint per row.
+ * raw keys of metadata rows. Also measures the cost of a checkpoint per row.
  *
  * <pre>
  *   StoreBenchmark DIR [rows in a checkpoint]

@@ -82,7 +82,7 @@ public final class Databases {
     return guard != null && guard.hidesSomeOf(selectedCounts.namespace);
   }
 
-  /** The number of directory rows in the selected database, including those of expired keys. */
+  /** The number of metadata rows in the selected database, including those of expired keys. */
   long rowCount() {
     return namespaces().counted(selected, keyspace.reads()).keys();
   }

@@ -68,7 +68,7 @@ public final class ExpirySweep {
     return swept;
   }
 
-  /** Each hash gets a new directory row, which holds its whole name, however long. */
+  /** Each hash gets a new metadata row, which holds its whole name, however long. */
   private boolean isLarge() {
     return keyspace.has(Feature.BOUNDED_FIELD_SWEEP) && keyspace.writes().bytes() > MAX_BYTES;
   }

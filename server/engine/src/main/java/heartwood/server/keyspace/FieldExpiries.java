@@ -17,8 +17,8 @@ import java.util.List;
  *   <li>The entry was touched before anything is written here.
  * </ol>
  *
- * <p>The directory row stores the first and the last expiry. So these rows need not be read to
- * count the fields of a hash if none or all of them have expired.
+ * <p>The metadata row stores the first and the last expiry. So these rows need not be read to count
+ * the fields of a hash if none or all of them have expired.
  */
 public final class FieldExpiries {
   /** A flag in the first byte of a field's row: the next 8 bytes are its expiry. */

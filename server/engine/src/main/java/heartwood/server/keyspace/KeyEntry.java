@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * command.
  *
  * <p>If all elements of a key expire, the key disappears with the last of them: see {@link
- * #goneAt}. So the directory row alone shows whether the key exists at a stamp.
+ * #goneAt}. So the metadata row alone shows whether the key exists at a stamp.
  */
 public final class KeyEntry {
   /** The expiry of a key that never expires. */
@@ -133,7 +133,7 @@ public final class KeyEntry {
     }
   }
 
-  /** Encodes this entry as a directory row. */
+  /** Encodes this entry as a metadata row. */
   public byte[] encode() {
     byte[] encoded = MetadataRow.encodeHead(this);
     copyPayload(0, encoded, encoded.length - payloadLength, payloadLength);
@@ -319,7 +319,7 @@ public final class KeyEntry {
     setPayload(EMPTY, 0, 0);
   }
 
-  /** Makes this a value that is stored in the directory row. */
+  /** Makes this a value that is stored in the metadata row. */
   public void setInline(KeyType newType, byte[] bytes, int offset, int length) {
     type = newType;
     setObjectId(NO_OBJECT);

@@ -125,7 +125,7 @@ public final class KeyLayout {
   public static final byte DEAD_NAMESPACE = 2;
   static final byte DEAD_FLOOR = 3;
 
-  /** Bytes before the key in a directory row, and before the member in a hashed element. */
+  /** Bytes before the key in a metadata row, and before the member in a hashed element. */
   public static final int DIRECTORY_HEAD = 15;
 
   public static final int ELEMENT_HEAD = 10;
@@ -219,7 +219,7 @@ public final class KeyLayout {
     return raw;
   }
 
-  /** The key of the directory row that a row of EXPIRY or FIELDS refers to. */
+  /** The key of the metadata row that a row of EXPIRY or FIELDS refers to. */
   public static byte[] directoryKeyOf(ByteBuffer expiryKey) {
     byte[] raw = new byte[expiryKey.remaining() - 8];
     int start = expiryKey.position();

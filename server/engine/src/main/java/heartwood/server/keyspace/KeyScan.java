@@ -67,7 +67,7 @@ public final class KeyScan {
     return 0;
   }
 
-  /** The directory rows of the selected database starting at a cursor, expired ones included. */
+  /** The metadata rows of the selected database starting at a cursor, expired ones included. */
   public static Cursor rows(Keyspace keyspace, long cursorValue) {
     return rows(keyspace, keyspace.databases().counts().namespace, cursorValue);
   }
@@ -88,7 +88,7 @@ public final class KeyScan {
     return KeyLayout.directoryPosition(namespace, slot, hash);
   }
 
-  /** The position of a directory row, as a cursor. */
+  /** The position of a metadata row, as a cursor. */
   public static long cursorValue(ByteBuffer rawKey) {
     int position = rawKey.position();
     long slot = rawKey.getShort(position + 5) & 0xffffL;

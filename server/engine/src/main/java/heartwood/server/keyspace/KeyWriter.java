@@ -14,11 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes keys: writes their directory rows and elements, and keeps the indexes, counts and dead
+ * Changes keys: writes their metadata rows and elements, and keeps the indexes, counts and dead
  * queue up to date. Confined to the thread of its keyspace.
  *
  * <p>A command changes a {@link KeyEntry} and then calls {@link #save}. This always writes the
- * directory row. It updates the expiry indexes and the counts only if the entry's times have
+ * metadata row. It updates the expiry indexes and the counts only if the entry's times have
  * changed, and queues the old object as dead if the entry no longer refers to it.
  *
  * <p>A type writes its elements through {@link #putElement} and {@link #deleteElement}, after a
@@ -38,10 +38,10 @@ public final class KeyWriter {
 
   private final Keyspace keyspace;
 
-  /** A key whose elements were written, but whose directory row was not. */
+  /** A key whose elements were written, but whose metadata row was not. */
   private @Nullable KeyEntry pending;
 
-  /** Directory rows that may have too many old versions. */
+  /** Metadata rows that may have too many old versions. */
   private final List<byte[]> grown = new ArrayList<>();
 
   /** Objects that the current revision has created and then dropped. */
@@ -392,7 +392,7 @@ public final class KeyWriter {
 
   // Elements, and rows that belong to no key.
 
-  /** Announces writes to the elements of a key. Its directory row is saved with them. */
+  /** Announces writes to the elements of a key. Its metadata row is saved with them. */
   public void touch(KeyEntry entry) {
     if (pending != entry && !entry.isDraft) {
       flush();

@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants:
  *
  * <ol>
- *   <li>A key exists at a stamp if its directory row has no expiry or a later one, and at least one
+ *   <li>A key exists at a stamp if its metadata row has no expiry or a later one, and at least one
  *       of its elements, if it has any, has no expiry or a later one.
- *   <li>Every write to a key's elements rewrites the key's directory row within the same revision.
- *   <li>The expiry index has exactly one row for each directory row of a key that will expire. The
- *       index of field expiries has exactly one for each directory row of a hash with fields that
+ *   <li>Every write to a key's elements rewrites the key's metadata row within the same revision.
+ *   <li>The expiry index has exactly one row for each metadata row of a key that will expire. The
+ *       index of field expiries has exactly one for each metadata row of a hash with fields that
  *       expire. Neither has other rows.
- *   <li>Each object id is in exactly one directory row, one row of the dead queue or one part of a
+ *   <li>Each object id is in exactly one metadata row, one row of the dead queue or one part of a
  *       {@code Job}, or it has no elements.
- *   <li>The counts of a namespace are those of its directory rows, expired ones included.
+ *   <li>The counts of a namespace are those of its metadata rows, expired ones included.
  *   <li>A command throws only before its first write, unless the server has a bug.
  * </ol>
  */

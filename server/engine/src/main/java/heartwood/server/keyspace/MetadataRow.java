@@ -4,8 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The format of a directory row, which stores everything about a key except its elements.
- * Stateless.
+ * The format of a metadata row, which stores everything about a key except its elements. Stateless.
  *
  * <p>All numbers are big endian. Fields whose flag is not set are left out:
  *
@@ -109,7 +108,7 @@ public final class MetadataRow {
   static void requireFormat(ByteBuffer row) {
     int head = row.get(row.position());
     if ((head & 0xf0) != FORMAT) {
-      throw new IllegalStateException("format of a directory row: " + (head >> 4 & 0xf));
+      throw new IllegalStateException("format of a metadata row: " + (head >> 4 & 0xf));
     }
   }
 

@@ -8,7 +8,7 @@
  * heartwood.server.keyspace.CommandContext} alone.
  *
  * <p>Begin with {@code Keyspace}, which finds keys, and {@code KeyWriter}, which changes them.
- * {@code KeyLayout} has the bytes of the raw keys, {@code MetadataRow} those of a directory row.
+ * {@code KeyLayout} has the bytes of the raw keys, {@code MetadataRow} those of a metadata row.
  *
  * <pre>
  *   SELECT 0                     SET greeting "hello"            HSET user name Ada
@@ -43,13 +43,13 @@
  * </pre>
  *
  * <ul>
- *   <li>RENAME moves a directory row; DEL, an overwrite or an expiry deletes it and queues the
+ *   <li>RENAME moves a metadata row; DEL, an overwrite or an expiry deletes it and queues the
  *       object; FLUSHDB maps the database to a new namespace and queues the old one. Their cost
  *       does not depend on the size of the data.
  *   <li>A key exists if it has a row whose expiry is later than the stamp. Only DBSIZE and the
  *       sweep use the expiry index; lookups do not.
  *   <li>A field that expires has its expiry in its row. A second row below the object lists the
- *       field in the order of time. The directory row stores the number of such fields, their first
+ *       field in the order of time. The metadata row stores the number of such fields, their first
  *       expiry and their last. That is enough to see whether any field has expired, and when the
  *       hash disappears with its last field. The expiry index lists such a hash under its last
  *       expiry. The sweep finds other hashes with expired fields in the index of first expiries.

@@ -45,7 +45,7 @@ public record HistoryEvent(
         revision, type, KeyEntry.NO_OBJECT, 0, KeyEntry.NO_EXPIRY, KeyEntry.NO_EXPIRY, null, null);
   }
 
-  /** The event of a revision that wrote this directory row. */
+  /** The event of a revision that wrote this metadata row. */
   static HistoryEvent ofRow(
       Keyspace keyspace, long revision, byte[] key, byte[] rawKey, ByteBuffer row) {
     KeyEntry entry = keyspace.decode(key, rawKey, new Row(revision, row), 0);

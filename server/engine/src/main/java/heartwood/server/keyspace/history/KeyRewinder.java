@@ -66,7 +66,7 @@ public final class KeyRewinder {
   }
 
   /**
-   * The most that a rewind writes for a key in addition to its name and payload: its directory row,
+   * The most that a rewind writes for a key in addition to its name and payload: its metadata row,
    * two rows in each expiry index, and rows in the dead queue and the job.
    */
   private static final int KEY_BYTES = 1280;

@@ -63,7 +63,7 @@ public final class MissingKeys {
     return moments.get(0).guard() != null || moments.get(1).guard() != null;
   }
 
-  /** Visits the key of a directory row, if it lacks history. Returns whether the page has room. */
+  /** Visits the key of a metadata row, if it lacks history. Returns whether the page has room. */
   boolean offer(byte[] rawKey, long revision) {
     Key key = mayExist() ? find(rawKey) : null;
     return key == null || visitor.key(key, revision);

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory rows of a database at one moment, in the order of {@link KeyScan}. Two of these are
+ * The metadata rows of a database at one moment, in the order of {@link KeyScan}. Two of these are
  * walked in parallel to compare two moments. A new one is already on its first row. Confined to the
  * thread of its keyspace, valid until the next write.
  */

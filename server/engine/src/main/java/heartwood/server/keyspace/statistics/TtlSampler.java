@@ -10,7 +10,7 @@ import heartwood.storage.Cursor;
 
 /**
  * Estimates the average remaining time of the expiring keys of each database, for INFO. The result
- * is exact if there are few keys. Otherwise each sample reads only some rows. Directory rows are in
+ * is exact if there are few keys. Otherwise each sample reads only some rows. Metadata rows are in
  * the order of a hash, so neighbouring rows are as good as a random sample. Confined to one thread.
  */
 public final class TtlSampler {

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The payload of a list's directory row: the elements near both ends, and the parts of the list
- * that are in rows of their own. Confined to the thread of its keyspace.
+ * The payload of a list's metadata row: the elements near both ends, and the parts of the list that
+ * are in rows of their own. Confined to the thread of its keyspace.
  *
  * <p>Both ends have parts on several levels. Those of level 1 are chunks, which hold elements.
  * Those of level n + 1 are branches, which hold parts of level n. The whole list, from left to

@@ -18,13 +18,13 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * A list. The elements near both ends are in the directory row, all others in rows under an object
+ * A list. The elements near both ends are in the metadata row, all others in rows under an object
  * id: see {@link ListRoot} and {@link ListTree}. Confined to the thread of its keyspace, valid
  * within one command.
  *
- * <p>What each operation costs: a push or a pop writes the directory row, and one more row for
- * about every 128 bytes. Reading, replacing and inserting at an index takes a number of rows that
- * grows with the logarithm of the size.
+ * <p>What each operation costs: a push or a pop writes the metadata row, and one more row for about
+ * every 128 bytes. Reading, replacing and inserting at an index takes a number of rows that grows
+ * with the logarithm of the size.
  */
 public final class ListValue implements Value {
   /** Redis keeps a list of up to this many bytes in one listpack: list-max-listpack-size -2. */
@@ -416,7 +416,7 @@ public final class ListValue implements Value {
     return rest;
   }
 
-  /** Stores the changed root in the entry, so that it is written with the directory row. */
+  /** Stores the changed root in the entry, so that it is written with the metadata row. */
   private void save(long size) {
     if (size == 0) {
       keyspace.writer().removeEmptied(entry);

@@ -34,8 +34,8 @@ import java.util.function.Predicate;
  *           rest   the full member, when the raw key holds only its hash
  * </pre>
  *
- * <p>The directory row of a set in rows has a payload of 0, 1 or 5 bytes. The first is also the
- * byte of details in a packed set:
+ * <p>The metadata row of a set in rows has a payload of 0, 1 or 5 bytes. The first is also the byte
+ * of details in a packed set:
  *
  * <pre>
  *   0       1      1 if the set ever had a member that is no integer, for OBJECT ENCODING

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of a stream's directory row: what is known about the stream as a whole. Confined to
+ * The payload of a stream's metadata row: what is known about the stream as a whole. Confined to
  * the thread of its keyspace.
  *
  * <p>Every entry has a place, which is a number. Entries belong to the same block if their places

@@ -19,11 +19,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream: a row for each entry, in the order of ids, and a {@link StreamHead} in the directory
+ * A stream: a row for each entry, in the order of ids, and a {@link StreamHead} in the metadata
  * row. {@link StreamGroup} has the rows of a consumer group. Confined to the thread of its
  * keyspace, valid within one command.
  *
- * <p>What each operation costs: adding an entry writes its row and the directory row. An entry is
+ * <p>What each operation costs: adding an entry writes its row and the metadata row. An entry is
  * found by its id, and removing old entries takes time proportional to their number. Unlike other
  * values, a stream may be empty.
  */
@@ -535,7 +535,7 @@ public final class StreamValue implements Value {
     save(size());
   }
 
-  /** Stores the changed head in the entry, so that it is written with the directory row. */
+  /** Stores the changed head in the entry, so that it is written with the metadata row. */
   private void save(long size) {
     isChanged = true;
     keyspace.writer().touch(entry);

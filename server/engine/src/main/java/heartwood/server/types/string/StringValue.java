@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A string. Up to 1024 bytes are in the directory row. A longer string is in chunks under an object
+ * A string. Up to 1024 bytes are in the metadata row. A longer string is in chunks under an object
  * id, so that a small change rewrites only one chunk. Confined to the thread of its keyspace, valid
  * within one command.
  *
@@ -20,7 +20,7 @@ import java.util.Arrays;
  * </pre>
  *
  * <p>Chunk n holds the bytes from 4032 n on. Missing chunks, and missing bytes at the end of a
- * chunk, are zero bytes up to the size in the directory row. So a SETRANGE far past the end writes
+ * chunk, are zero bytes up to the size in the metadata row. So a SETRANGE far past the end writes
  * only one chunk. 4032 leaves 63 bytes of a 4096-byte page to the store. Once a string is stored in
  * chunks, it stays in chunks until SET replaces it.
  */

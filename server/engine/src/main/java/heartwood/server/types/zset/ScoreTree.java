@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   counts   03 │ object id 8 │ 0A │ node id 8   →   only for inner nodes
  * </pre>
  *
- * <p>The root is node 0. The directory row has the next node id (8 bytes) as its payload, or
- * nothing if the root has always been the only node.
+ * <p>The root is node 0. The metadata row has the next node id (8 bytes) as its payload, or nothing
+ * if the root has always been the only node.
  */
 final class ScoreTree {
   /** The kinds of its rows, whose raw key is {@code 03 │ object id 8 │ kind │ node 8}. */

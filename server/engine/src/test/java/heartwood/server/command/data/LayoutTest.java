@@ -146,13 +146,13 @@ class LayoutTest {
     call("SET big " + "x".repeat(5000));
 
     call("HSET h f v");
-    assertThat(directoryRowsBornAt(server.revision)).isEqualTo(1);
+    assertThat(metadataRowsBornAt(server.revision)).isEqualTo(1);
 
     call("SETRANGE big 3000 y");
-    assertThat(directoryRowsBornAt(server.revision)).isEqualTo(1);
+    assertThat(metadataRowsBornAt(server.revision)).isEqualTo(1);
   }
 
-  private long directoryRowsBornAt(long revision) {
+  private long metadataRowsBornAt(long revision) {
     return server.store.dump().stream()
         .filter(row -> row.startsWith("02") && row.contains(" " + revision + " "))
         .count();

@@ -100,9 +100,9 @@ class FieldExpiryTest {
     call("HPEXPIRE h 1000 FIELDS 2000 " + fields(2000));
     server.sweepRows = 0;
 
-    // Two directory rows, and one row each less and more in the two indexes of times.
+    // Two metadata rows, and one row each less and more in the two indexes of times.
     assertThat(writesOf("RENAME h g")).isEqualTo(2 + 4);
-    // The directory row, the dead queue, two indexes, the counts.
+    // The metadata row, the dead queue, two indexes, the counts.
     assertThat(writesOf("DEL g")).isEqualTo(5);
   }
 
@@ -110,11 +110,11 @@ class FieldExpiryTest {
   void anExpiryIsWrittenInTheRevisionOfItsField() {
     call("HSET h f v g " + "w".repeat(65)); // too long to be packed
 
-    // The field, its expiry, the directory row, the index of hashes, the counts.
+    // The field, its expiry, the metadata row, the index of hashes, the counts.
     assertThat(writesOf("HPEXPIRE h 100 FIELDS 1 f")).isEqualTo(5);
     // A later field changes neither the first expiry nor the counts.
     assertThat(writesOf("HSETEX h PX 200 FIELDS 1 i x")).isEqualTo(3);
-    // The field, its expiry, the directory row.
+    // The field, its expiry, the metadata row.
     assertThat(writesOf("HPERSIST h FIELDS 1 i")).isEqualTo(3);
   }
 
