@@ -62,8 +62,9 @@ class ToyTypeTest {
 
   @Test
   void isMergedByItsOwnUnits() {
+    long before = server.revision;
     call("DEL k");
-    String interval = "@" + (server.revision - 1) + " UNTIL @" + server.revision;
+    String interval = "@" + before + " UNTIL @" + server.revision;
     call("NOTE k x");
     Arguments rewind =
         Arguments.of(CommandLine.parse("REWIND k TO " + interval + " ONCONFLICT MERGE"));
