@@ -24,7 +24,8 @@ public final class RunWalk implements AutoCloseable {
 
   /** Moves to the first row whose key is equal to or greater than the given one. */
   public boolean seek(byte[] from) {
-    return stand(from.length == 0 ? cursor.first() : cursor.seek(from, revision + 1));
+    // The bound may be a prefix of keys. A death after it would sort among their next bytes.
+    return stand(from.length == 0 ? cursor.first() : cursor.seek(from, 0));
   }
 
   /** Moves to the next row. It may be a later version with the same key. */

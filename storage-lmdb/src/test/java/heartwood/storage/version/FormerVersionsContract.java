@@ -10,6 +10,7 @@ import static heartwood.storage.version.SampleRows.writeOldRows;
 import static heartwood.storage.version.SampleRows.writeRows;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.Store;
 import heartwood.storage.WriteTxn;
@@ -22,6 +23,32 @@ import org.junit.jupiter.api.Test;
 abstract class FormerVersionsContract extends StoreContract {
   FormerVersionsContract(TestTables source) {
     super(source);
+  }
+
+  /** A stream's ids can be such numbers. */
+  @Test
+  void aScanFromAPrefixFindsKeysThatGoOnWithANumberBelowTheRevision() {
+    VersionedStore store = store();
+    for (long revision = 100; revision <= 101; revision++) {
+      try (WriteTxn txn = store.write(revision)) {
+        for (long number = 0; number < 50; number++) {
+          byte[] key = ByteBuffer.allocate(9).put((byte) 'k').putLong(number).array();
+          txn.put(key, bytes("x".repeat(1000)));
+        }
+        txn.commit();
+      }
+      applied(store, revision);
+    }
+    store.checkpoint();
+
+    int count = 0;
+    try (Cursor rows = store.past().at(100).scan(new byte[] {'k'}, new byte[] {'l'})) {
+      while (rows.next()) {
+        count++;
+      }
+    }
+
+    assertThat(count).isEqualTo(50);
   }
 
   @Test
