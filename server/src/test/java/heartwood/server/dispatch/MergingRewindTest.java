@@ -186,6 +186,24 @@ class MergingRewindTest {
   }
 
   @Test
+  void aPersistDuringTheJobStays() {
+    fill(SIZE, i -> "SADD k m" + i);
+    call("EXPIRE k 1000");
+    damage("DEL k");
+    call("SADD k new");
+    rig.engine.limitJobs(new JobLimits(1000, 5000));
+    client.send("REWIND k TO " + to + " UNTIL " + until + " ONCONFLICT MERGE");
+    rig.applyOnce();
+    rig.applyOnce();
+    rig.isApplyStuck = false;
+
+    call("EXPIRE k 2000|PERSIST k");
+
+    assertThat(plain(client.heard.get(0))).matches("k merged \\d+ set 1 1 1");
+    assertThat(call("TTL k")).isEqualTo("-1");
+  }
+
+  @Test
   void conflictsComeInPages() {
     fill(SIZE, i -> "HSET h f" + i + " old");
     damage("DEL h");

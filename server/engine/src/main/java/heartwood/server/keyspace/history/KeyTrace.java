@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyTrace {
   private static final int NO_TYPE = 0;
 
+  /** {@link #followExpiry} reads the events of this many revisions at a time. */
+  private static final int FOLLOWED_REVISIONS = 1024;
+
   /** The last revision that it reads. */
   final long top;
 
@@ -22,6 +25,9 @@ final class KeyTrace {
 
   /** The events after this revision are done. */
   private long revision;
+
+  /** The run of the expiry knows the writes up to this revision. */
+  private long expiryTop;
 
   /** The code of the last type that the key had. */
   private long typeCode = NO_TYPE;
@@ -32,6 +38,7 @@ final class KeyTrace {
   KeyTrace(Damage damage, long top) {
     this.top = top;
     this.revision = top;
+    this.expiryTop = top;
     this.key = WriteRun.of(damage);
     this.expiry = WriteRun.of(damage);
   }
@@ -39,6 +46,7 @@ final class KeyTrace {
   KeyTrace(ByteBuffer in) {
     top = in.getLong();
     revision = in.getLong();
+    expiryTop = in.getLong();
     typeCode = in.getLong();
     hasEarlierRun = StateWriter.flagIn(in);
     key = WriteRun.decode(in);
@@ -46,7 +54,7 @@ final class KeyTrace {
   }
 
   void encode(StateWriter out) {
-    out.number(top).number(revision).number(typeCode).flag(hasEarlierRun);
+    out.number(top).number(revision).number(expiryTop).number(typeCode).flag(hasEarlierRun);
     key.encode(out);
     expiry.encode(out);
   }
@@ -74,11 +82,10 @@ final class KeyTrace {
     revision = written - 1;
     KeyType type = newer.type() != null ? newer.type() : older.type();
     typeCode = typeCode == NO_TYPE && type != null ? type.code() : typeCode;
-    boolean wasThere = older.type() != null && older.isThereAt(past.keyspace.stampOf(written));
-    if ((newer.type() != null || wasThere) && !past.isSweep(written)) {
+    if (isWrite(past, newer, older)) {
       hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
       key.onWrite(written, past);
-      if (newer.expiry() != older.expiry() || past.isRemoval(newer)) {
+      if (writesExpiry(past, newer, older)) {
         expiry.onWrite(written, past);
       }
     }
@@ -87,6 +94,40 @@ final class KeyTrace {
       revision = past.floor();
     }
     return revision > past.floor();
+  }
+
+  /**
+   * Looks for writes of the expiry since the top, so that a merge does not undo them. Returns false
+   * if the slice is used up first.
+   */
+  boolean followExpiry(KeyPast past, Slice slice) {
+    long last = past.keyspace.lastRevision();
+    do {
+      long floor = expiryTop;
+      expiryTop = Math.min(last, floor + FOLLOWED_REVISIONS);
+      past.walk(
+          floor,
+          expiryTop,
+          (newer, older) -> {
+            slice.takeRows(1, 0);
+            if (writesExpiry(past, newer, older) && isWrite(past, newer, older)) {
+              expiry.onLaterWrite();
+            }
+            return true;
+          });
+    } while (expiryTop < last && slice.tryTakeRow(0));
+    return expiryTop == last;
+  }
+
+  /** Whether a client caused an event, and not an expiry. */
+  private static boolean isWrite(KeyPast past, HistoryEvent newer, HistoryEvent older) {
+    long written = newer.revision();
+    boolean wasThere = older.type() != null && older.isThereAt(past.keyspace.stampOf(written));
+    return (newer.type() != null || wasThere) && !past.isSweep(written);
+  }
+
+  private static boolean writesExpiry(KeyPast past, HistoryEvent newer, HistoryEvent older) {
+    return newer.expiry() != older.expiry() || past.isRemoval(newer);
   }
 
   /**

@@ -141,13 +141,17 @@ final class KeyUndo {
           }
           merge = new KeyMerge(past, place, type);
         }
-        return merge.advance(slice);
+        return merge.advance(slice) && (!restoresExpiry() || trace.followExpiry(past, slice));
       } catch (NotMergeableException e) {
         close();
       }
     }
     phase = phaseOfWholeKey();
     return true;
+  }
+
+  private boolean restoresExpiry() {
+    return Verdict.ofExpiry(past, trace.expiry, past.keyspace.find(past.key)) == Verdict.RESTORED;
   }
 
   /** Whether the key only waits for the merge to catch up with its writers. */

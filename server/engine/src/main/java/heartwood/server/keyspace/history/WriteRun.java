@@ -48,6 +48,11 @@ final class WriteRun {
     }
   }
 
+  /** Takes a write that is newer than all that it has seen, and than the damage. */
+  void onLaterWrite() {
+    isWrittenLater = true;
+  }
+
   /** Whether the damage may have reached the unit. */
   boolean exists() {
     return after != NONE;
