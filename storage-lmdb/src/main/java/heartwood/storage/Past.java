@@ -77,8 +77,11 @@ public interface Past {
    * first} to {@code last}, in their order, and at most {@code max} of them.
    *
    * @throws IllegalArgumentException when {@code first} is below the horizon
+   * @throws UnsupportedOperationException unless the implementation overrides this method
    */
-  List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max);
+  default List<byte[]> keys(byte[] from, byte[] to, long first, long last, int max) {
+    throw new UnsupportedOperationException("this history cannot list its keys");
+  }
 
   /** Iterates over the versions of one row. A new iterator starts before the first version. */
   interface Versions extends AutoCloseable {
@@ -118,7 +121,9 @@ public interface Past {
     int operation();
 
     /** The author that {@link WriteTxn#author} was given for this revision. */
-    int author();
+    default int author() {
+      return NO_AUTHOR;
+    }
 
     /** The row that was written or deleted; valid until the next move. */
     ByteBuffer key();

@@ -16,14 +16,16 @@ public interface WriteTxn extends ReadTxn, AutoCloseable {
 
   /**
    * Sets the author of the whole revision, at any time before the commit. {@link
-   * Past.Changes#author} returns it.
+   * Past.Changes#author} returns it. A store that keeps no authors ignores it.
    *
    * @param author up to {@link Past#MAX_AUTHOR}; its meaning is up to the caller
    */
-  void author(int author);
+  default void author(int author) {}
 
   /** Whether a commit would add to {@link Past#changes} now. */
-  boolean hasListedChanges();
+  default boolean hasListedChanges() {
+    return bytes() > 0;
+  }
 
   /** The caller must not change the arrays afterwards. A second put of a key replaces the first. */
   void put(byte[] key, byte[] value);
