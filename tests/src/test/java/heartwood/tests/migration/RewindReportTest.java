@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -147,6 +148,34 @@ class RewindReportTest extends MigrationRig {
   }
 
   @Test
+  void keyThatLosesItsHistoryDuringTheRunIsStillNamed() {
+    heartwood.run("MSET lost old other old");
+    String options = "--db 0 --yes --list " + damage("FLUSHALL") + " --conflicts " + conflictFile();
+    heartwood.run("SET lost later");
+    Consumer<String> purge =
+        line -> {
+          if (line.startsWith("0 skipped")) {
+            heartwood.run("TIMELINE PURGE lost");
+          }
+        };
+
+    ToolRun run = ToolRun.observed(purge, words("rewind -p " + heartwood.port + " " + options));
+
+    assertThat(lastLines(run.expect(0))).containsSubsequence("\"lost\"", "history is gone");
+    assertThat(conflictFile()).content().contains("\"kind\":\"unknown\"").doesNotContain("before");
+  }
+
+  @Test
+  void conflictOfAnExpiryShowsBothTimes() {
+    heartwood.run("HSET h a 1 b 2");
+    String options = "--db 0 --dry-run --on-conflict merge " + damage("EXPIREAT h 4000000000");
+    heartwood.run("EXPIREAT h 4100000000");
+
+    assertThat(rewind(options).expect(0))
+        .containsSubsequence("expiry: before hash of 2, after hash of 2 until 2096", "until 2099");
+  }
+
+  @Test
   void badInputChangesNothing() {
     heartwood.run("SET k good");
     String options = "--yes " + damage("SET k bad");
@@ -164,6 +193,7 @@ class RewindReportTest extends MigrationRig {
   }
 
   @Test
+  @Tag("long")
   void clusterOfVersion3KeepsConflictsAndRefusesTheRest() {
     try (LocalCluster old = LocalCluster.of(1, "--cluster-version-max", "3")) {
       Await.until(
@@ -191,6 +221,13 @@ class RewindReportTest extends MigrationRig {
 
       assertThat(run(line + " --on-conflict keep").expect(0))
           .containsSubsequence("Changed 1 keys", "leave 1 key damaged", "\"b\"", "incomplete");
+
+      old.stop(1);
+      old.start(1, "--cluster-version-max", "4");
+      old.awaitVersion();
+      assertThat(run(line + " --by default").expect(0))
+          .containsSubsequence("(no author)", "writes to 2 keys have no author", "incomplete")
+          .doesNotContain("Nothing to undo");
     }
   }
 
@@ -226,6 +263,10 @@ class RewindReportTest extends MigrationRig {
   }
 
   private static ToolRun run(String line) {
-    return new ToolRun((Object[]) line.split(" ", -1));
+    return new ToolRun(words(line));
+  }
+
+  private static Object[] words(String line) {
+    return line.split(" ", -1);
   }
 }

@@ -26,7 +26,9 @@ record Conflict(
     @Nullable Value before,
     @Nullable Value after,
     @Nullable Value now) {
-  private static final String WHOLE_KEY = "key";
+  /** Stands for the conflicts of a key that could not be read. */
+  static final Conflict UNKNOWN = new Conflict("unknown", null, null, null, null);
+
   private static final int SHOWN_PARTS = 4;
 
   /** TIMELINE CONFLICTS truncates a name, and the content of a value, to this length. */
@@ -65,6 +67,9 @@ record Conflict(
 
   /** For example {@code field "cents": before "900", after absent, now "5"}. */
   String text() {
+    if (equals(UNKNOWN)) {
+      return "values unknown: its history is gone, or it is changing too fast";
+    }
     return (name == null ? kind : kind + " " + KeyText.quote(name))
         + (": before " + text(before) + ", after " + text(after) + ", now " + text(now));
   }
@@ -89,7 +94,7 @@ record Conflict(
   }
 
   private boolean countsElements(Value value) {
-    return kind.equals(WHOLE_KEY) && !value.type.equals("string");
+    return name == null && !value.type.equals("string");
   }
 
   String json(Rewind.Key key) throws JsonProcessingException {
@@ -104,9 +109,11 @@ record Conflict(
         members.put("name_truncated", true);
       }
     }
-    members.put("before", json(before));
-    members.put("after", json(after));
-    members.put("now", json(now));
+    if (!equals(UNKNOWN)) {
+      members.put("before", json(before));
+      members.put("after", json(after));
+      members.put("now", json(now));
+    }
     return JsonLine.of(members);
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that undo the changes between two revisions, page by page. Both ends are fixed, so
@@ -36,6 +37,8 @@ record Rewind(
   private static final List<String> PASSING_ERRORS =
       List.of("ERR REWIND was interrupted", "ERR REWIND was abandoned");
 
+  private static final List<String> HISTORY_ERRORS = List.of("PURGED", "COMPACTED");
+
   /**
    * The result of one key.
    *
@@ -50,7 +53,11 @@ record Rewind(
       String type,
       long conflictCount,
       long loss,
-      boolean isRecreated) {}
+      boolean isRecreated) {
+    boolean hasConflicts() {
+      return conflictCount > 0 || outcome == Outcome.SKIPPED;
+    }
+  }
 
   /** Asks with an empty interval. The option is a syntax error before cluster version 4. */
   static boolean hasVersion4(RetryingClient cluster) {
@@ -87,14 +94,15 @@ record Rewind(
     if (isDryRun) {
       command.add(Words.word("DRYRUN"));
     }
-    return () -> new Pages<>(database, command, 1, result -> key(database, Words.list(result)));
+    return () ->
+        new Pages<>(database, command, 1, result -> key(database, Words.list(result)), null);
   }
 
   private Key key(int database, List<Reply> result) {
     byte[] name = Words.bytes(result.get(0));
     Outcome outcome = Outcome.valueOf(Words.text(result.get(1)).toUpperCase(Locale.ROOT));
     if (!isVersion4) {
-      return new Key(database, name, outcome, "", outcome == Outcome.SKIPPED ? 1 : 0, 0, false);
+      return new Key(database, name, outcome, "", 0, 0, false);
     }
     return new Key(
         database,
@@ -106,7 +114,7 @@ record Rewind(
         Words.number(result.get(6)) == 1);
   }
 
-  /** The conflicts of a key. A key that {@link OnConflict#RESTORE} has overwritten has none. */
+  /** The conflicts that a page has reported for a key: at least one, from cluster version 4 on. */
   Iterable<Conflict> conflicts(Key key, int pageSize) {
     if (!isVersion4) {
       return List.of();
@@ -115,7 +123,11 @@ record Rewind(
     command.addAll(Words.of("@" + toRevision, "@" + untilRevision, "ONCONFLICT", onConflict));
     command.addAll(Words.of("COUNT", pageSize));
     selection.addAuthor(command);
-    return () -> new Pages<>(key.database(), command, 0, Conflict::of);
+    return () -> {
+      Iterator<Conflict> all =
+          new Pages<>(key.database(), command, 0, Conflict::of, Conflict.UNKNOWN);
+      return all.hasNext() ? all : List.of(Conflict.UNKNOWN).iterator();
+    };
   }
 
   /** Rows of a user, a client name and a number of keys. An author may have several rows. */
@@ -123,28 +135,19 @@ record Rewind(
     List<byte[]> command = Words.of("TIMELINE", "AUTHORS", "@" + toRevision, "@" + untilRevision);
     command.addAll(Words.of("MATCH", selection.pattern(), "COUNT", PAGE_SIZE));
     selection.addExcluded(command);
-    return () -> new Pages<>(database, command, 0, Words::list);
+    return () -> new Pages<>(database, command, 0, Words::list, null);
   }
 
-  private List<Reply> call(int database, List<byte[]> command) {
+  private Reply call(int database, List<byte[]> command) {
     Reply reply = cluster.callAll(database, List.of(command)).get(0);
-    for (int attempt = 1; attempt < MAX_ATTEMPTS && isPassing(reply); attempt++) {
+    for (int attempt = 1; attempt < MAX_ATTEMPTS && isError(reply, PASSING_ERRORS); attempt++) {
       reply = cluster.callAll(database, List.of(command)).get(0);
     }
-    String error = Words.error(reply);
-    if (!isVersion4
-        && isErr(reply)
-        && isErr(cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "DRYRUN"))) {
-      throw Failure.failed("this needs cluster version 3: finish the upgrade of all nodes first");
-    } else if (error != null) {
-      String name = Words.name(command).toUpperCase(Locale.ROOT);
-      throw Failure.failed(name + " failed in database " + database + ": " + error);
-    }
-    return Words.list(reply);
+    return reply;
   }
 
-  private static boolean isPassing(Reply reply) {
-    return PASSING_ERRORS.stream().anyMatch(String.valueOf(Words.error(reply))::startsWith);
+  private static boolean isError(Reply reply, List<String> beginnings) {
+    return beginnings.stream().anyMatch(String.valueOf(Words.error(reply))::startsWith);
   }
 
   /** The rows of a command with a cursor. They are the last element of each reply. */
@@ -153,26 +156,31 @@ record Rewind(
     private final List<byte[]> command;
     private final int cursorPosition;
     private final Function<Reply, T> parser;
-    private Iterator<Reply> rows = Collections.emptyIterator();
+
+    /** The last row if the history is gone. Without it, that is a failure. */
+    private final @Nullable T ifGone;
+
+    private Iterator<T> rows = Collections.emptyIterator();
     private byte[] cursor = Words.word(FIRST_CURSOR);
     private boolean isLastPage;
 
-    Pages(int database, List<byte[]> command, int cursorPosition, Function<Reply, T> parser) {
+    Pages(
+        int database,
+        List<byte[]> command,
+        int cursorPosition,
+        Function<Reply, T> parser,
+        @Nullable T ifGone) {
       this.database = database;
       this.command = command;
       this.cursorPosition = cursorPosition;
       this.parser = parser;
+      this.ifGone = ifGone;
     }
 
     @Override
     public boolean hasNext() {
       while (!rows.hasNext() && !isLastPage) {
-        List<byte[]> request = new ArrayList<>(command);
-        request.addAll(Words.of("CURSOR", cursor));
-        List<Reply> page = call(database, request);
-        cursor = Words.bytes(page.get(cursorPosition));
-        isLastPage = Words.text(page.get(cursorPosition)).equals(FIRST_CURSOR);
-        rows = Words.list(page.get(page.size() - 1)).iterator();
+        rows = nextPage().iterator();
       }
       return rows.hasNext();
     }
@@ -182,7 +190,31 @@ record Rewind(
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      return parser.apply(rows.next());
+      return rows.next();
+    }
+
+    private List<T> nextPage() {
+      List<byte[]> request = new ArrayList<>(command);
+      request.addAll(Words.of("CURSOR", cursor));
+      Reply reply = call(database, request);
+      if (ifGone != null && isError(reply, HISTORY_ERRORS)) {
+        isLastPage = true;
+        return List.of(ifGone);
+      }
+      List<Reply> page = requirePage(reply);
+      cursor = Words.bytes(page.get(cursorPosition));
+      isLastPage = Words.text(page.get(cursorPosition)).equals(FIRST_CURSOR);
+      return Words.list(page.get(page.size() - 1)).stream().map(parser).toList();
+    }
+
+    private List<Reply> requirePage(Reply reply) {
+      if (!isVersion4
+          && isErr(reply)
+          && isErr(cluster.call("REWIND", "DB", "TO", "now", "UNTIL", "now", "DRYRUN"))) {
+        throw Failure.failed("this needs cluster version 3: finish the upgrade of all nodes first");
+      }
+      String name = Words.name(command).toUpperCase(Locale.ROOT);
+      return Words.list(RewindCommand.require(reply, name + " failed in database " + database));
     }
   }
 }

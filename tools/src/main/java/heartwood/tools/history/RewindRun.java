@@ -151,7 +151,7 @@ final class RewindRun {
             String outcome = key.outcome().name().toLowerCase(Locale.ROOT);
             say("%d %s %s", database, outcome, KeyText.quoteWhole(key.name()));
           }
-          if (file != null && key.conflictCount() > 0) {
+          if (file != null && key.hasConflicts()) {
             for (Conflict conflict : rewind.conflicts(key, Rewind.PAGE_SIZE)) {
               file.stream().write((conflict.json(key) + "\n").getBytes(US_ASCII));
             }

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Counts the results of a rewind by database, and keeps a few examples. Confined to one thread. */
 final class Tally {
@@ -48,7 +49,7 @@ final class Tally {
     if (row.count++ < NAMED) {
       row.examples.add(KeyText.quote(key.name()));
     }
-    if (key.conflictCount() > 0) {
+    if (key.hasConflicts()) {
       losses.add(key);
     }
     return true;
@@ -71,7 +72,7 @@ final class Tally {
 
   /** The number of keys that get another value, or are deleted. */
   long changed() {
-    return count(Outcome.RESTORED, Outcome.DELETED, Outcome.MERGED);
+    return count(Stream.of(Outcome.values()).filter(Outcome::isWrite).toArray(Outcome[]::new));
   }
 
   /** One line for each database and result; empty if there are no keys. */
