@@ -1,5 +1,6 @@
 """A rolling upgrade of three nodes with data and a password, then required TLS, then a new CA, all under load.
 Before that, two nodes try the new release under cluster-version-max, send the third a snapshot, and go back.
+First of all, a node of each release applies the commands of all conversations in the tests, and their digests must be equal.
 
     python3 upgrade.py OLD_LAUNCHER NEW_LAUNCHER [KEYS]
 
@@ -9,6 +10,7 @@ import collections
 import hashlib
 import os
 import pathlib
+import re
 import shlex
 import socket
 import subprocess
@@ -33,6 +35,9 @@ TYPES = {
     'stream': ('XADD {} 1-1 a {}', 'XADD {} 2-1 b {}', 'XRANGE {} - +'),
 }
 MAKE, CHANGE, READ = range(3)
+
+CONVERSATIONS = pathlib.Path(__file__).resolve().parents[4] / 'server/engine/src/test/resources/heartwood/server/command'
+MAY_BLOCK = re.compile(rb'^B[LRZ]|\bBLOCK\b', re.IGNORECASE)
 
 
 def free_ports(count):
@@ -162,6 +167,24 @@ def replace(cluster, node, launcher, password, *more):
     until(f'node {node} is back', lambda: cluster.accepts(node, password))
 
 
+def follow_the_old_leader(cluster, password):
+    """The new release must apply the entries of the old one to the same bytes."""
+    replace(cluster, 3, NEW, password)
+    count = 0
+    for path in sorted(CONVERSATIONS.glob('*.script')):
+        lines = [line[2:] for line in path.read_bytes().splitlines() if line.startswith(b'> ')]
+        lines = [line for line in lines if not MAY_BLOCK.search(line)]
+        with socket.create_connection(('127.0.0.1', cluster.ports[1][1]), timeout=120) as connection:
+            connection.sendall(b'\r\n'.join([b'AUTH ' + password.encode(), *lines, b'ECHO the-end', b'']))
+            assert b'the-end\r\n' in connection.makefile('rb'), path
+        require_equal_digests(cluster, password)
+        count += len(lines)
+    assert count > 0 and cluster.client(3, password).info('raft')['raft_role'] == 'follower'
+    cluster.client(1, password).flushall()
+    replace(cluster, 3, OLD, password)
+    print(f'both releases have equal digests after {count} commands', flush=True)
+
+
 def try_and_go_back(cluster, password, version, hashes):
     """The old release must take a snapshot from the new one, and open the directories that the new one has written."""
     for node in (1, 2):
@@ -229,6 +252,7 @@ def upgrade(cluster):
     for node in NODES:
         cluster.start(node, OLD, 'configured')
     until('the old release runs', lambda: all(cluster.accepts(n, 'configured') for n in NODES))
+    follow_the_old_leader(cluster, 'configured')
     cluster.client(1, 'configured').set('counter', 0)
     hashes = fill(cluster.client(1, 'configured'))
     print(f'the old release has {KEYS * len(TYPES)} keys with two versions each', flush=True)
