@@ -71,6 +71,11 @@ final class KeyspaceWorkload implements Workload {
   /** Whether clients rewind large hashes. They do with every odd seed. */
   private final boolean hasRewinds;
 
+  /**
+   * Whether every other client merges hashes while it writes them. They do with every fourth seed.
+   */
+  private final boolean hasMerges;
+
   /** Whether every second client uses ONCE. They do with every third seed. */
   private final boolean hasOnce;
 
@@ -105,6 +110,7 @@ final class KeyspaceWorkload implements Workload {
     this.queues = new QueueRequests(random, this::newValue);
     this.rewinds = new RewindRequests(random, this::newValue);
     this.hasRewinds = (simulation.seed() & 1) == 1;
+    this.hasMerges = (simulation.seed() & 3) == 3;
     this.hasOnce = simulation.seed() % 3 == 0;
     this.hasForgeries = (simulation.seed() & 3) == 2;
     this.feed = Math.floorMod(simulation.seed(), 5) < 2 ? new FeedChecker() : null;
@@ -146,7 +152,11 @@ final class KeyspaceWorkload implements Workload {
   }
 
   private User anyWriter() {
-    if (hasOnce && ++userCount % 2 == 0) {
+    userCount++;
+    if (hasMerges && userCount % 2 == 1) {
+      return new MergeClient(simulation, this, "m" + userCount);
+    }
+    if (hasOnce && userCount % 2 == 0) {
       return new OnceClient(simulation, this, "o" + userCount);
     }
     return known(KeyspaceClient.any(simulation, this));

@@ -2,6 +2,7 @@ package heartwood.tests.simulation;
 
 import heartwood.server.net.forward.ForwardFormat;
 import heartwood.server.net.forward.ReplyRecord;
+import heartwood.server.replication.Ticket;
 import heartwood.simulation.SimRandom;
 import heartwood.simulation.Simulation;
 import io.netty.buffer.ByteBuf;
@@ -67,14 +68,25 @@ final class SimWire {
 
   void sendCommands(ByteBuffer body) {
     ByteBuffer copy = ByteBuffer.allocate(body.remaining()).put(body).flip();
-    commands.send(
-        () ->
-            ForwardFormat.readRecords(
-                copy,
-                (id, flags, ticket, command) ->
-                    clients
-                        .computeIfAbsent(id, same -> new SimForwardedClient(id, leader, this))
-                        .receive(flags, ticket, command)));
+    commands.send(() -> ForwardFormat.readRecords(copy, new AtLeader()));
+  }
+
+  /** Passes the follower's records to its clients at the leader. */
+  private final class AtLeader implements ForwardFormat.RecordVisitor {
+    @Override
+    public void onRecord(long clientId, int flags, Ticket ticket, byte[] command) {
+      clientOf(clientId).receive(flags, ticket, command);
+    }
+
+    @Override
+    public void onCaller(long clientId, String address, String name) {
+      clientOf(clientId).state().name(name);
+    }
+
+    private SimForwardedClient clientOf(long clientId) {
+      return clients.computeIfAbsent(
+          clientId, id -> new SimForwardedClient(id, leader, SimWire.this));
+    }
   }
 
   void reply(ReplyRecord reply) {

@@ -128,6 +128,12 @@ final class NodeMutants {
             ENGINE + "command/settings/SharedSetting.java",
             "OnceTokens.keepFloor(keyspace);",
             ""),
+        // A merging REWIND.
+        node(
+            "a merge misses the writes during its job",
+            ENGINE + "keyspace/ElementJournals.java",
+            "if (!watches.isEmpty()) {",
+            "if (watches.isEmpty()) {"),
         // The change feed.
         node(
             "the feed repeats the entry at its cursor",

@@ -1,0 +1,265 @@
+package heartwood.tests.simulation;
+
+import static heartwood.simulation.SimulationFailure.require;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.version.Feature;
+import heartwood.simulation.SimClient;
+import heartwood.simulation.SimNode;
+import heartwood.simulation.Simulation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that damages a hash of its own, and undoes that with a merging REWIND while it goes on
+ * writing the hash. It sends each request again, to any node, until it gets a result. Each read
+ * must show all of its writes, and all of the merge or none. Confined to the simulation.
+ */
+final class MergeClient extends SimClient {
+  private static final int FIELD_COUNT = 5;
+  private static final String GOOD = "good";
+  private static final String BAD = "bad";
+
+  /** Too long for a packed hash. It is written first and never removed, so the hash stays. */
+  private static final String ANCHOR = "a".repeat(65);
+
+  /** Runs numbered writes once, however often and however late they arrive. */
+  private static final String ONCE =
+      "if (redis.call('GET', KEYS[2]) or 0) + 0 < ARGV[1] + 0 then "
+          + "redis.call('SET', KEYS[2], ARGV[1]) "
+          + "redis.call(ARGV[2], KEYS[1], unpack(ARGV, 3)) end return 1";
+
+  private final KeyspaceWorkload workload;
+  private final String name;
+  private final long patienceMicros;
+  private final Line writer = new Line();
+  private final Line merger = new Line();
+  private long writeCount;
+  private int hashCount;
+
+  MergeClient(Simulation simulation, KeyspaceWorkload workload, String name) {
+    super(simulation);
+    this.workload = workload;
+    this.name = name;
+    this.patienceMicros = 100_000 + random.skewedUpTo(simulation.plan().maxPatienceMicros());
+    new Hash().fill();
+  }
+
+  @Override
+  protected void ask() {
+    writer.send();
+    merger.send();
+  }
+
+  /** The life of one hash. Each step begins with the reply to the one before. */
+  private final class Hash {
+    private final String key = "{" + name + "}" + ++hashCount;
+    private final Map<String, String> unmerged = new TreeMap<>();
+    private final Map<String, String> merged = new TreeMap<>();
+    private boolean isMergeSeen;
+    private boolean isMergeAnswered;
+    private boolean isMergeRefused;
+
+    void fill() {
+      List<String> words = new ArrayList<>(List.of("HSET", ANCHOR, "old"));
+      for (int i = 0; i < FIELD_COUNT; i++) {
+        words.addAll(List.of("f" + i, "old"));
+      }
+      write(GOOD, words, () -> now(this::damage));
+    }
+
+    private void damage(String to) {
+      List<String> words =
+          switch (random.below(3)) {
+            case 0 -> List.of("DEL");
+            case 1 -> List.of("HDEL", "f0", "f1", "f2");
+            default -> List.of("HSET", "f0", BAD, "f1", BAD, "extra", BAD);
+          };
+      List<String> later = List.of("HSET", ANCHOR, "new");
+      if (random.chance(0.5)) {
+        write(BAD, words, () -> now(until -> write(GOOD, later, () -> merge(to, until))));
+      } else {
+        write(
+            BAD,
+            words,
+            () -> write(GOOD, later, () -> now(until -> merge(to, until, "CLIENT", BAD))));
+      }
+    }
+
+    private void merge(String to, String until, String... options) {
+      List<String> words =
+          new ArrayList<>(List.of("REWIND", key, "TO", to, "UNTIL", until, "ONCONFLICT", "MERGE"));
+      words.addAll(List.of(options));
+      merger.ask(
+          GOOD,
+          words,
+          reply -> {
+            isMergeRefused = reply.startsWith("-");
+            isMergeAnswered = true;
+          });
+      change();
+    }
+
+    /** Only a field that is there in any case is removed: a HDEL of nothing leaves no trace. */
+    private void change() {
+      String field = "f" + random.below(FIELD_COUNT + 2);
+      boolean isRemoval = unmerged.containsKey(field) && random.chance(0.3);
+      write(
+          GOOD,
+          isRemoval ? List.of("HDEL", field) : List.of("HSET", field, "w" + writeCount),
+          random.chance(0.5) ? this::read : this::change);
+    }
+
+    private void read() {
+      boolean isLast = isMergeAnswered;
+      writer.ask(
+          GOOD,
+          List.of("HGETALL", key),
+          reply -> {
+            Map<String, String> found = new TreeMap<>();
+            String[] lines = reply.split(" ", -1); // *4 $2 f0 $3 old …
+            for (int i = 2; i < lines.length; i += 4) {
+              found.put(lines[i], lines[i + 2]);
+            }
+            boolean mustBeMerged = isMergeSeen || (isLast && !isMergeRefused);
+            require(
+                found.equals(merged) || (!mustBeMerged && found.equals(unmerged)),
+                () -> key + " is " + found + ", merged " + merged + ", unmerged " + unmerged);
+            if (!isMergeSeen && !found.equals(unmerged)) {
+              isMergeSeen = true;
+              simulation.coverage().hit("merge: seen");
+            }
+            reads++;
+            if (isLast) {
+              new Hash().fill();
+            } else {
+              change();
+            }
+          });
+    }
+
+    /**
+     * @param words a command without its key
+     */
+    private void write(String client, List<String> words, Runnable next) {
+      List<String> script =
+          new ArrayList<>(List.of("EVAL", ONCE, "2", key, "{" + name + "}", "" + ++writeCount));
+      script.addAll(words);
+      writer.ask(
+          client,
+          script,
+          reply -> {
+            apply(words, unmerged);
+            if (client.equals(GOOD)) {
+              apply(words, merged);
+            }
+            writes++;
+            next.run();
+          });
+    }
+
+    private void now(Consumer<String> next) {
+      writer.ask(
+          GOOD,
+          List.of("AT", "now", "WITHREV", "HLEN", key),
+          reply -> next.accept("@" + KeyspaceRequest.revision(reply)));
+    }
+  }
+
+  private static void apply(List<String> words, Map<String, String> hash) {
+    switch (words.get(0)) {
+      case "DEL" -> hash.clear();
+      case "HDEL" -> words.forEach(hash::remove);
+      default -> {
+        for (int i = 1; i < words.size(); i += 2) {
+          hash.put(words.get(i), words.get(i + 1));
+        }
+      }
+    }
+  }
+
+  /** Sends one request at a time, each attempt on a new connection. */
+  private final class Line implements SimPeer {
+    private String client = GOOD;
+    private List<String> command = List.of();
+    private @Nullable Consumer<String> onResult;
+    private @Nullable SimConnection connection;
+
+    /** The result is no error, except that the moment of a REWIND has left the history. */
+    void ask(String client, List<String> command, Consumer<String> onResult) {
+      this.client = client;
+      this.command = command;
+      this.onResult = onResult;
+      events.schedule(random.between(20, 2000), this::send);
+    }
+
+    void send() {
+      if (!isActive() || onResult == null || connection != null) {
+        return;
+      }
+      SimNode node = random.chance(0.8) ? simulation.someLeader() : simulation.someNode();
+      KeyspaceServer server = workload.server(node);
+      KeyspaceProcess process = server.process();
+      if (process == null || !Feature.AUTHORS.isIn(server.clusterVersion())) {
+        retry();
+        return;
+      }
+      SimConnection mine = process.accept(workload.nextConnectionId(), this);
+      connection = mine;
+      mine.state().name(client);
+      process.receive(mine, Arguments.of(command.toArray(new String[0])));
+      events.schedule(patienceMicros, () -> leave(mine));
+    }
+
+    @Override
+    public void reply(SimConnection from, String text) {
+      events.schedule(random.between(20, 500), () -> onReply(from, text));
+    }
+
+    private void onReply(SimConnection from, String text) {
+      Consumer<String> next = onResult;
+      if (from != connection || next == null) {
+        return;
+      }
+      simulation.trace().add(from.nodeNumber(), "answers", command + ": " + text, text.hashCode());
+      if (!text.startsWith("-") || text.startsWith("-COMPACTED")) {
+        onResult = null;
+        next.accept(text);
+      } else if (RewindRequests.isUnfinished(text)) {
+        simulation.coverage().hit("merge: ended halfway");
+      } else {
+        String word = text.substring(1).split(" ", 2)[0];
+        require(
+            word.equals("UNCERTAIN") || word.equals("BUSY") || workload.isRefusal(word),
+            () -> command + " is answered by what no client can understand: " + text);
+      }
+      leave(from);
+    }
+
+    @Override
+    public void disconnected(SimConnection from) {
+      events.schedule(random.between(20, 500), () -> leave(from));
+    }
+
+    private void leave(SimConnection from) {
+      if (from == connection) {
+        connection = null;
+        from.close();
+        retry();
+      }
+    }
+
+    @Override
+    public String oldest() {
+      return command.toString();
+    }
+
+    private void retry() {
+      events.schedule(1 + random.skewedUpTo(40_000), this::send);
+    }
+  }
+}
