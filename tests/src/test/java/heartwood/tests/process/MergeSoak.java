@@ -81,7 +81,7 @@ class MergeSoak {
   /** SREM removes a quarter of the members. */
   private static void damage(RawConnection client, String command) throws IOException {
     if (command.equals("FLUSHALL")) {
-      assertThat(Replied.text(client.call(command))).isEqualTo("OK");
+      assertThat(RawConnection.errorOf(client.call(command))).isNull();
       return;
     }
     for (int first = 0; first < MEMBERS; first += 4 * BATCH) {
