@@ -181,6 +181,7 @@ class RewindReportTest extends MigrationRig {
     String options = "--yes " + damage("SET k bad");
 
     assertThat(rewind(options + " --all --on-conflict both").expect(2)).contains("merge");
+    assertThat(rewind(options + " --db 16").expect(2)).contains("--db must be");
     assertThat(rewind(options + " --by default --only-rewound").expect(2)).contains("--by");
     assertThat(rewind(options + " --all --conflicts " + directory.resolve("no/file")).expect(1))
         .contains("does not exist");

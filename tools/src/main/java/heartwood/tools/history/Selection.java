@@ -53,6 +53,8 @@ final class Selection {
   void requireValid() {
     if (isAll && database != null) {
       throw Failure.usage("give either --db or --all");
+    } else if (database != null && !ALL_DATABASES.contains(database)) {
+      throw Failure.usage("--db must be between 0 and " + (ALL_DATABASES.size() - 1));
     } else if (isOnlyRewound && hasAuthor()) {
       throw Failure.usage("--only-rewound does not go with --by or --client");
     } else if (!isAll && database == null && pattern == null && !hasAuthor()) {
