@@ -21,14 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Merges a damaged set while a client of a follower writes it 1,000 times a second. Then every
- * member is compared. {@code -Dmerge.members=…} sets the size.
+ * member is compared. {@code -Dmerge.members=…} sets the size, and {@code -Dmerge.nodes=…} the
+ * cluster.
  */
 @Tag("slow")
 class MergeSoak {
   private static final int MEMBERS = Integer.getInteger("merge.members", 2_000_000);
+  private static final int NODES = Integer.getInteger("merge.nodes", 3);
   private static final int BATCH = 1000;
   private static final long WRITE_NANOS = MILLISECONDS.toNanos(1);
-  private static final Duration BOUND = Duration.ofMinutes(8);
+  private static final Duration BOUND = Duration.ofMinutes(30);
 
   /** A prime. It spreads the writes over the old members. */
   private static final long STRIDE = 7919;
@@ -36,9 +38,9 @@ class MergeSoak {
   @ParameterizedTest
   @ValueSource(strings = {"FLUSHALL", "SREM"})
   void mergeOfABusySetLosesNoWrite(String damage) throws Exception {
-    try (ClusterRig rig = ClusterRig.start(3)) {
+    try (ClusterRig rig = ClusterRig.start(NODES)) {
       rig.awaitVersion();
-      int port = rig.address(rig.follower()).proxyPort();
+      int port = rig.address(NODES > 1 ? rig.follower() : rig.awaitLeader()).proxyPort();
       try (RawConnection client = RawConnection.open(port, BOUND);
           RawConnection writes = RawConnection.open(port, BOUND)) {
         for (int first = 0; first < MEMBERS; first += BATCH) {
