@@ -74,9 +74,11 @@ class ReplicaAuthorsTest {
   void authorsThatOneSweepLeavesAskForAnother() {
     write(
         NOON, IntStream.range(0, 3000).mapToObj(i -> "c" + i + " SET k 1").toArray(String[]::new));
+    checkpointBoth();
     assertThat(leader.state.sweeper().wantsSweep()).isFalse();
 
     sweep(NOON + 25 * HOUR);
+    checkpointBoth();
     assertThat(leader.state.sweeper().wantsSweep()).isTrue();
     sweep(NOON + 25 * HOUR);
 
@@ -114,6 +116,12 @@ class ReplicaAuthorsTest {
     leader.lead(entry);
     follower.follow(entry);
     assertThat(follower.state.digest()).isEqualTo(leader.state.digest());
+  }
+
+  /** A replica has no checkpoint thread, so it would wait for ever with a full overlay. */
+  private void checkpointBoth() {
+    leader.store.checkpoint();
+    follower.store.checkpoint();
   }
 
   private String lastOf(String key) {

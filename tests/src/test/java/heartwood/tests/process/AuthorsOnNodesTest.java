@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class AuthorsOnNodesTest {
   private static final int CONNECTIONS = Integer.getInteger("authors.connections", 200);
   private static final int ROUNDS = CONNECTIONS < 100_000 ? 1 : 5;
-  private static final int AT_ONCE = 50;
+  private static final int AT_ONCE = 200;
   private static final Duration BOUND = Duration.ofMinutes(2);
 
   @AutoClose private final LocalCluster cluster = LocalCluster.of(3);
