@@ -134,6 +134,36 @@ class MergingRewindTest {
         .contains("default bad-1 2", "default  3");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SET k 7, INCRBY k 1000, INCR k, MERGE, key nil .* 7 .* 2008 .* 2008",
+    "SET k old, APPEND k !, EXPIRE k 1000, MERGE, key nil .* old .* old!! .* old!!",
+    "RPUSH k old, RPUSH k bad, RPUSH k good, MERGE, key nil .* old list .* old bad good bad",
+    "HSET k n 7, HINCRBY k n 1000, HINCRBY k n 1, MERGE, field n .* 7 .* 2008 .* 2008",
+    "HSET k n 7, HINCRBY k n 1000, HEXPIRE k 99 FIELDS 1 n, MERGE, field n .* 7 .* 2007 .* 2007",
+    "ZADD k 7 m, ZINCRBY k 1000 m, ZINCRBY k 1 m, MERGE, member m .* 7 .* 2008 .* 2008",
+    "HSET k n 7, HINCRBY k n 1000, HSET k other 1, KEEP, key nil hash 1 .*"
+  })
+  void aGoodWriteThatBuildsOnABadOneIsAConflict(
+      String first, String bad, String good, String policy, String conflict) {
+    call(first);
+    damage(BAD + bad, good, BAD + bad);
+    String options = "CLIENT bad* ONCONFLICT " + policy;
+
+    assertThat(rewind("k", options)).matches("k skipped \\d+ \\w+ 1 1 0");
+    assertThat(conflicts("k", options)).matches("0 " + conflict);
+  }
+
+  @Test
+  void goodIncrementsBeforeTheBadOnesAreNoConflict() {
+    damage(BAD + "SET n 500", "SET n 1|INCR n|HINCRBY h n 2", BAD + "INCR n|HINCRBY h n 9");
+
+    assertThat(rewind("n h", "CLIENT bad*")).doesNotContain("skipped");
+
+    assertThat(call("GET n")).isEqualTo("2");
+    assertThat(call("HGET h n")).isEqualTo("2");
+  }
+
   @Test
   void undoingAMergeLeavesTheWritesOfClients() {
     call("SADD s a");

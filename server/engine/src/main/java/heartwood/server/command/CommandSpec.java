@@ -293,6 +293,13 @@ public final class CommandSpec {
     return other == null ? this : other;
   }
 
+  /** Whether it changes the value that a key has, as INCR and EXPIRE do, and SET does not. */
+  public boolean amendsKeys() {
+    return hasKeys()
+        && !has(CommandTrait.OVERWRITES)
+        && facts.keySpecs().stream().noneMatch(keys -> keys.flags().contains("OW"));
+  }
+
   /** Whether a request may name a key that it overwrites. */
   boolean mayOverwrite(Request request) {
     KeyPositions keys = new KeyPositions();

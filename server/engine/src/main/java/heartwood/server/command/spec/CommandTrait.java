@@ -39,6 +39,12 @@ public enum CommandTrait {
   /** Changes any keys, so its user must be allowed to write all keys. */
   WRITES_ALL_KEYS,
 
+  // For the undo of one author's writes.
+  /** Replaces the value of its key, although Redis shows the key without the flag {@code OW}. */
+  OVERWRITES,
+  /** The new value of a field, member or group builds on its old one. */
+  AMENDS_UNITS,
+
   // For blocked clients. By default, a write adds one element to each "insert" or "OW" key.
   /** Adds one element for each argument after the key. */
   PUSHES,

@@ -38,6 +38,12 @@ public record Damage(
 
     /** Whether the command acts on keys as a whole, as DEL does and SREM does not. */
     boolean isOfWholeKeys(int operation);
+
+    /** Whether the command builds on the value of a key, as RPUSH does and SET does not. */
+    boolean amendsKeys(int operation);
+
+    /** Whether it builds on the value of a unit, as HINCRBY does and HSET does not. */
+    boolean amendsUnits(int operation);
   }
 
   /** Whether only some writes of the interval are undone. */

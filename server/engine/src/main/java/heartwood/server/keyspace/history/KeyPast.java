@@ -86,6 +86,24 @@ final class KeyPast {
     return operation == KeyHistory.TOO_MANY_CHANGES || operations.isOfWholeKeys(operation);
   }
 
+  /** Whether a revision has built on the value that the key had. */
+  boolean amendsKey(long revision) {
+    return operations.amendsKeys(operationOf(revision));
+  }
+
+  /** Whether a revision has built on the values of the units that it wrote. */
+  boolean amendsUnits(long revision) {
+    return operations.amendsUnits(operationOf(revision));
+  }
+
+  /** A revision's last command on the key. In a large revision, its first change stands for it. */
+  private int operationOf(long revision) {
+    int operation = new KeyHistory(keyspace, key).operationOf(revision, MAX_CHANGES);
+    return operation == KeyHistory.TOO_MANY_CHANGES
+        ? KeyHistory.firstOperationOf(keyspace, revision)
+        : operation;
+  }
+
   /**
    * Visits the key's events in {@code floor < r <= top}, newest first, each with the state before
    * it. Returns whether it has visited all. Otherwise the visitor returned false, or there are too

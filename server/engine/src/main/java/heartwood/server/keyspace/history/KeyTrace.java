@@ -84,7 +84,7 @@ final class KeyTrace {
     typeCode = typeCode == NO_TYPE && type != null ? type.code() : typeCode;
     if (isWrite(past, newer, older)) {
       hasEarlierRun = hasEarlierRun || (key.isComplete() && past.isByAuthor(written));
-      key.onWrite(written, past);
+      key.onWrite(written, past, each -> newer.type() != null && past.amendsKey(each));
       if (writesExpiry(past, newer, older)) {
         expiry.onWrite(written, past);
       }

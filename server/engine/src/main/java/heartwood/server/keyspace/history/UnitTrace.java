@@ -223,7 +223,7 @@ final class UnitTrace {
           }
           youngerBorn = versions.born();
           if (youngerBorn > first) {
-            run.onWrite(youngerBorn, past);
+            run.onWrite(youngerBorn, past, past::amendsUnits);
           }
         }
       }
@@ -247,7 +247,7 @@ final class UnitTrace {
         return false;
       }
       if (!Unit.isSame(newer.get(id, slice), older.get(id, slice))) {
-        run.onWrite(written, past);
+        run.onWrite(written, past, past::amendsUnits);
       }
     }
     return true;
@@ -265,7 +265,7 @@ final class UnitTrace {
         member -> {
           WriteRun run = admit(Units.idOf(past.keyspace, type, member));
           if (run != null) {
-            run.onWrite(newer.revision(), past);
+            run.onWrite(newer.revision(), past, past::amendsUnits);
           }
         };
     boolean isSameObject = newer.objectId() == older.objectId();

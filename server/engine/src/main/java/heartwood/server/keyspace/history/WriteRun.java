@@ -1,6 +1,7 @@
 package heartwood.server.keyspace.history;
 
 import java.nio.ByteBuffer;
+import java.util.function.LongPredicate;
 
 /**
  * The writes of a {@link Damage} to one unit: the author's last unbroken run, or without an author
@@ -11,6 +12,9 @@ import java.nio.ByteBuffer;
  *   other   author   other   author   author   other   │ until │   anyone
  *                          └──── the run ────┘ └──── written later ─────┘
  * </pre>
+ *
+ * <p>A write that builds on the unit's value, such as an increment, carries the damage before it
+ * along. So it does not end the run. Inside the run it is a conflict, like a later write.
  */
 final class WriteRun {
   private static final long NONE = -1;
@@ -23,6 +27,9 @@ final class WriteRun {
   private boolean isWrittenLater;
   private boolean isComplete;
 
+  /** Whether the run has gone on past a write of someone else. */
+  private boolean isAmended;
+
   /** A run that has seen no write. */
   static WriteRun of(Damage damage) {
     WriteRun run = new WriteRun();
@@ -33,8 +40,17 @@ final class WriteRun {
     return run;
   }
 
-  /** Takes the next older write. A write that it has seen before changes nothing. */
+  /** Takes the next older write, which has replaced the unit's value. */
   void onWrite(long revision, KeyPast past) {
+    onWrite(revision, past, each -> false);
+  }
+
+  /**
+   * Takes the next older write. A write that it has seen before changes nothing.
+   *
+   * @param amends tells whether that revision has built on the unit's value
+   */
+  void onWrite(long revision, KeyPast past, LongPredicate amends) {
     if (isComplete || revision >= oldestWrite) {
       return;
     }
@@ -42,6 +58,9 @@ final class WriteRun {
     if (past.isByAuthor(revision)) {
       after = exists() ? after : revision;
       before = revision - 1;
+      isWrittenLater |= isAmended;
+    } else if (revision < after && amends.test(revision)) {
+      isAmended = true;
     } else {
       isComplete = exists();
       isWrittenLater |= revision > after;
@@ -86,11 +105,13 @@ final class WriteRun {
     copy.oldestWrite = oldestWrite;
     copy.isWrittenLater = isWrittenLater;
     copy.isComplete = isComplete;
+    copy.isAmended = isAmended;
     return copy;
   }
 
   void encode(StateWriter out) {
     out.number(before).number(after).number(oldestWrite).flag(isWrittenLater).flag(isComplete);
+    out.flag(isAmended);
   }
 
   static WriteRun decode(ByteBuffer in) {
@@ -100,6 +121,7 @@ final class WriteRun {
     run.oldestWrite = in.getLong();
     run.isWrittenLater = StateWriter.flagIn(in);
     run.isComplete = StateWriter.flagIn(in);
+    run.isAmended = StateWriter.flagIn(in);
     return run;
   }
 }

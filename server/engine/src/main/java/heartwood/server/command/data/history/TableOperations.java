@@ -4,6 +4,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.spec.AclCategory;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.history.Damage;
 
 /** Tells a rewind what the commands in the history are. Immutable. */
@@ -17,5 +18,17 @@ record TableOperations(CommandTable table) implements Damage.Operations {
   public boolean isOfWholeKeys(int operation) {
     CommandSpec spec = table.byId(operation);
     return spec != null && spec.isIn(AclCategory.KEYSPACE);
+  }
+
+  @Override
+  public boolean amendsKeys(int operation) {
+    CommandSpec spec = table.byId(operation);
+    return spec != null && spec.amendsKeys() && !isRewind(operation);
+  }
+
+  @Override
+  public boolean amendsUnits(int operation) {
+    CommandSpec spec = table.byId(operation);
+    return spec != null && spec.has(CommandTrait.AMENDS_UNITS);
   }
 }

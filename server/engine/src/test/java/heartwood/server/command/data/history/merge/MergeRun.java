@@ -93,7 +93,7 @@ final class MergeRun {
   void run() {
     for (String key : KEYS) {
       writes.fill(key).forEach(this::call);
-      observe(key, REWINDER, Set.of());
+      observe(key, REWINDER, Set.of(), "");
     }
     server.endEntry();
     for (int round = 0; round < ROUNDS; round++) {
@@ -132,7 +132,7 @@ final class MergeRun {
       for (String key : KEYS) {
         if (replaces || words.contains(key)) {
           boolean existed = model(key).now().exists();
-          observe(key, writer, rewritten(words, reply.toString(), key));
+          observe(key, writer, rewritten(words, reply.toString(), key), line);
           replacementCount += replaces || existed != model(key).now().exists() ? 1 : 0;
         }
       }
@@ -269,7 +269,7 @@ final class MergeRun {
     boolean isChanged =
         !expected.value().withoutRest().equals(old.withoutRest())
             || (isWhole && result.equals("restored"));
-    model(key).onWritten(server.revision, REWINDER, found, Set.of());
+    model(key).onWritten(server.revision, REWINDER, found, Set.of(), "");
     if (isQuiet) {
       assertThat(CHANGES.contains(result)).as("%s is %s", key, result).isEqualTo(isChanged);
       assertThat(number(reported.get(4))).as("conflicts of " + key).isEqualTo(size(expected));
@@ -383,8 +383,8 @@ final class MergeRun {
     }
   }
 
-  private void observe(String key, Writer writer, Set<String> rewritten) {
-    model(key).onWritten(server.revision, writer, read(key), rewritten);
+  private void observe(String key, Writer writer, Set<String> rewritten, String line) {
+    model(key).onWritten(server.revision, writer, read(key), rewritten, line);
   }
 
   private KeyValue read(String key) {

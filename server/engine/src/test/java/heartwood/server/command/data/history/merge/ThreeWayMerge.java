@@ -22,6 +22,12 @@ final class ThreeWayMerge {
   /** Stands for all units, even absent ones. A command that removes a whole key writes them. */
   static final String EVERY_UNIT = "*";
 
+  /** The commands that build on the value of a key are all but these. A rewind has no line. */
+  private static final String REPLACES_KEY = "|(SET|COPY|RENAME|SUNIONSTORE|SWAPDB) .*";
+
+  private static final String AMENDS_UNITS =
+      "(HINCRBY|ZINCRBY|HPEXPIREAT|HPERSIST|XREADGROUP|XACK|XCLAIM|XGROUP DELCONSUMER) .*";
+
   enum Policy {
     KEEP,
     RESTORE,
@@ -49,12 +55,18 @@ final class ThreeWayMerge {
    * @param written the units, and {@link KeyValue#WHOLE}
    */
   private record Version(
-      long revision, @Nullable Writer writer, KeyValue value, Set<String> written) {}
+      long revision, @Nullable Writer writer, KeyValue value, Set<String> written, String line) {
+    boolean amends(String unit) {
+      return unit.equals(WHOLE)
+          ? value.exists() && !line.matches(REPLACES_KEY)
+          : !unit.equals(EXPIRY) && line.matches(AMENDS_UNITS);
+    }
+  }
 
   private record Damage(KeyValue before, KeyValue after, boolean isEmpty, boolean isWrittenSince) {}
 
   private final List<Version> versions =
-      new ArrayList<>(List.of(new Version(0, null, ABSENT, Set.of())));
+      new ArrayList<>(List.of(new Version(0, null, ABSENT, Set.of(), "")));
 
   KeyValue now() {
     return versions.get(versions.size() - 1).value;
@@ -75,7 +87,7 @@ final class ThreeWayMerge {
   /**
    * @param rewritten the units that count as written even if they are as before
    */
-  void onWritten(long revision, Writer writer, KeyValue value, Set<String> rewritten) {
+  void onWritten(long revision, Writer writer, KeyValue value, Set<String> rewritten, String line) {
     Set<String> written = new TreeSet<>(rewritten);
     for (String unit : unitsOf(Stream.of(now(), value))) {
       if (!Objects.equals(now().get(unit), value.get(unit))) {
@@ -84,14 +96,14 @@ final class ThreeWayMerge {
     }
     if (!written.isEmpty() || !value.equals(now())) {
       written.add(WHOLE);
-      versions.add(new Version(revision, writer, value, written));
+      versions.add(new Version(revision, writer, value, written, line));
     }
   }
 
   void onTime(long revision, long nowMillis) {
     KeyValue left = now().at(nowMillis);
     if (!left.equals(now())) {
-      versions.add(new Version(revision, null, left, Set.of()));
+      versions.add(new Version(revision, null, left, Set.of(), ""));
     }
   }
 
@@ -179,6 +191,7 @@ final class ThreeWayMerge {
   private Damage damage(Undo undo, String unit) {
     int before = positionOf(undo.to);
     int after = positionOf(undo.until);
+    boolean isAmended = false;
     if (undo.culprit != null) {
       Predicate<Version> isCulprit = each -> each.writer != null && undo.culprit.test(each.writer);
       while (after > before && !(writes(after, unit) && isCulprit.test(versions.get(after)))) {
@@ -186,10 +199,12 @@ final class ThreeWayMerge {
       }
       int first = after + 1;
       for (int i = after; i > before; i--) {
-        if (writes(i, unit) && !isCulprit.test(versions.get(i))) {
+        if (writes(i, unit) && isCulprit.test(versions.get(i))) {
+          isAmended |= IntStream.range(i + 1, first).anyMatch(each -> writes(each, unit));
+          first = i;
+        } else if (writes(i, unit) && !versions.get(i).amends(unit)) {
           break;
         }
-        first = writes(i, unit) ? i : first;
       }
       before = first - 1;
     }
@@ -197,7 +212,7 @@ final class ThreeWayMerge {
         versions.get(before).value,
         versions.get(after).value,
         before == after,
-        IntStream.range(after + 1, versions.size()).anyMatch(i -> writes(i, unit)));
+        isAmended || IntStream.range(after + 1, versions.size()).anyMatch(i -> writes(i, unit)));
   }
 
   private boolean writes(int position, String unit) {
