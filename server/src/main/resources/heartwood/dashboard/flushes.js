@@ -44,8 +44,8 @@ export class FlushNotice {
    *
    * @param {import('./data/rewind.js').Plan} plan
    */
-  onUndone({ to, until, database, pattern, isOnlyRewound }) {
-    this.#settle(this.#open().filter(({ change }) => pattern === '*' && !isOnlyRewound
+  onUndone({ to, until, database, pattern, isOnlyRewound, by, client }) {
+    this.#settle(this.#open().filter(({ change }) => pattern === '*' && !isOnlyRewound && (by ?? client) === undefined
       && to < change.revision && change.revision <= until
       && (database === null || change.databases.every(each => each === database))));
   }

@@ -3,7 +3,7 @@
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js
 //                             ├─ value.js     a value: types.js and strings.js read it, rows.js compares, cells.js draws
 //                             ├─ versions.js  the history of the key
-//                             └─ restore.js   the preview and the run of rewind.js
+//                             └─ restore.js   the preview and the run of rewind.js, with writers.js and conflicts.js
 
 import { addressOf } from '../addresses.js';
 import { quoted } from '../bytes.js';
@@ -142,8 +142,9 @@ function restoreChanges() {
 function writeAddress() {
   const fields = { db: selectedDatabase() || null, key: openKey === null ? null : quoted(openKey), at: moments.first.word, compare: moments.second.word };
   if (openPlan) {
-    const { to, until, database, pattern, isOnlyRewound } = openPlan;
-    Object.assign(fields, { to, until, in: database ?? 'all', match: quoted(pattern), only: isOnlyRewound ? 'rewound' : null });
+    const { to, until, database, pattern, isOnlyRewound, by, client, onConflict = null } = openPlan;
+    Object.assign(fields, { to, until, in: database ?? 'all', match: quoted(pattern), only: isOnlyRewound ? 'rewound' : null,
+      by: by === undefined ? null : quoted(by), client: client === undefined ? null : quoted(client), conflicts: onConflict });
   }
   const text = new URLSearchParams(Object.entries(fields).flatMap(([name, field]) => (field === null ? [] : [[name, String(field)]]))).toString();
   history.replaceState(null, '', text ? `#${text}` : location.pathname);
@@ -161,8 +162,10 @@ function readAddress() {
   if (number('undo') > 0) {
     restore.open({ to: number('undo') - 1, until: number('undo'), database: null, pattern: '*' });
   } else if (number('to') !== null && number('until') !== null) {
-    const pattern = searchedBytes(fields.get('match') ?? '*');
-    restore.open({ to: number('to'), until: number('until'), database: number('in'), pattern, isOnlyRewound: fields.has('only') });
+    const bytes = name => (fields.has(name) ? searchedBytes(fields.get(name)) : undefined);
+    const onConflict = ['keep', 'merge', 'restore'].find(each => each === fields.get('conflicts')) ?? (fields.has('by') || fields.has('client') ? 'merge' : undefined);
+    restore.open({ to: number('to'), until: number('until'), database: number('in'), pattern: bytes('match') ?? '*', isOnlyRewound: fields.has('only'),
+      by: bytes('by'), client: bytes('client'), onConflict });
   }
 }
 

@@ -4,9 +4,11 @@ import { quoted, readable } from '../bytes.js';
 import { call, selectedDatabase } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { count } from '../words.js';
+import { drawConflicts } from './conflicts.js';
 import { byId, counted, timeOf } from './elements.js';
-import { Tally, commandOf, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
+import { Tally, commandOf, isVersion4, lastRevision, pages, pin, requireKeys, undoOf, unpin } from './rewind.js';
 import { searchedBytes } from './scan.js';
+import { drawWriters, findWriters, unattributedOf } from './writers.js';
 
 /** The pin of a preview whose tab is closed, and that of a run that can be resumed. */
 const PREVIEW_PIN_SECONDS = 3600;
@@ -17,8 +19,9 @@ const EXAMPLES = 3;
 /** The words for each outcome of REWIND: in a preview, and afterwards. */
 const OUTCOMES = {
   restored: ['to restore', 'restored'],
+  merged: ['to merge', 'merged'],
   deleted: ['to delete (they did not exist)', 'deleted'],
-  skipped: ['kept (written after the interval)'],
+  skipped: ['kept (written since)'],
   expired: ['not restored (the old value has expired)'],
   trimmed: ['not restored (history trimmed by history-max-versions-per-key)'],
   purged: ['not restored (history purged)'],
@@ -54,11 +57,21 @@ export class RestoreDialog {
       event.preventDefault();
       this.#close();
     });
-    byId('restore-scope').addEventListener('change', () => this.open({
-      ...this.#job.plan,
-      pattern: searchedBytes(byId('restore-pattern').value) || '*',
-      database: byId('restore-database').value === '' ? null : Number(byId('restore-database').value)
+    const typed = id => (byId(id).value === '' ? undefined : searchedBytes(byId(id).value));
+    byId('restore-scope').addEventListener('change', ({ target }) => this.#change({
+      pattern: typed('restore-pattern') || '*',
+      database: byId('restore-database').value === '' ? null : Number(byId('restore-database').value),
+      by: typed('restore-by'),
+      client: typed('restore-client'),
+      ...(target.id === 'restore-conflicts' ? { onConflict: target.value } : {})
     }));
+  }
+
+  /** As in `heartwood rewind`, conflicts are merged when a writer is chosen, unless the user says otherwise. */
+  #change(fields) {
+    const old = this.#job.plan;
+    const plan = { ...old, ...fields };
+    this.open(hasWriter(plan) === hasWriter(old) ? plan : { ...plan, onConflict: hasWriter(plan) ? 'merge' : undefined });
   }
 
   /**
@@ -71,9 +84,11 @@ export class RestoreDialog {
       return;
     }
     const old = this.#job;
-    const job = this.#job = { plan, state: 'comparing', tally: new Tally(), pinned: null, undo: null, isStopped: false };
+    const writers = ['to', 'until', 'database', 'pattern'].every(field => old?.plan[field] === plan[field]) ? old.writers : [];
+    const job = this.#job = { plan, state: 'comparing', tally: new Tally(), writers, pinned: null, undo: null, isStopped: false };
     this.#listener.onPlan(plan.needsKeys ? null : plan); // A reload must not get around the check.
     this.#drawPlan(plan);
+    this.#drawWriters(job);
     this.#draw(job, 'Comparing…');
     if (!byId('restore').open) {
       byId('restore').showModal();
@@ -90,12 +105,17 @@ export class RestoreDialog {
         this.#listener.onPlan(job.plan);
         say(byId('restore-interval'), interval);
       }
+      if (writers.length === 0 && plan.key === undefined && !plan.isOnlyRewound && await isVersion4()) {
+        job.writers = await findWriters(plan, () => job === this.#job);
+        this.#drawWriters(job);
+      }
       for (const run = pages(plan, true, job.tally); job === this.#job && !(await run.next()).done;) {
         this.#draw(job, `Comparing: ${counted(job.tally.total, 'key')} so far…`);
       }
       job.state = 'previewed';
       this.#draw(job, job.tally.changed ? `This would change ${counted(job.tally.changed, 'key')}. No key was changed yet.`
-        : leftOutOf(job.tally).length ? 'No key can be changed.' : 'Nothing to undo.');
+        : job.tally.conflictCount > 0 || leftOutOf(job).length > 0 ? 'No key can be changed.' : 'Nothing to undo.');
+      this.#drawConflicts(job, job.tally.changed === 0);
     } catch (error) {
       job.state = 'failed';
       this.#draw(job, `No key was changed. ${error.message}`);
@@ -123,7 +143,7 @@ export class RestoreDialog {
       const isComplete = !job.isStopped || plan.key !== undefined;
       if (isComplete) {
         this.#unfinished.delete(idOf(plan));
-        await this.#release(job);
+        await (needsDecisions(job) ? pin(plan, PREVIEW_PIN_SECONDS) : this.#release(job));
         this.#listener.onPlan(null);
       }
       job.state = isComplete ? 'done' : 'interrupted';
@@ -133,7 +153,35 @@ export class RestoreDialog {
       text = `Interrupted after ${count(job.tally.total)} of ${counted(keyCount, 'key')}. ${error.message}`;
     }
     this.#draw(job, text);
+    if (job.state === 'done' && needsDecisions(job)) {
+      this.#drawConflicts(job, true);
+    }
     this.#listener.onWritten(plan, job.state === 'done');
+  }
+
+  /** Runs the treatment of a conflict, so that the undo of the job includes it. */
+  async #write(job, action) {
+    try {
+      return await action();
+    } finally {
+      job.undo = await undoOf(job.plan);
+      job.state = 'done';
+      this.#draw(job, job.tally.changed ? doneText(job, true) : '');
+      this.#listener.onWritten(job.plan, false);
+    }
+  }
+
+  #drawWriters(job) {
+    if (job === this.#job) {
+      drawWriters(job.writers, job.plan, choice => this.#change(choice));
+    }
+  }
+
+  #drawConflicts(job, mayWrite) {
+    if (job === this.#job) {
+      byId('conflicts').hidden = job.tally.conflictCount === 0;
+      drawConflicts(job.plan, job.tally, mayWrite ? action => this.#write(job, action) : null);
+    }
   }
 
   /** A run is only stopped, after its current page, so that the user sees how far it came. */
@@ -159,11 +207,15 @@ export class RestoreDialog {
   }
 
   /** @param {Plan} plan */
-  #drawPlan({ key, pattern = '*', database, isOnlyRewound }) {
+  #drawPlan({ key, pattern = '*', database, isOnlyRewound, by, client, onConflict = 'keep' }) {
     say(byId('restore-title'), key !== undefined ? `Restore ${quoted(key)}` : isOnlyRewound ? 'Undo a restore' : 'Undo the changes of an interval');
     say(byId('restore-interval'), '');
     byId('restore-scope').hidden = key !== undefined;
     byId('restore-pattern').value = readable(pattern);
+    byId('restore-writer').hidden = Boolean(isOnlyRewound);
+    byId('restore-by').value = by === undefined ? '' : quoted(by);
+    byId('restore-client').value = client === undefined ? '' : quoted(client);
+    byId('restore-conflicts').value = onConflict;
     const one = database ?? selectedDatabase();
     byId('restore-database').replaceChildren(html('option', { value: '' }, 'all databases'), html('option', { value: one }, `database ${one}`));
     byId('restore-database').value = database ?? '';
@@ -177,7 +229,8 @@ export class RestoreDialog {
     const hasRun = ['running', 'done', 'interrupted'].includes(state);
     set(byId('restore'), { 'data-state': state });
     say(byId('restore-status'), text);
-    byId('restore-left-out').replaceChildren(...leftOutOf(tally).map(line => html('li', {}, line)));
+    byId('restore-left-out').replaceChildren(...leftOutOf(job).map(line => html('li', {}, line)));
+    byId('conflicts').hidden ||= state !== 'previewed' && state !== 'done';
     set(byId('restore-progress'), { value: null });
     byId('restore-progress').hidden = state !== 'comparing' && state !== 'running';
     byId('restore-scope').disabled = hasRun;
@@ -195,6 +248,12 @@ export class RestoreDialog {
   }
 }
 
+/** @param {Plan} plan */
+const hasWriter = ({ by, client }) => by !== undefined || client !== undefined;
+
+/** Such a job keeps its pin while the dialog is open, because the treatments read the old values. */
+const needsDecisions = ({ plan, tally }) => tally.conflictCount > 0 && plan.onConflict !== 'restore';
+
 const idOf = ({ to, until }) => `${to}-${until}`;
 
 function doneText({ tally }, isComplete) {
@@ -202,11 +261,13 @@ function doneText({ tally }, isComplete) {
 }
 
 /** @param {Plan} plan */
-async function intervalText({ to, until }) {
+async function intervalText(plan) {
+  const { to, until } = plan;
   const nameOf = async revision => (revision === 0 ? 'the beginning (@0)'
     : `${timeOf((await call(['TIMELINE', 'RESOLVE', `@${revision}`]))[1])} (@${revision})`);
   return until === null ? `The key gets the type, value and expiry that it had at ${await nameOf(to)}, whatever it holds by then.`
-    : `Keys go back to ${await nameOf(to)}. A key that was written after ${await nameOf(until)} is kept as it is.`;
+    : `This undoes the ${plan.isOnlyRewound ? 'restores' : 'writes'}${hasWriter(plan) ? ' of the chosen writer' : ''} after ${await nameOf(to)}, up to ${await nameOf(until)}.`
+      + ' Where a key was written again since, that is a conflict.';
 }
 
 /** @param {Tally} tally */
@@ -219,14 +280,15 @@ function linesOf(tally, hasRun) {
 }
 
 /**
- * The lines that name the keys which do not get their old value.
+ * The lines that name the keys which do not get their old value, except the listed conflicts.
  *
- * @param {Tally} tally
+ * @param {{tally: Tally, writers: import('./writers.js').Writer[], plan: Plan}} job
  */
-function leftOutOf(tally) {
-  const lines = tally.lines.filter(({ outcome }) => LEFT_OUT.includes(outcome)).map(({ database, outcome, keyCount, examples }) =>
+function leftOutOf({ tally, writers, plan }) {
+  const isListed = outcome => outcome === 'skipped' && tally.conflictCount > 0;
+  const lines = tally.lines.filter(({ outcome }) => LEFT_OUT.includes(outcome) && !isListed(outcome)).map(({ database, outcome, keyCount, examples }) =>
     `${counted(keyCount, 'key')} of database ${database} ${OUTCOMES[outcome][0]}: ${examples.map(quoted).join(' ')}`
     + (keyCount > examples.length ? ' and more' : ''));
-  return tally.listsMissing ? lines
+  return tally.isVersion4 ? [...lines, ...unattributedOf(writers, plan)]
     : [...lines, 'Keys whose history was trimmed, purged or excluded are not restored. To name them, this needs cluster version 4.'];
 }

@@ -3,12 +3,19 @@
 
 import { hexOf, quoted } from '../bytes.js';
 import { DATABASE_COUNT, PageSize, call, keptLogin, replyOf, send } from '../commands.js';
+import { literal } from './scan.js';
 
 const PAGE_KEYS = 10_000;
 const MAX_ATTEMPTS = 5;
 
 /** The most names that are kept for each database and outcome. */
 const NAMED = 10;
+
+/** The most conflicts that are kept, those with the largest losses. */
+const KEPT_CONFLICTS = 200;
+
+/** The outcomes of keys that get another value, or are deleted. */
+const CHANGED = ['restored', 'merged', 'deleted'];
 
 /** The outcomes of keys without history. Several pages may report such a key. */
 const MISSING = ['trimmed', 'purged', 'excluded'];
@@ -28,17 +35,38 @@ const TIMEOUT_SECONDS = 600;
  * @property {string} [pattern]
  * @property {boolean} [isOnlyRewound] whether to take only the keys that a REWIND wrote last
  * @property {boolean} [needsKeys] whether `to` is refused if the cluster held no key then
+ * @property {string} [by] the only user whose writes are undone
+ * @property {string} [client] a pattern for the names of the connections whose writes are undone
+ * @property {string} [onConflict] keep, merge or restore; without it, keep
+ */
+
+/**
+ * @typedef {object} Conflict a key that was damaged, and written again since
+ * @property {number} database
+ * @property {string} key
+ * @property {string} type
+ * @property {number} loss how many of its elements stay damaged
+ * @property {boolean} isRecreated
  */
 
 /** Counts the results by database and outcome, and keeps a few examples. */
 export class Tally {
   /** @type {{database: number, outcome: string, keyCount: number, examples: string[]}[]} */
   lines = [];
-  /** False if the cluster is too old to name the keys without history. */
-  listsMissing = true;
+  /** @type {Conflict[]} the largest losses first */
+  conflicts = [];
+  conflictCount = 0;
+  /** False if the cluster is too old for authors, conflicts and the keys without history. */
+  isVersion4 = true;
   #missing = new Set();
 
-  add(database, key, outcome) {
+  /** Takes what REWIND replies for a key. */
+  add(database, [key, outcome, , type, conflictCount, loss, recreated]) {
+    if (conflictCount > 0) {
+      this.conflictCount++;
+      this.conflicts.splice(this.conflicts.findLastIndex(other => other.loss >= loss) + 1, 0, { database, key, type, loss, isRecreated: recreated === 1 });
+      this.conflicts.length = Math.min(this.conflicts.length, KEPT_CONFLICTS);
+    }
     const id = `${database} ${key}`;
     if (MISSING.includes(outcome) && this.#missing.size === this.#missing.add(id).size) {
       return;
@@ -59,7 +87,7 @@ export class Tally {
 
   /** The number of keys that get another value, or are deleted. */
   get changed() {
-    return sum(this.lines.filter(({ outcome }) => outcome === 'restored' || outcome === 'deleted'));
+    return sum(this.lines.filter(({ outcome }) => CHANGED.includes(outcome)));
   }
 }
 
@@ -79,27 +107,68 @@ export async function* pages(plan, isDryRun, tally) {
       throw isErr(cause) && !await knows('UNTIL', 'now') ? new Error('This needs cluster version 3: finish the upgrade of all nodes first.', { cause }) : cause;
     });
   if (plan.key !== undefined) {
-    const [[key, outcome]] = await run(plan.database, keyCommand(plan));
-    tally.add(plan.database, key, outcome);
+    const [result] = await run(plan.database, keyCommand(plan));
+    tally.add(plan.database, result);
     return;
   }
   const pageSize = new PageSize(PAGE_KEYS);
-  tally.listsMissing = await canListMissing();
+  tally.isVersion4 = await isVersion4();
+  if (!tally.isVersion4 && (writerWords(plan).length > 0 || (plan.onConflict ?? 'keep') !== 'keep')) {
+    throw new Error('To choose a writer or a treatment of conflicts, this needs cluster version 4: finish the upgrade of all nodes first.');
+  }
   const words = ['REWIND', 'MATCH', plan.pattern, 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`,
-    tally.listsMissing ? 'WITHMISSING' : 'WITHKEYS', ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
-  for (const database of plan.database === null ? Array(DATABASE_COUNT).keys() : [plan.database]) {
-    if (!tally.listsMissing && await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
+    ...(tally.isVersion4 ? ['WITHMISSING', 'ONCONFLICT', plan.onConflict ?? 'keep', ...writerWords(plan)] : ['WITHKEYS']),
+    ...(plan.isOnlyRewound ? ['ONLYREWOUND'] : [])];
+  for (const database of databasesOf(plan)) {
+    if (!tally.isVersion4 && await isEmpty(database, plan.to) && await isEmpty(database, plan.until)) {
       continue; // Its pages would read the changes of all other databases.
     }
     let cursor = '0';
     do {
       const [, next, , results] = await pageSize.read(count => run(database, [...words, 'CURSOR', cursor, 'COUNT', count]));
-      results.forEach(([key, outcome]) => tally.add(database, key, outcome));
+      results.forEach(result => tally.add(database, result));
       cursor = next;
       yield;
     } while (cursor !== '0');
   }
 }
+
+/** @param {Plan} plan */
+export const databasesOf = ({ database }) => (database === null ? [...Array(DATABASE_COUNT).keys()] : [database]);
+
+/** @param {Plan} plan */
+export const writerWords = ({ by, client }) => [...(by === undefined ? [] : ['BY', by]), ...(client === undefined ? [] : ['CLIENT', client])];
+
+/**
+ * Runs a plan again for one key of its database.
+ *
+ * @param {Plan} plan
+ * @param {string} key
+ */
+export async function treat(plan, key) {
+  const options = { database: plan.database, timeoutSeconds: TIMEOUT_SECONDS };
+  const choice = ['ONCONFLICT', plan.onConflict, ...writerWords(plan)];
+  let results;
+  if (plan.isOnlyRewound) { // Only pages have that option.
+    const words = ['REWIND', 'MATCH', literal(key), 'TO', `@${plan.to}`, 'UNTIL', `@${plan.until}`, 'ONLYREWOUND', ...choice];
+    let cursor = '0';
+    do {
+      [, cursor, , results] = await callOnce([...words, 'CURSOR', cursor], options);
+    } while (cursor !== '0' && results.length === 0);
+  } else {
+    results = await callOnce([...keyCommand({ ...plan, key }), ...choice], options);
+  }
+  const [, outcome = 'unchanged', , , conflictCount = 0] = results[0] ?? [];
+  return { outcome, conflictCount };
+}
+
+/**
+ * Copies the value that a key had at a revision to a key that does not exist. Returns the outcome.
+ *
+ * @param {Conflict} conflict
+ */
+export const copyBeside = async ({ database, key }, revision, newKey) =>
+  (await callOnce(['REWIND', key, 'TO', `@${revision}`, 'AS', newKey], { database, timeoutSeconds: TIMEOUT_SECONDS }))[0][1];
 
 /** A new leader interrupts a large REWIND, and that error has only the general code ERR. */
 async function callAgainAfterErr(words, options) {
@@ -116,15 +185,14 @@ async function callAgainAfterErr(words, options) {
 
 const callOnce = async (words, options) => replyOf((await send([words], options))[0]);
 
-const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
+export const isEmpty = async (database, revision) => await call(['AT', `@${revision}`, 'DBSIZE'], { database }) === 0;
 
 const isErr = error => error.message.startsWith('ERR ');
 
 /** Tries an option of REWIND with an empty interval. */
 const knows = (...option) => call(['REWIND', 'DB', 'TO', 'now', ...option, 'DRYRUN']).then(() => true, error => !isErr(error));
 
-/** The option needs cluster version 4. */
-const canListMissing = () => knows('WITHMISSING');
+export const isVersion4 = () => knows('WITHMISSING');
 
 /** Refuses a moment at which the cluster held no key: it is probably mistyped, and would delete every key. */
 export async function requireKeys(revision) {
@@ -170,12 +238,14 @@ export async function unpin(plan) {
  * The plan that undoes a run, and keeps what clients have written meanwhile.
  *
  * @param {Plan} plan
- * @param {number} before the last revision before the run
+ * @param {number} [before] the last revision before the run of one key
  * @returns {Promise<Plan>}
  */
 export async function undoOf(plan, before) {
   if (plan.key === undefined) {
-    return { ...plan, to: plan.until, until: await lastRevision(), isOnlyRewound: true };
+    const { database, pattern } = plan;
+    const onConflict = await isVersion4() ? 'merge' : undefined;
+    return { database, pattern, to: plan.until, until: await lastRevision(), isOnlyRewound: true, onConflict };
   }
   const versions = await call(['HISTORY', plan.key, 'NOVALUES', 'COUNT', SEARCHED_VERSIONS], { database: plan.database });
   const [written] = versions.findLast(([revision, , command]) => revision > before && /^rewind/i.test(command)) ?? [];
@@ -192,9 +262,11 @@ export function commandOf(plan, addresses) {
   if (plan.key !== undefined) {
     return keyCommand(plan).map(quoted).join(' ');
   }
-  const pattern = /^[ -&(-~]*$/.test(plan.pattern) ? `'${plan.pattern}'`
-    : `$'${plan.pattern.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`;
-  return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : ` --match ${pattern}`}`
+  const option = (name, bytes) => (bytes === undefined ? '' : ` --${name} ${forShell(bytes)}`);
+  return `heartwood rewind -p ${addresses}${plan.pattern === '*' ? '' : option('match', plan.pattern)}`
     + ` ${plan.database === null ? '--all' : `--db ${plan.database}`} --to @${plan.to} --until @${plan.until}`
-    + (plan.isOnlyRewound ? ' --only-rewound' : '');
+    + (plan.isOnlyRewound ? ' --only-rewound' : '') + option('by', plan.by) + option('client', plan.client)
+    + (plan.onConflict === undefined ? '' : ` --on-conflict ${plan.onConflict}`);
 }
+
+const forShell = bytes => (/^[ -&(-~]*$/.test(bytes) ? `'${bytes}'` : `$'${bytes.replace(/[^ -~]|['\\]/g, byte => `\\x${hexOf(byte)}`)}'`);

@@ -18,8 +18,11 @@ const MAX_NAMES = 2_000_000;
 /** Fewer sampled keys than this give no useful estimate. */
 const MIN_SAMPLED = 30;
 
+/** A glob pattern for exactly these bytes. */
+export const literal = bytes => bytes.replace(/[*?[\\]/g, '\\$&');
+
 /** A glob pattern for all names that contain these bytes. */
-export const containing = bytes => `*${bytes.replace(/[*?[\\]/g, '\\$&')}*`;
+export const containing = bytes => `*${literal(bytes)}*`;
 
 /** The bytes of a search text. In double quotes it may have escapes. */
 export function searchedBytes(text) {

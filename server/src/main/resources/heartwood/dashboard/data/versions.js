@@ -1,10 +1,11 @@
-// The versions of the open key, newest first, one line each. They page back to the horizon.
+// The versions of the open key, newest first, each with its author. They page back to the horizon.
 
 import { quoted } from '../bytes.js';
 import { call, callAll } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { button, byId, timeOf } from './elements.js';
 import { TYPES, sizeText } from './types.js';
+import { authorText } from './writers.js';
 
 const PAGE = 50;
 
@@ -70,9 +71,12 @@ export class Versions {
   /** Reads no whole values, because each may have megabytes. */
   async #read({ database, key, start, versions }) {
     const end = versions.length ? versions.at(-1).revision - 1 : start;
-    const events = await call(['HISTORY', key, 'NOVALUES', 'COUNT', PAGE, ...(end === null ? [] : ['TO', `@${end}`])], { database });
-    const page = events.map(([revision, millis, command, type, , otherKey], i) => ({
-      revision, millis, command, type, otherKey, result: '',
+    const words = ['HISTORY', key, 'NOVALUES', 'COUNT', PAGE, ...(end === null ? [] : ['TO', `@${end}`])];
+    // Before cluster version 4 the option is an error. Any other error is simply repeated.
+    const events = await call([...words, 'WITHAUTHOR'], { database })
+      .catch(async () => (await call(words, { database })).map(event => [...event, null, null]));
+    const page = events.map(([revision, millis, command, type, , ...rest], i) => ({
+      revision, millis, command, type, otherKey: rest.at(-3), author: authorText(rest.at(-2), rest.at(-1)), result: '',
       // The revision of an earlier version cannot be read, but its value lasted until the next one.
       readable: command !== EARLIER ? revision : i > 0 ? events[i - 1][0] - 1 : end ?? this.#moments.now.revision
     }));
@@ -95,12 +99,12 @@ export class Versions {
     return page;
   }
 
-  #makeLine({ revision, readable: shown, millis, command, type, otherKey, result }) {
+  #makeLine({ revision, readable: shown, millis, command, type, otherKey, author, result }) {
     const cause = command === EARLIER ? 'before the horizon'
       : command.toUpperCase().replace('|', ' ') + (otherKey === undefined ? '' : ` ${quoted(otherKey)}`);
     const text = ` → ${type === 'none' ? 'deleted' : result}`;
-    const open = button({ 'data-revision': revision, title: `@${revision} ${cause}${text}` }, () => this.#moments.move({ first: `@${shown}` }),
-      html('time', {}, millis < 0 ? '' : timeOf(millis)), html('code', {}, html('b', {}, cause), text));
+    const open = button({ 'data-revision': revision, title: `@${revision} ${cause}${text}${author && `, by ${author}`}` }, () => this.#moments.move({ first: `@${shown}` }),
+      html('time', {}, millis < 0 ? '' : timeOf(millis)), html('code', {}, html('b', {}, cause), text), author && html('small', {}, author));
     const label = 'Compare with the version before';
     return html('li', {}, open, command === EARLIER ? '' : button({ class: 'step', title: label, 'aria-label': label },
       () => this.#moments.move({ first: `@${revision - 1}`, second: `@${revision}` }), '±'));

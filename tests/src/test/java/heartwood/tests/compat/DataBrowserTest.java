@@ -38,6 +38,7 @@ class DataBrowserTest {
 
   private static final String CELLS = "#rows tr > *";
   private static final String DIFFERING_CELLS = "#rows .differs > *";
+  private static final String CONFLICTS = "#conflicts summary code";
   private static final String VERSIONS = "#versions code";
 
   private LocalCluster cluster;
@@ -324,7 +325,7 @@ class DataBrowserTest {
     browser.awaitText("#restore-status", "This would change 3 keys.");
     assertThat(page.texts("#restore-rows td:not(:last-child)"))
         .isEqualTo(
-            "0|2|to restore|0|1|to delete (they did not exist)|0|1|kept (written after the interval)");
+            "0|2|to restore|0|1|to delete (they did not exist)|0|1|kept (written since)");
     assertThat(client.get("price:1")).isEqualTo("bad");
     assertThat(pins()).hasSize(1);
 
@@ -336,7 +337,7 @@ class DataBrowserTest {
         .matches(
             "heartwood rewind -p \\S+ --match 'price:\\*' --db 0 --to "
                 + after
-                + " --until @\\d+ --only-rewound");
+                + " --until @\\d+ --only-rewound --on-conflict merge");
 
     page.click("#restore-undo");
     page.click("#restore-run");
@@ -363,8 +364,108 @@ class DataBrowserTest {
     page.awaitTexts("#first-revision", "@1");
     page.click("#restore-changes");
     browser.awaitText("#restore-status", "This would change 1 key.");
+    closeDialog();
+  }
+
+  private void closeDialog() {
     page.click("#restore-close");
     Await.until("the pin is removed", BOUND, () -> pins().isEmpty());
+  }
+
+  @Test
+  void versionsNameTheirAuthors() {
+    run("SET draft 1", "CLIENT SETNAME billing-v2", "RENAME draft invoice", "DEL invoice");
+    run("CLIENT SETNAME ", "SET invoice 2");
+
+    load("key=invoice");
+
+    page.awaitTexts("#versions small", "default|default (billing-v2)|default (billing-v2)");
+    assertThat(page.texts(VERSIONS)).isEqualTo("SET → 2|DEL → deleted|RENAMED-FROM draft → 1");
+  }
+
+  @Test
+  void oneWriterIsFoundAndUndoneWhileTheOthersWritesStay() {
+    run("HSET user:1 plan gold city Rome", "HSET user:2 plan gold");
+    String before = now().substring(1);
+    run("CLIENT SETNAME billing[2]", "HSET user:1 plan none", "HSET user:2 plan none");
+    run("CLIENT SETNAME profile", "HSET user:1 city Oslo");
+    load("to=" + before + "&until=" + now().substring(1) + "&in=0");
+    page.awaitTexts("#writer-rows td:not(:last-child)", "default (billing[2])|2|default (profile)|1");
+
+    page.click("#writer-rows button");
+    browser.awaitText("#restore-interval", "of the chosen writer");
+    load(browser.evaluate("location.hash.slice(1)")); // A reload must not widen the undo.
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 2 keys.");
+    assertThat(client.hmget("user:1", "plan", "city")).containsExactly("gold", "Oslo");
+    assertThat(client.hget("user:2", "plan")).isEqualTo("gold");
+    assertThat(pins()).isEmpty();
+  }
+
+  @Test
+  void conflictsShowThreeValuesAndAreTreatedOneByOne() {
+    run("HSET ledger ann 5 bob 7 eve 9", "RPUSH queue a b", "SET id 500", "SET calm old");
+    run("FLUSHALL");
+    long flush = lastRevisionOf("id");
+    run("HINCRBY ledger ann 1", "RPUSH queue c", "INCR id");
+    load("undo=" + flush);
+
+    browser.awaitText("#conflicts-title", "3 keys were written since, and would stay damaged.");
+    assertThat(page.texts(CONFLICTS)).isEqualTo("ledger|queue|id");
+    page.click("#conflicts [data-key=id] summary");
+    page.awaitTexts("#conflicts [open] tbody tr > *", "whole key|500|absent|1");
+    assertThat(browser.text("#conflicts [open]")).contains("old ids again").doesNotContain("Keep");
+    page.click("#restore-run");
+    browser.awaitText("#conflicts-title", "and stay damaged.");
+
+    page.click("#conflicts [data-key=ledger] summary");
+    page.awaitTexts(
+        "#conflicts [open] tbody tr > *", "whole key|3 fields|absent|1 field|field ann|5|absent|1");
+    page.click("#conflicts [data-key=ledger] [value=merge]");
+    browser.awaitText("#conflicts [data-key=ledger] small", "merged, 1 conflict left");
+    assertThat(client.hmget("ledger", "ann", "bob", "eve")).containsExactly("1", "7", "9");
+    page.click("#conflicts [data-key=ledger] :not([inert]) > * > [value=keep]");
+
+    page.click("#conflicts [data-key=queue] [value=copy]");
+    browser.awaitText("#conflicts [data-key=queue]", "The old value is in queue:before.");
+    page.click("#conflicts [data-key=queue] [value=copy]");
+    browser.awaitText("#conflicts [data-key=queue]", "BUSYKEY");
+    page.awaitCount("#conflicts [data-key=queue] [value=merge]", 0);
+    page.click("#conflicts [data-key=queue] [value=keep]");
+    assertThat(client.lrange("queue:before", 0, -1)).containsExactly("a", "b");
+    assertThat(client.lrange("queue", 0, -1)).containsExactly("c");
+
+    page.click("#conflicts [data-key=id] [value=restore]");
+    page.awaitTexts("#conflicts small", "kept|kept|restored");
+    assertThat(client.get("id")).isEqualTo("500");
+
+    page.click("#restore-undo");
+    page.click("#restore-run");
+    browser.awaitText("#restore-status", "Changed 4 keys.");
+    assertThat(client.get("id")).isEqualTo("1");
+    assertThat(client.hkeys("ledger")).containsExactly("ann");
+    assertThat(pins()).isEmpty();
+  }
+
+  @Test
+  void manyConflictsOfOneKeyArePagedAndCanAllBeOverwritten() {
+    fill(30, i -> Stream.of("f" + i, "old"), "HSET", "hash");
+    run("FLUSHALL");
+    long flush = lastRevisionOf("hash");
+    fill(30, i -> Stream.of("f" + i, "new"), "HSET", "hash");
+    load("undo=" + flush);
+    page.click("#conflicts summary");
+    page.click("#conflicts .link");
+    page.awaitCount("#conflicts tbody tr", 31);
+
+    page.choose("#restore-conflicts", "restore");
+    browser.awaitText("#conflicts-title", "Those writes would be lost.");
+    page.click("#restore-run");
+
+    browser.awaitText("#restore-status", "Changed 1 key.");
+    assertThat(client.hvals("hash")).containsOnly("old");
+    assertThat(pins()).isEmpty();
   }
 
   @Test
@@ -380,9 +481,11 @@ class DataBrowserTest {
 
     browser.awaitText("#restore-status", "Changed 1 key.");
     assertThat(page.texts("#restore-left-out li"))
-        .contains(
-            "1 key of database 0 not restored (history purged): secret",
-            "1 key of database 0 kept (written after the interval): ledger");
+        .isEqualTo("1 key of database 0 not restored (history purged): secret");
+    assertThat(browser.text("#conflicts-title"))
+        .isEqualTo("1 key was written since, and stays damaged.");
+    assertThat(page.texts(CONFLICTS)).isEqualTo("ledger");
+    closeDialog();
   }
 
   @Test
@@ -403,7 +506,7 @@ class DataBrowserTest {
     load("undo=" + flush);
     awaitRewind("This would change");
     assertThat(page.texts("#restore-rows td:nth-child(odd)"))
-        .isEqualTo("0|to restore|0|kept (written after the interval)|1|to restore|3|to restore");
+        .isEqualTo("0|to restore|0|kept (written since)|1|to restore|3|to restore");
     page.hold("word=REWIND.*database=1&");
     page.click("#restore-run");
     // A large run is halfway inside the set. A small one is held after its first database.
@@ -426,7 +529,7 @@ class DataBrowserTest {
       assertThat(client.dbSize()).isEqualTo(reply("AT " + before + " DBSIZE"));
       assertThat(client.get("key:7")).isEqualTo("old:7");
     }
-    assertThat(pins()).isEmpty();
+    closeDialog();
   }
 
   @Test

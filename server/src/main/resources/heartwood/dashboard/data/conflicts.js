@@ -1,0 +1,190 @@
+// The keys that were damaged and written again since. Each opens to its three values and its treatments.
+
+import { quoted, readable } from '../bytes.js';
+import { PageSize, call } from '../commands.js';
+import { html, say, set } from '../svg.js';
+import { clock } from '../words.js';
+import { button, byId, counted, dateOf } from './elements.js';
+import { copyBeside, treat, writerWords } from './rewind.js';
+import { searchedBytes } from './scan.js';
+import { TYPES, sizeText } from './types.js';
+
+const PAGE = 20;
+
+/** A cell shows the start of a longer value. The key's own view has all of it. */
+const MAX_LETTERS = 300;
+
+/**
+ * @typedef {import('./rewind.js').Plan} Plan
+ * @typedef {import('./rewind.js').Conflict} Conflict
+ * @typedef {[type: string, size: number, expiry: number, revision: number, content: string[]] | null} Value
+ * @typedef {[kind: string, name: string | null, before: Value, after: Value, now: Value]} Unit
+ */
+
+/**
+ * @param {Plan} plan
+ * @param {import('./rewind.js').Tally} tally
+ * @param {((action: () => Promise<any>) => Promise<any>) | null} write runs a treatment. Null in a preview, which offers none
+ */
+export function drawConflicts(plan, { conflicts, conflictCount }, write) {
+  const keys = `${counted(conflictCount, 'key was', 'keys were')} written since`;
+  say(byId('conflicts-title'), plan.onConflict === 'restore' ? `${keys}. Those writes would be lost.`
+    : `${keys}, and ${write ? '' : 'would '}${write && conflictCount === 1 ? 'stays' : 'stay'} damaged.`);
+  say(byId('conflicts-note'), [
+    write ? 'Open a key to decide on it.' : 'Open a key to see its values. After the run, you can decide on each.',
+    conflictCount > conflicts.length ? `These are the ${conflicts.length} largest losses; heartwood rewind --conflicts FILE lists all.` : ''
+  ].join(' '));
+  byId('conflict-list').replaceChildren(...conflicts.map(conflict => new ConflictLine(plan, conflict, write).element));
+}
+
+class ConflictLine {
+  #plan;
+  #conflict;
+  #write;
+  #state = html('small', {});
+  #body = html('div', {});
+  #result = html('p', { class: 'note', role: 'status' });
+  #isMerged;
+  element;
+
+  /**
+   * @param {Plan} plan
+   * @param {Conflict} conflict
+   */
+  constructor(plan, conflict, write) {
+    this.#plan = plan;
+    this.#conflict = conflict;
+    this.#write = write;
+    this.#isMerged = plan.onConflict === 'merge';
+    const { key, database, type } = conflict;
+    this.element = html('details', { 'data-key': quoted(key) },
+      html('summary', {}, html('code', {}, quoted(key)), html('span', { class: 'quiet' }, `db ${database} · ${type}`), this.#state), this.#body, this.#result);
+    this.element.addEventListener('toggle', () => this.element.hasAttribute('open') && this.#attempt(() => this.#read()));
+  }
+
+  /** Shows an error in place, and lets one action run at a time. */
+  async #attempt(action) {
+    this.#body.inert = true;
+    try {
+      await action();
+    } catch (error) {
+      this.#report(error.message, true);
+    }
+    this.#body.inert = false;
+  }
+
+  #report(text, isAlarm = false) {
+    say(this.#result, text);
+    set(this.#result, { class: isAlarm ? 'note alarm' : 'note' });
+  }
+
+  /** The whole key comes first, then the parts that a merge leaves as they are. */
+  async #read() {
+    const [whole] = await this.#units('KEEP').next();
+    const units = this.#units('MERGE');
+    const parts = await units.next();
+    const canMerge = parts[0]?.[0] !== 'key';
+    const rows = html('tbody', {}, ...[...(whole ? [whole] : []), ...(canMerge ? parts : [])].map(makeRow));
+    const more = button({ class: 'link' }, () => this.#attempt(async () => {
+      rows.append(...(await units.next()).map(makeRow));
+      more.hidden = units.isDone;
+    }), 'Show more');
+    more.hidden = units.isDone;
+    const heads = ['', 'Before', 'After the damage', 'Now'].map(text => html('th', { scope: 'col' }, text));
+    this.#body.replaceChildren(html('table', {}, html('thead', {}, html('tr', {}, ...heads)), rows), more,
+      ...this.#advice(whole, canMerge, parts).map(text => html('p', { class: 'note' }, text)),
+      this.#write ? this.#makeTreatments(canMerge && !this.#isMerged, whole?.[2]) : '');
+  }
+
+  /** Reads the conflicts of the key in pages. Only the last page may be empty. */
+  #units(mode) {
+    const { to, until, isOnlyRewound } = this.#plan;
+    const { key, database } = this.#conflict;
+    const words = ['TIMELINE', 'CONFLICTS', key, `@${to}`, `@${until}`, 'ONCONFLICT', mode, ...writerWords(this.#plan), ...(isOnlyRewound ? ['ONLYREWOUND'] : [])];
+    const pageSize = new PageSize(PAGE);
+    let cursor = '0';
+    return {
+      isDone: false,
+      /** @returns {Promise<Unit[]>} */
+      async next() {
+        let page = [];
+        while (page.length === 0 && !this.isDone) {
+          [cursor, page] = await pageSize.read(count => call([...words, 'CURSOR', cursor, 'COUNT', count], { database }));
+          this.isDone = cursor === '0';
+        }
+        return page;
+      }
+    };
+  }
+
+  #advice(whole, canMerge, parts) {
+    const [, , before, , now] = whole ?? [];
+    const isCounter = [before, now].every(value => value?.[0] === 'string' && /^\d+$/.test(value[4][0]));
+    return [
+      isCounter && BigInt(now[4][0]) < BigInt(before[4][0]) && 'If this is a counter and you keep it, it can hand out old ids again.',
+      canMerge && parts.length > 0 && this.#conflict.isRecreated && 'The key was created again. If it is another record now, a merge blends the two.',
+      canMerge && !this.#isMerged && (parts.length ? 'A merge restores all other parts, and leaves the listed ones as they are now.'
+        : 'No part is in conflict: a merge restores the damaged parts, and keeps the later writes.')
+    ].filter(Boolean);
+  }
+
+  /** @param {Value | undefined} before */
+  #makeTreatments(canMerge, before) {
+    const name = /** @type {HTMLInputElement} */ (html('input', { value: quoted(`${this.#conflict.key}:before`), 'aria-label': 'Name of the copy', spellcheck: false }));
+    const choice = (value, text, action) => button({ value }, () => this.#attempt(action), text);
+    return html('div', { class: 'tools' },
+      choice('keep', 'Keep', () => this.#settle('kept')),
+      canMerge ? choice('merge', 'Merge', () => this.#treat('merge')) : '',
+      choice('restore', before ? 'Restore the old value' : 'Restore: delete the key', () => this.#treat('restore')),
+      ...(before ? [choice('copy', 'Copy the old value to', () => this.#copy(before[3], searchedBytes(name.value))), name] : []));
+  }
+
+  async #treat(onConflict) {
+    const { key, database } = this.#conflict;
+    const { outcome, conflictCount } = await this.#write(() => treat({ ...this.#plan, database, onConflict }, key));
+    if (outcome === 'expired') {
+      this.#report('Nothing was changed: the old value has expired.', true);
+    } else if (onConflict === 'merge' && conflictCount > 0) {
+      this.#isMerged = true;
+      say(this.#state, `merged, ${counted(conflictCount, 'conflict')} left`);
+      await this.#read();
+    } else {
+      this.#settle(outcome);
+    }
+  }
+
+  async #copy(revision, newKey) {
+    const outcome = await this.#write(() => copyBeside(this.#conflict, revision, newKey));
+    this.#report(outcome === 'expired' ? 'Nothing was copied: the old value has expired.' : `The old value is in ${quoted(newKey)}.`, outcome === 'expired');
+  }
+
+  /** Closes the line, and opens the next one that needs a decision. */
+  #settle(state) {
+    say(this.#state, state);
+    this.#report('');
+    set(this.element, { open: null, class: 'settled' });
+    const next = this.element.parentElement?.querySelector('details:not(.settled)');
+    next?.setAttribute('open', '');
+    (next ?? this.element).querySelector('summary').focus();
+  }
+}
+
+/** @param {Unit} unit */
+const makeRow = ([kind, name, ...values]) => html('tr', {},
+  html('th', { scope: 'row' }, kind === 'key' ? 'whole key' : name === null ? kind : `${kind} ${clipped(readable(name))}`),
+  ...values.map(value => html('td', value ? {} : { class: 'quiet' }, value ? textOf(kind, value) : kind === 'expiry' ? 'none' : 'absent')));
+
+/** A value of a unit that is not absent. */
+function textOf(kind, [type, size, expiry, , content]) {
+  const expires = expiry < 0 ? '' : `expires ${dateOf(expiry)} ${clock(expiry)}`;
+  const parts = content.map(part => readable(String(part)));
+  if (kind === 'expiry') {
+    return expires || 'none';
+  }
+  const text = kind === 'group' ? `${parts[1]} pending, read up to ${parts[0]}`
+    : kind === 'key' && type !== 'string' ? [TYPES[type] ? sizeText(type, size) : type, parts.join(' ')].filter(Boolean).join(': ')
+      : parts.length ? parts.join(' ') : 'present';
+  return [clipped(text), expires].filter(Boolean).join('\n');
+}
+
+const clipped = text => (text.length > MAX_LETTERS ? `${text.slice(0, MAX_LETTERS)}…` : text);

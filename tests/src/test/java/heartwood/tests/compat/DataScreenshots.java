@@ -1,0 +1,86 @@
+package heartwood.tests.compat;
+
+import heartwood.tests.process.RawConnection;
+import heartwood.tests.rig.LocalCluster;
+import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Installed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Takes pictures of the data browser, for a person to look at: versions, writers and conflicts. It
+ * runs only by name. {@code -Dscreenshots.dir} names the folder.
+ */
+class DataScreenshots {
+  private final Path folder = Path.of(System.getProperty("screenshots.dir", "target/screenshots"));
+
+  @Test
+  void take() throws IOException {
+    Installed.require("chromium");
+    Files.createDirectories(folder);
+    try (LocalCluster cluster = LocalCluster.withAdminPorts(1);
+        Browser browser = Browser.open("about:blank");
+        RawConnection client = cluster.connect(1)) {
+      cluster.awaitVersion();
+      DataPage page = new DataPage(browser);
+      int port = cluster.address(1).adminPort();
+      run(client, "ACL SETUSER shop on nopass ~* +@all", "ACL SETUSER billing on nopass ~* +@all");
+      run(client, "AUTH shop x", "CLIENT SETNAME web-1");
+      for (int i = 1; i <= 400; i++) {
+        run(client, "MSET order:%d paid session:%<d on price:eu:%<d 9.90".formatted(i));
+        run(client, "SADD charged order:" + i, "HSET ledger user:" + i + " " + 25 * i);
+      }
+      run(client, "SET next-order 401", "RPUSH mails welcome:7 receipt:399 receipt:400");
+      run(client, "HSET cart:17 owner ada coupon WINTER total 49.90 items [{\"sku\":7,\"n\":2}]");
+      long before = Replied.lastRevision(client);
+      cluster.clock(1).advance(Duration.ofSeconds(40));
+      run(client, "HSET cart:17 items [{\"sku\":7,\"n\":3}] note call-first");
+      run(client, "AUTH billing x", "CLIENT SETNAME billing-v2", "HSET cart:17 total 0.00");
+      run(client, "HDEL cart:17 coupon", "MSET price:eu:1 0 price:eu:2 0");
+
+      page.load(port, "key=cart:17&at=@" + before);
+      browser.awaitText("#value-summary", "differ");
+      browser.awaitText("#versions", "billing-v2");
+      page.click("[data-row='folder price:']");
+      page.click("[data-row='folder order:']");
+      saveAll(browser, "versions");
+
+      page.load(port, "in=0&to=" + before + "&until=" + Replied.lastRevision(client));
+      page.click("#writer-rows button");
+      browser.awaitText("#restore-interval", "chosen writer");
+      browser.awaitText("#restore-status", "This would change");
+      saveAll(browser, "writers");
+
+      before = Replied.lastRevision(client);
+      run(client, "AUTH default x", "CLIENT SETNAME cleanup", "FLUSHALL");
+      long after = Replied.lastRevision(client);
+      run(client, "AUTH shop x", "INCR next-order", "SADD charged order:1001");
+      run(client, "HINCRBY ledger user:7 30", "HINCRBY ledger user:12 15", "RPUSH mails receipt:1");
+      page.load(port, "to=" + before + "&until=" + after);
+      browser.awaitText("#conflicts-title", "would stay");
+      saveAll(browser, "preview");
+      page.click("#restore-run");
+      browser.awaitText("#conflicts-title", "and stay");
+      page.click("#conflicts [data-key=charged] summary");
+      page.click("#conflicts [data-key=charged] [value=merge]");
+      browser.awaitText("#conflicts [open]", "field user:7");
+      saveAll(browser, "conflicts");
+    }
+  }
+
+  private static void run(RawConnection client, String... lines) throws IOException {
+    for (String line : lines) {
+      client.call(line.split(" ", -1));
+    }
+  }
+
+  private void saveAll(Browser browser, String name) throws IOException {
+    browser.emulate(400, 1000, "dark");
+    Files.write(folder.resolve("data-" + name + "-narrow.png"), browser.screenshot());
+    browser.emulate(1440, 900, "light");
+    Files.write(folder.resolve("data-" + name + ".png"), browser.screenshot());
+  }
+}
