@@ -35,7 +35,9 @@ class WatchKillsTest {
   private static final int NODES = 3;
   private static final Duration BOUND = Duration.ofMinutes(5);
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final long MAX_BACKOFF_NANOS = 100_000_000;
+
+  /** With much shorter pauses, the failed attempts use up the CPU time. */
+  private static final long MAX_BACKOFF_NANOS = 3_000_000_000L;
 
   /** The numbers that clients were told they have written. */
   private final Queue<Integer> written = new ConcurrentLinkedQueue<>();
