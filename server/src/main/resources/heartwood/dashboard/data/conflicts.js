@@ -27,20 +27,29 @@ const MAX_LETTERS = 300;
  * @param {((action: () => Promise<any>) => Promise<any>) | null} write runs a treatment. Null in a preview, which offers none
  */
 export function drawConflicts(plan, { conflicts, conflictCount }, write) {
-  const keys = `${counted(conflictCount, 'key was', 'keys were')} written since`;
-  say(byId('conflicts-title'), plan.onConflict === 'restore' ? `${keys}. Those writes would be lost.`
-    : `${keys}, and ${write ? '' : 'would '}${write && conflictCount === 1 ? 'stays' : 'stay'} damaged.`);
+  const mended = new Set();
+  const drawTitle = () => {
+    const left = conflictCount - mended.size;
+    const fate = plan.onConflict === 'restore' ? '. Those writes would be lost.' : `, and ${!write ? 'would stay' : left === 1 ? 'stays' : 'stay'} damaged.`;
+    say(byId('conflicts-title'), left === 0 ? 'No conflict is left.' : `${counted(left, 'key was', 'keys were')} written since${fate}`);
+    set(byId('conflicts-title'), { class: left === 0 ? null : 'alarm' });
+  };
+  drawTitle();
   say(byId('conflicts-note'), [
     write ? 'Open a key to decide on it.' : 'Open a key to see its values. After the run, you can decide on each.',
     conflictCount > conflicts.length ? `These are the ${conflicts.length} largest losses; heartwood rewind --conflicts FILE lists all.` : ''
   ].join(' '));
-  byId('conflict-list').replaceChildren(...conflicts.map(conflict => new ConflictLine(plan, conflict, write).element));
+  byId('conflict-list').replaceChildren(...conflicts.map(conflict => new ConflictLine(plan, conflict, write, () => {
+    mended.add(conflict);
+    drawTitle();
+  }).element));
 }
 
 class ConflictLine {
   #plan;
   #conflict;
   #write;
+  #onMended;
   #state = html('small', {});
   #body = html('div', {});
   #result = html('p', { class: 'note', role: 'status' });
@@ -51,10 +60,11 @@ class ConflictLine {
    * @param {Plan} plan
    * @param {Conflict} conflict
    */
-  constructor(plan, conflict, write) {
+  constructor(plan, conflict, write, onMended) {
     this.#plan = plan;
     this.#conflict = conflict;
     this.#write = write;
+    this.#onMended = onMended;
     this.#isMerged = plan.onConflict === 'merge';
     const { key, database, type } = conflict;
     this.element = html('details', { 'data-key': quoted(key) },
@@ -142,13 +152,14 @@ class ConflictLine {
   async #treat(onConflict) {
     const { key, database } = this.#conflict;
     const { outcome, conflictCount } = await this.#write(() => treat({ ...this.#plan, database, onConflict }, key));
-    if (outcome === 'expired') {
-      this.#report('Nothing was changed: the old value has expired.', true);
+    if (['expired', 'purged', 'trimmed', 'excluded'].includes(outcome)) {
+      this.#report(`Nothing was changed, because the old value is gone: ${outcome}.`, true);
     } else if (onConflict === 'merge' && conflictCount > 0) {
       this.#isMerged = true;
       say(this.#state, `merged, ${counted(conflictCount, 'conflict')} left`);
       await this.#read();
     } else {
+      this.#onMended();
       this.#settle(outcome);
     }
   }

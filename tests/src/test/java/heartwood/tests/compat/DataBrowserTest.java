@@ -324,8 +324,7 @@ class DataBrowserTest {
     page.click("#restore-changes");
     browser.awaitText("#restore-status", "This would change 3 keys.");
     assertThat(page.texts("#restore-rows td:not(:last-child)"))
-        .isEqualTo(
-            "0|2|to restore|0|1|to delete (they did not exist)|0|1|kept (written since)");
+        .isEqualTo("0|2|to restore|0|1|to delete (they did not exist)|0|1|kept (written since)");
     assertThat(client.get("price:1")).isEqualTo("bad");
     assertThat(pins()).hasSize(1);
 
@@ -390,7 +389,8 @@ class DataBrowserTest {
     run("CLIENT SETNAME billing[2]", "HSET user:1 plan none", "HSET user:2 plan none");
     run("CLIENT SETNAME profile", "HSET user:1 city Oslo");
     load("to=" + before + "&until=" + now().substring(1) + "&in=0");
-    page.awaitTexts("#writer-rows td:not(:last-child)", "default (billing[2])|2|default (profile)|1");
+    page.awaitTexts(
+        "#writer-rows td:not(:last-child)", "default (billing[2])|2|default (profile)|1");
 
     page.click("#writer-rows button");
     browser.awaitText("#restore-interval", "of the chosen writer");
@@ -438,6 +438,7 @@ class DataBrowserTest {
 
     page.click("#conflicts [data-key=id] [value=restore]");
     page.awaitTexts("#conflicts small", "kept|kept|restored");
+    assertThat(browser.text("#conflicts-title")).startsWith("2 keys");
     assertThat(client.get("id")).isEqualTo("500");
 
     page.click("#restore-undo");

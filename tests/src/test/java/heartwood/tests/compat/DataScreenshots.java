@@ -45,7 +45,6 @@ class DataScreenshots {
       browser.awaitText("#value-summary", "differ");
       browser.awaitText("#versions", "billing-v2");
       page.click("[data-row='folder price:']");
-      page.click("[data-row='folder order:']");
       saveAll(browser, "versions");
 
       page.load(port, "in=0&to=" + before + "&until=" + Replied.lastRevision(client));
@@ -79,8 +78,13 @@ class DataScreenshots {
 
   private void saveAll(Browser browser, String name) throws IOException {
     browser.emulate(400, 1000, "dark");
-    Files.write(folder.resolve("data-" + name + "-narrow.png"), browser.screenshot());
+    save(browser, name + "-narrow");
     browser.emulate(1440, 900, "light");
+    save(browser, name);
+  }
+
+  private void save(Browser browser, String name) throws IOException {
+    browser.await("document.getAnimations().length === 0");
     Files.write(folder.resolve("data-" + name + ".png"), browser.screenshot());
   }
 }
