@@ -4,7 +4,8 @@
 
 It compares a node of the new release with one of the old release, and with one of the new release that
 cluster-version-max keeps from recording authors. Each of 50 clients has its own name. The nodes take turns,
-one wave of requests each, so that they share the machine's noise. Each round starts new nodes. Needs Linux and redis-py.
+one wave of requests each, so that they share the machine's noise. Each measurement starts new nodes, and no
+timer causes a checkpoint: a merge of history on only one node would outweigh the authors. Needs Linux and redis-py.
 """
 import collections
 import contextlib
@@ -26,7 +27,7 @@ ROUNDS = int(sys.argv[3]) if sys.argv[3:] else 5
 SETS = int(sys.argv[4]) if sys.argv[4:] else 200_000
 NODES = {'new': (NEW, []), 'old': (OLD, []), 'new without authors': (NEW, ['--cluster-version-max', '3'])}
 CLIENTS, KEYS = 50, 100_000
-PIPELINES = {1: SETS, 16: 4 * SETS}  # The number of SETs at each depth.
+PIPELINES = {1: SETS, 16: 2 * SETS}  # The number of SETs at each depth.
 MAX_CPU_RATIO, MAX_BYTES = 1.03, 4
 
 
@@ -47,7 +48,8 @@ class Node:
         directory = stack.enter_context(tempfile.TemporaryDirectory())
         self.process = stack.enter_context(subprocess.Popen(
             [*launcher, 'server', '--bind', '127.0.0.1', '--port', str(port), '--dir', directory,
-             '--checkpoint-idle-seconds', '2', *flags], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+             '--checkpoint-idle-seconds', '0', '--replay-max-seconds', '0', *flags],
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
         stack.callback(self.process.terminate)
         self.admin = redis.Redis('127.0.0.1', port, socket_timeout=60)
         until('the node takes writes', lambda: self.admin.set('ready', 1))
@@ -75,7 +77,9 @@ class Node:
         def is_written():
             info = self.admin.info('raft')
             return info['raft_snapshot_index'] == info['raft_applied_index']
+        self.admin.config_set('checkpoint-idle-seconds', 1)
         until('a checkpoint', is_written)
+        self.admin.config_set('checkpoint-idle-seconds', 0)
         time.sleep(2)  # The node samples its size once a second.
         return self.admin.info('history')['data_bytes']
 
@@ -101,14 +105,14 @@ def measure(nodes, depth):
 
 results = collections.defaultdict(list)
 for _ in range(ROUNDS):
-    with contextlib.ExitStack() as cleanup:
-        running = {name: Node(*how, cleanup) for name, how in NODES.items()}
-        for pipeline in reversed(PIPELINES):
+    for pipeline in PIPELINES:
+        with contextlib.ExitStack() as cleanup:
+            running = {name: Node(*how, cleanup) for name, how in NODES.items()}
             costs = measure(running, pipeline)
-            print(f'pipeline {pipeline}:', '; '.join(f'{n} {c[1]:.2f} us, {c[0]:.1f} bytes' for n, c in costs.items()), flush=True)
-            for other in list(NODES)[1:]:
-                results[pipeline, other].append((costs['new'][1] / costs[other][1], costs['new'][0] - costs[other][0]))
-        assert running['new'].admin.info('history')['history_authors'] >= CLIENTS
+            assert running['new'].admin.info('history')['history_authors'] >= CLIENTS
+        print(f'pipeline {pipeline}:', '; '.join(f'{n} {c[1]:.2f} us, {c[0]:.1f} bytes' for n, c in costs.items()), flush=True)
+        for other in list(NODES)[1:]:
+            results[pipeline, other].append((costs['new'][1] / costs[other][1], costs['new'][0] - costs[other][0]))
 
 is_cheap = True
 for (pipeline, other), rounds in results.items():
