@@ -71,6 +71,7 @@ class Cluster:
 
     def client(self, node, password, user=None):
         return redis.Redis('127.0.0.1', self.ports[node][1], username=user, password=password,
+                           client_name=None if user else f'client-{node}',
                            socket_timeout=60, single_connection_client=True, **self.tls)
 
     def accepts(self, node, password, user=None):
@@ -273,6 +274,9 @@ def upgrade(cluster):
 
     admin = cluster.client(2, password)
     until('the next version', lambda: admin.info('raft')['raft_cluster_version'] > old_version)
+    admin.set('marker', 'upgraded')
+    authors = [version[-2:] for version in admin.execute_command('HISTORY', 'marker', 'WITHAUTHOR')]
+    assert authors == [[b'default', b'client-2'], [None, None], [None, None]], authors
     admin.execute_command('ACL', 'SETUSER', 'app', 'on', '>app', '+ping')
     admin.execute_command('ACL', 'SETUSER', 'default', '>second')
     for node in NODES:
