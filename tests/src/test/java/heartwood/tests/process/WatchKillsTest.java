@@ -36,8 +36,8 @@ class WatchKillsTest {
   private static final Duration BOUND = Duration.ofMinutes(5);
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /** With much shorter pauses, the failed attempts use up the CPU time. */
-  private static final long MAX_BACKOFF_NANOS = 3_000_000_000L;
+  /** A long run pauses longer after a failed attempt, or those use up the CPU time. */
+  private static final long MAX_BACKOFF_NANOS = 300_000L * COUNT;
 
   /** The numbers that clients were told they have written. */
   private final Queue<Integer> written = new ConcurrentLinkedQueue<>();
