@@ -63,13 +63,13 @@ info() {
   redis-cli -h 127.0.0.1 "${@:2}" INFO everything | tr -d '\r' | sed -n "s/^$1://p"
 }
 
-# stop_last [CODE]: ends the process that was started last, as a service manager does, and expects that exit code, or 0.
+# Ends the process that was started last, as a service manager does, and expects the exit code $exit_code, or 0.
 stop_last() {
   local status=0
   kill -TERM "${pids[-1]}"
   wait "${pids[-1]}" || status=$?
   unset 'pids[-1]'
-  [ "$status" = "${1:-0}" ] || fail "the node has ended with exit code $status"
+  [ "$status" = "${exit_code:-0}" ] || fail "the node has ended with exit code $status"
 }
 
 # The first of 500 ports on which nothing listens.
