@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Flushes a shop under traffic, and runs the recipe of docs/undo.md in a shell. Only its port, its
  * revisions and the ledger's amount are changed.
  */
+@Tag("slow")
 @Tag("long")
 class UndoPageTest {
   private static final Duration BOUND = Duration.ofMinutes(3);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * Two services write the same hashes through followers, and {@code heartwood rewind} undoes the
  * writes of one. The full size is {@code -Drewind.seconds=60}.
  */
+@Tag("slow")
 @Tag("long")
 class RewindWriterTest {
   private static final long BAD_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("rewind.seconds", 2));
