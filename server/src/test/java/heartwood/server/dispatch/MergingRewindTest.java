@@ -1,14 +1,17 @@
 package heartwood.server.dispatch;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.storage.Cursor;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Examples of REWIND with a policy for conflicts or an author, and of the reads beside it. */
 class MergingRewindTest {
@@ -213,6 +216,33 @@ class MergingRewindTest {
     assertThat(plain(client.heard.get(0))).matches("k merged \\d+ \\w+ 0 0 0");
     assertThat(total - SIZE - addedSince).isGreaterThan(5);
     assertThat(call(count)).isEqualTo(Integer.toString(total));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ONCONFLICT MERGE", "CLIENT bad*"})
+  void aMergeDoesNotScanTheNewMembersAgainForEachWindow(String options) {
+    int oldCount = 3000;
+    int newCount = 3000;
+    fill(oldCount, i -> "SADD k old" + i);
+    damage(BAD + "DEL k");
+    fill(SIZE, i -> "SADD k early" + i);
+    rig.engine.limitJobs(new JobLimits(16_000, 5000));
+    long stepsBefore = rig.state.store().scanSteps();
+
+    client.send("REWIND k TO " + to + " UNTIL " + until + " " + options);
+    rig.applyOnce();
+    rig.applyOnce();
+    rig.isApplyStuck = false;
+    fill(
+        1,
+        i ->
+            IntStream.range(0, newCount)
+                .mapToObj(n -> " new" + n)
+                .collect(joining("", "SADD k", "")));
+
+    assertThat(plain(client.heard.get(0))).matches("k merged \\d+ set 0 0 0");
+    assertThat(call("SCARD k")).isEqualTo(Integer.toString(oldCount + SIZE + newCount));
+    assertThat(rig.state.store().scanSteps() - stepsBefore).isLessThan(6L * (oldCount + newCount));
   }
 
   @Test

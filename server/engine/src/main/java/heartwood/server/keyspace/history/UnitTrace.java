@@ -10,6 +10,7 @@ import heartwood.server.keyspace.limit.Slice;
 import heartwood.storage.Past;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +107,7 @@ final class UnitTrace {
       if (!slice.tryTakeRow(0)) {
         return false;
       }
+      narrow(past, type);
       list(past.unitsAt(top, type), slice);
       if (others.exists()) {
         list(past.unitsAt(others.before(), type), slice);
@@ -120,6 +123,22 @@ final class UnitTrace {
       }
     }
     return true;
+  }
+
+  /**
+   * Ends the window where the key's largest value fills it. Otherwise the scan of a small value
+   * would go far ahead, and pass all rows that clients have added since, again for each window.
+   */
+  private void narrow(KeyPast past, UnitType type) {
+    List<byte[]> ids =
+        Stream.of(past.damage.toRevision(), past.damage.untilRevision(), top)
+            .map(each -> past.unitsAt(each, type))
+            .max(Comparator.comparingLong(units -> units.entry.size()))
+            .orElseThrow()
+            .ids(from, end, capacity + 1);
+    if (ids.size() > capacity) {
+      end = ids.get(capacity);
+    }
   }
 
   private void list(Units units, Slice slice) {
