@@ -23,12 +23,15 @@ public final class DumpPayload {
   private final int offset;
   private final int bodyBytes;
   private final Dialect dialect;
+  private final boolean readsDocuments;
 
-  private DumpPayload(byte[] array, int offset, int bodyBytes, Dialect dialect) {
+  private DumpPayload(
+      byte[] array, int offset, int bodyBytes, Dialect dialect, boolean readsDocuments) {
     this.array = array;
     this.offset = offset;
     this.bodyBytes = bodyBytes;
     this.dialect = dialect;
+    this.readsDocuments = readsDocuments;
   }
 
   /** Checks the version and the checksum, but not the value. */
@@ -45,7 +48,12 @@ public final class DumpPayload {
     if (!isOmitted && checksum != Crc64.update(0, array, offset, offset + bodyBytes + 2)) {
       throw new RdbException(Kind.CHECKSUM, "damaged: wrong checksum", bodyBytes + 2L);
     }
-    return new DumpPayload(array, offset, bodyBytes, Dialect.of(version, bodyBytes));
+    return new DumpPayload(array, offset, bodyBytes, Dialect.of(version, bodyBytes), true);
+  }
+
+  /** This payload, for which a JSON document is as unsupported as any other module's value. */
+  public DumpPayload withoutDocuments() {
+    return new DumpPayload(array, offset, bodyBytes, dialect, false);
   }
 
   public boolean hasVersion15() {
@@ -54,7 +62,12 @@ public final class DumpPayload {
 
   public ValueType type() throws RdbException {
     RdbInput input = body(MemoryLimit.NONE);
-    return typeOf(input.unsignedByte(), input);
+    int code = input.unsignedByte();
+    if (mayBeDocument(code)) {
+      requireDocumentId(input);
+      return ValueType.JSON;
+    }
+    return typeOf(code, input);
   }
 
   /** Reads the value. May be called again, for example to check it first and store it then. */
@@ -67,12 +80,28 @@ public final class DumpPayload {
       throws RdbException {
     RdbInput input = body(memory);
     int code = input.unsignedByte();
-    ValueType type = typeOf(code, input);
-    new ValueReader(input, dialect, new HashTemplates(input), visitors.apply(type))
-        .read(type, code);
+    if (mayBeDocument(code)) {
+      JsonEncoding.read(requireDocumentId(input), input, visitors.apply(ValueType.JSON));
+    } else {
+      ValueType type = typeOf(code, input);
+      new ValueReader(input, dialect, new HashTemplates(input), visitors.apply(type))
+          .read(type, code);
+    }
     if (!input.isAtEnd()) {
       throw input.damaged("bytes after the end of the value");
     }
+  }
+
+  private boolean mayBeDocument(int code) {
+    return readsDocuments && code == Codes.MODULE_2;
+  }
+
+  private static long requireDocumentId(RdbInput input) throws RdbException {
+    long moduleId = input.number();
+    if (!JsonEncoding.canRead(moduleId)) {
+      throw UnsupportedData.failure(JsonEncoding.skipOther(moduleId, input), 0);
+    }
+    return moduleId;
   }
 
   private ValueType typeOf(int code, RdbInput input) throws RdbException {

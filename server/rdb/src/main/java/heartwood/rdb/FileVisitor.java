@@ -20,7 +20,7 @@ public interface FileVisitor {
   /**
    * Data that the reader has skipped. Throw to end the reading.
    *
-   * @param what such as {@code a value of the module type ReJSON-RL}
+   * @param what such as {@code a value of the module type MBbloom--}
    * @param key null if the data belongs to no key
    */
   void unsupported(String what, byte @Nullable [] key, long offset);

@@ -92,8 +92,7 @@ public final class RdbFile {
       case Codes.IDLE, Codes.RAM_LRU -> skipNumbers(1);
       case Codes.RESIZEDB -> skipNumbers(2);
       case Codes.SLOT_INFO -> skipNumbers(3);
-      case Codes.MODULE_AUX ->
-          visitor.unsupported(UnsupportedData.skipModuleAux(input), null, offset);
+      case Codes.MODULE_AUX -> skipModuleAux(offset);
       case Codes.KEY_META -> {
         if (dialect == Dialect.VALKEY) {
           visitor.unsupported(UnsupportedData.skipSlotImport(input), null, offset);
@@ -127,6 +126,14 @@ public final class RdbFile {
     }
   }
 
+  private void skipModuleAux(long offset) throws RdbException {
+    long moduleId = input.number();
+    String what = UnsupportedData.skipModuleAux(moduleId, input);
+    if (!JsonEncoding.isJson(moduleId)) { // No document in encoding 3 or 4 depends on it.
+      visitor.unsupported(what, null, offset);
+    }
+  }
+
   private void readKey(int code, long offset) throws RdbException {
     ValueType type =
         UnsupportedData.isValue(code, dialect) ? null : ValueReader.typeOf(code, dialect, input);
@@ -135,7 +142,9 @@ public final class RdbFile {
       visitor.unsupported(metadata, key, offset);
     }
     try {
-      if (type == null) {
+      if (code == Codes.MODULE_2) {
+        readModuleValue(key, offset);
+      } else if (type == null) {
         visitor.unsupported(UnsupportedData.skipValue(code, input), key, offset);
       } else {
         new ValueReader(input, dialect, templates, visitor.key(database, key, expiry))
@@ -146,5 +155,14 @@ public final class RdbFile {
     }
     expiry = ValueVisitor.NO_EXPIRY;
     metadata = null;
+  }
+
+  private void readModuleValue(byte[] key, long offset) throws RdbException {
+    long moduleId = input.number();
+    if (JsonEncoding.canRead(moduleId)) {
+      JsonEncoding.read(moduleId, input, visitor.key(database, key, expiry));
+    } else {
+      visitor.unsupported(JsonEncoding.skipOther(moduleId, input), key, offset);
+    }
   }
 }

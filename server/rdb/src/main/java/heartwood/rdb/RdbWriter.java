@@ -101,6 +101,22 @@ public final class RdbWriter {
     output.raw(part);
   }
 
+  /**
+   * Begins a JSON document in RedisJSON's encoding 3. Its text follows as {@link #stringPart}s, and
+   * then {@link #endDocument}.
+   */
+  public void beginDocument(long textBytes) {
+    beginValue(Codes.MODULE_2);
+    output.number(JsonEncoding.TEXT_ID);
+    output.number(JsonEncoding.STRING_ITEM);
+    output.number(expected.begin(textBytes));
+  }
+
+  public void endDocument() {
+    expected.requireZero();
+    output.number(JsonEncoding.END_OF_ITEMS);
+  }
+
   public void beginList(long size) {
     beginCounted(Codes.LIST, size);
   }

@@ -1,12 +1,13 @@
 package heartwood.rdb;
 
 /**
- * Names and skips data that has no events: that of modules, and Redis' arrays. Each method returns
- * a description of what it has skipped. Stateless.
+ * Names and skips data that has no events: that of most modules, and Redis' arrays. Each method
+ * returns a description of what it has skipped. Stateless.
  */
 final class UnsupportedData {
   private static final String NAME_LETTERS =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  private static final String MODULE_VALUE = "a value of the module type ";
 
   private UnsupportedData() {}
 
@@ -21,18 +22,21 @@ final class UnsupportedData {
       skipArray(input);
       return "an array";
     }
-    String what = "a value of the module type " + moduleName(input.number());
+    long moduleId = input.number();
     if (code == Codes.MODULE_PRE_GA) { // Only the module knows where such a value ends.
-      throw failure(what, input.offset());
+      throw failure(MODULE_VALUE + moduleName(moduleId), input.offset());
     }
-    skipModuleItems(input);
-    return what;
+    return skipModuleValue(moduleId, input);
   }
 
-  static String skipModuleAux(RdbInput input) throws RdbException {
-    String what = "data of the module type " + moduleName(input.number());
+  static String skipModuleValue(long moduleId, RdbInput input) throws RdbException {
     skipModuleItems(input);
-    return what;
+    return MODULE_VALUE + moduleName(moduleId);
+  }
+
+  static String skipModuleAux(long moduleId, RdbInput input) throws RdbException {
+    skipModuleItems(input);
+    return "data of the module type " + moduleName(moduleId);
   }
 
   static String skipKeyMetadata(RdbInput input) throws RdbException {

@@ -69,6 +69,7 @@ final class ValueReader {
       case SORTED_SET -> readSortedSet(code);
       case HASH -> readHash(code);
       case STREAM -> new StreamReader(input, code, visitor).read();
+      case JSON -> throw new IllegalArgumentException("a document is the value of a module");
     }
     visitor.end();
   }

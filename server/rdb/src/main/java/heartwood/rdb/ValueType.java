@@ -7,5 +7,6 @@ public enum ValueType {
   SET,
   SORTED_SET,
   HASH,
-  STREAM
+  STREAM,
+  JSON
 }

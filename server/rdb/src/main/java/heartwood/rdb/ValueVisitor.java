@@ -61,5 +61,8 @@ public interface ValueVisitor {
   /** A pending entry of the last group that XNACK has released, so it has no consumer. */
   default void released(EntryId id) {}
 
+  /** A whole JSON document as text in UTF-8. The reader has not checked it. */
+  default void document(byte[] text) {}
+
   default void end() {}
 }

@@ -68,7 +68,9 @@ class DumpPayloadTest {
           10 | 10 09 09000000 0100 0101 ff  | has too few elements
           10 | 0b 08 03000000 00000000      | has integers of 3 bytes
           80 | 16 01 0166 0176 feffffffffffffff | the negative expiry -2
-          10 | 07 8145e25238df912c03 00     | a value of the module type ReJSON-RL
+          10 | 07 8145e25238df912c03 00     | module opcode 0 in a JSON document (expected: 5)
+          10 | 07 8145e25238df912c05 00     | a value of the module type ReJSON-RL in encoding 5
+          10 | 07 813016e5a289bef804 00     | a value of the module type MBbloom--
           14 | 1c 01 00 00 00 0161          | unsupported data: an array
           13 | f3 01 00000000 00 00 00      | key metadata of a module
           """)

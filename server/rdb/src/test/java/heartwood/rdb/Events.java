@@ -68,6 +68,11 @@ final class Events implements FileVisitor, ValueVisitor {
   }
 
   @Override
+  public void document(byte[] text) {
+    events.add(text(text));
+  }
+
+  @Override
   public void element(byte[] element) {
     events.add(text(element));
   }

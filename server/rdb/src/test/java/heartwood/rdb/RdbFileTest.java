@@ -21,9 +21,9 @@ class RdbFileTest {
   static final byte[] UNSUPPORTED =
       Sample.file(
           14,
-          "f7 8145e25238df912c03 0201 00"
+          "f7 813016e5a289bef804 0201 00"
               + ("fc" + Sample.time(1234))
-              + "07 016a 8145e25238df912c03 0101 0300000000 040000000000000000 050161 00"
+              + "07 016a 813016e5a289bef804 0101 0300000000 040000000000000000 050161 00"
               + "1c 0161 02 0105 00 00 0161 01 01 0100000000000000"
               + "f3 01 00000000 0201 00 00 016b 0176");
 
@@ -45,13 +45,18 @@ class RdbFileTest {
   void namesAndSkipsUnsupportedData() throws RdbException {
     assertThat(Events.ofFile(UNSUPPORTED).split("; "))
         .containsExactly(
-            "skipped data of the module type ReJSON-RL - 9",
-            "skipped a value of the module type ReJSON-RL j 31",
+            "skipped data of the module type MBbloom-- - 9",
+            "skipped a value of the module type MBbloom-- j 31",
             "skipped an array a 63",
             "skipped key metadata of a module k 92",
             "key 0 k 0",
             "STRING",
             "v");
+  }
+
+  @Test
+  void auxiliaryDataOfRedisJsonIsIgnored() throws RdbException {
+    assertThat(Events.ofFile(Sample.file(14, "f7 8145e25238df912c03 0201 050161 00"))).isEmpty();
   }
 
   @Test

@@ -151,7 +151,13 @@ record Sample(String name, int version, String hex, String events) {
               "Valkey's field expiry",
               80,
               "16 02 0166 0176" + time(9) + "0167 0177" + time(-1),
-              "HASH; f v 9; g w 0"));
+              "HASH; f v 9; g w 0"),
+          new Sample("JSON as text", 10, "07 8145e25238df912c03 05 03 5b315d 00", "JSON; [1]"),
+          new Sample(
+              "JSON as CBOR",
+              14,
+              "07 8145e25238df912c04 05" + string("a2 6161 82 20f6 6162 d855 44 0000c03f") + "00",
+              "JSON; {\"a\":[-1,null],\"b\":[150000e-5]}"));
 
   byte[] payload() {
     return payload(bytes(hex), version);

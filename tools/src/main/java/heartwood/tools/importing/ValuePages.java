@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * neither blocks the server nor fills this tool's memory. Confined to one thread.
  */
 final class ValuePages {
+  static final String JSON_TYPE = "ReJSON-RL";
+
   private static final int MAX_PAGE_ELEMENTS = 2000;
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -46,6 +48,7 @@ final class ValuePages {
           case "zset" -> ValueType.SORTED_SET;
           case "hash" -> ValueType.HASH;
           case "stream" -> ValueType.STREAM;
+          case JSON_TYPE -> ValueType.JSON;
           default -> null;
         };
     if (type == null) {
@@ -64,6 +67,7 @@ final class ValuePages {
         case SORTED_SET -> scan("ZSCAN", page -> readMembers(page, visitor));
         case HASH -> scan("HSCAN", page -> readFields(page, visitor));
         case STREAM -> readStream(visitor);
+        case JSON -> readDocument(visitor);
       }
     } catch (KeyChanged e) {
       visitor.end(); // The value is incomplete, which the comparison finds.
@@ -81,6 +85,14 @@ final class ValuePages {
       if (part.length < ValueVisitor.PART_BYTES) {
         return;
       }
+    }
+  }
+
+  /** The legacy root path gives the same reply on all servers, and is the default. */
+  private void readDocument(ValueVisitor visitor) {
+    Reply text = call("JSON.GET", key);
+    if (!(text instanceof Reply.Null)) {
+      visitor.document(Words.bytes(text));
     }
   }
 

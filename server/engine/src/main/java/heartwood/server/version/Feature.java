@@ -147,6 +147,9 @@ public enum Feature {
   /** RESTORE reads the payloads of RDB version 15. */
   RDB_15(4),
 
+  /** RESTORE reads the payloads of RedisJSON. */
+  JSON_PAYLOADS(4),
+
   /** RESTORE and the importer accept streams that Redis accepts, though they are inconsistent. */
   LENIENT_STREAM_IMPORT(4);
 

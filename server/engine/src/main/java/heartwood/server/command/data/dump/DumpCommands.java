@@ -86,7 +86,7 @@ public final class DumpCommands {
       if (payload.hasVersion15() && !keyspace.has(Feature.RDB_15)) {
         throw new CommandException(WRONG_FOOTER);
       }
-      return payload;
+      return keyspace.has(Feature.JSON_PAYLOADS) ? payload : payload.withoutDocuments();
     } catch (RdbException e) {
       throw new CommandException(WRONG_FOOTER);
     }
