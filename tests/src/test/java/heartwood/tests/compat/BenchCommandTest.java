@@ -24,7 +24,8 @@ class BenchCommandTest {
   private static final String ALL_LOADS =
       "ping,set,get,incr,mset,hset,hget,lpush,rpush,lpop,rpop,lrange,sadd,zadd,zrange,xadd,"
           + "ycsb-a,ycsb-b,ycsb-c,ycsb-d,ycsb-e,ycsb-f,overwrite,hgetall,update-hash,create-hash,"
-          + "update-zset,create-zset,update-large-hash,update-large-zset";
+          + "update-zset,create-zset,update-large-hash,update-large-zset,"
+          + "session-set,session-hash,jobs";
 
   private final StringWriter table = new StringWriter();
   private final StringWriter progress = new StringWriter();
@@ -47,7 +48,7 @@ class BenchCommandTest {
     }
     List<String> lines = table.toString().lines().toList();
     assertThat(lines).hasSize(1 + 2 * ALL_LOADS.split(",").length);
-    assertThat(lines.get(0)).contains("replies/s", "p99 ms");
+    assertThat(lines.get(0)).contains("replies/s", "p99 ms", "expired %");
     assertThat(lines.get(0)).as("a column for errors:%n%s", progress).doesNotContain("errors");
     assertThat(Files.readString(out.resolve("get-3x4.svg"))).contains("heartwood", "redis");
     assertThat(Files.readString(out.resolve("redis-get-3x4.hlog"))).contains("Tag=round1");
@@ -154,8 +155,9 @@ class BenchCommandTest {
 
     assertThat(table.toString())
         .as("%s", progress)
-        .contains("files MB", "bytes/key", "history", "restart s")
+        .contains("files MB", "bytes/key", "history", "restart s", "top thread %")
         .doesNotContain("errors");
+    assertThat(progress.toString()).containsPattern("threads of heartwood: .+ \\d+ %");
     assertThat(data).isEmptyDirectory();
   }
 
@@ -164,6 +166,7 @@ class BenchCommandTest {
     assertThat(run("--loads=get,fly")).isNotZero();
     assertThat(run("--clients=0")).isNotZero();
     assertThat(run("--size=-1")).isNotZero();
+    assertThat(run("--ttl=1500ms")).isNotZero();
   }
 
   private int run(String... arguments) {

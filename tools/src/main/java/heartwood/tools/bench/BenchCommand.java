@@ -42,6 +42,8 @@ import picocli.CommandLine.Spec;
       "On existing strings: overwrite, get-at. On hashes and sorted sets of ten: hgetall,",
       "hgetall-at, update-hash, create-hash, update-zset, create-zset. On one collection",
       "with --keys elements: update-large-hash, update-large-zset.",
+      "Sessions that expire after --ttl, beside --keys that stay: session-set (SET with EX),",
+      "session-hash (HSET and EXPIRE). A job queue, with two scripts for each job: jobs.",
       "Each pop follows a push. Keys begin with bench:, and stay on a server given by --port.",
       "",
       "Example: heartwood bench --against redis --loads set,get --clients 1,50,50x16"
@@ -119,6 +121,13 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean isZipf;
 
   @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      converter = DurationText.class,
+      description = "How long a new session lives, in whole seconds: 2s. Warm up for as long.")
+  private Duration ttl = Duration.ofSeconds(2);
+
+  @Option(
       names = "--rate",
       paramLabel = "N",
       description = "Open loop: total requests per second, whether or not the server keeps up.")
@@ -183,6 +192,7 @@ public final class BenchCommand implements Callable<Integer> {
       throw Failure.usage("--tls needs --port");
     }
     require(rounds >= 1, "--rounds " + rounds);
+    require(ttl.toSeconds() > 0 && ttl.toMillisPart() == 0, "--ttl " + ttl.toMillis() + "ms");
     require(rate >= 0, "--rate " + rate);
     require(duration.toMillis() > 0, "--for " + duration.toMillis() + "ms");
     try (StartedServers started = new StartedServers(directory)) {
@@ -258,7 +268,8 @@ public final class BenchCommand implements Callable<Integer> {
     for (int size : sizes) {
       long usual = Math.max(1, Math.min(USUAL_KEYS, USUAL_DATA_BYTES / Math.max(1, size)));
       for (long keys : keyCounts.isEmpty() ? List.of(usual) : keyCounts) {
-        all.add(new BenchSettings(keys, isZipf, size, warmUp, duration, rounds, rate, restarts()));
+        all.add(
+            new BenchSettings(keys, isZipf, size, ttl, warmUp, duration, rounds, rate, restarts()));
       }
     }
     return all;

@@ -9,6 +9,7 @@ import java.util.Set;
  * @param keys how many different keys there are
  * @param isZipf whether a few keys are asked for much more often than the others
  * @param valueBytes the size of each value
+ * @param ttl how long a new session lives
  * @param warmUp how long clients send before replies count
  * @param duration how long replies are counted
  * @param requestsPerSecond the total rate of all clients in an open loop; 0 for a closed loop
@@ -18,6 +19,7 @@ record BenchSettings(
     long keys,
     boolean isZipf,
     int valueBytes,
+    Duration ttl,
     Duration warmUp,
     Duration duration,
     int rounds,

@@ -82,6 +82,14 @@ final class Comparison {
       }
     }
     trials.forEach(Trial::chargeLastRound); // All at the same moment, before any restart.
+    for (int i = 0; i < targets.size(); i++) {
+      String shares = new Rounds(trials.get(i).rounds()).threads().shares();
+      if (!shares.isEmpty()) {
+        progress.accept(
+            "%s, %s clients, threads of %s: %s"
+                .formatted(load.name(), shape, targets.get(i).name(), shares));
+      }
+    }
     List<Footprint> footprints = trials.stream().map(Trial::end).toList();
     return new Row(load, shape, settings, trials.stream().map(Trial::rounds).toList(), footprints);
   }

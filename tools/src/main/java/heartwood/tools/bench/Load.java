@@ -1,6 +1,7 @@
 package heartwood.tools.bench;
 
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param fill writes the data that the requests need; null if they need none
  * @param requests writes the next requests
  * @param requestsAt makes the requests that read at a revision; null unless the load reads history
+ * @param scripts the Lua scripts that the requests call by their SHA-1
+ * @param expiriesPerRequest how many keys with a time to live a request adds, on average
  */
 record Load(
-    String name, @Nullable Load fill, Writer requests, @Nullable LongFunction<Writer> requestsAt) {
+    String name,
+    @Nullable Load fill,
+    Writer requests,
+    @Nullable LongFunction<Writer> requestsAt,
+    List<String> scripts,
+    double expiriesPerRequest) {
   Load(String name, @Nullable Load fill, Writer requests) {
-    this(name, fill, requests, null);
+    this(name, fill, requests, null, List.of(), 0);
   }
 
   /** Writes requests for one turn. */

@@ -83,6 +83,7 @@ final class LoadRun {
   }
 
   private Measurement run(long seed, long warmUpNanos, long nanos, double requestsPerSecond) {
+    load.scripts().forEach(script -> target.call("SCRIPT", "LOAD", script));
     EventLoopGroup group = Sockets.ofThisMachine().group("bench", 1);
     try {
       List<Channel> channels = connect(group, seed, requestsPerSecond);
@@ -91,13 +92,15 @@ final class LoadRun {
       group.execute(() -> tally.measure(from, until));
       TimeUnit.NANOSECONDS.sleep(warmUpNanos);
       Usage before = Usage.of(target.processes());
+      double expiredBefore = expiredKeys();
       for (Channel channel : channels) {
         long patience = until - System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_REPLY_SECONDS);
         if (!channel.closeFuture().await(patience, TimeUnit.NANOSECONDS)) {
           group.execute(() -> tally.refused("no reply within " + LAST_REPLY_SECONDS + " s"));
         }
       }
-      return group.submit(() -> result(nanos, before)).get();
+      double expired = expiredKeys() - expiredBefore;
+      return group.submit(() -> result(nanos, before, expired)).get();
     } catch (InterruptedException e) {
       throw Failure.interrupted();
     } catch (ExecutionException e) {
@@ -117,7 +120,8 @@ final class LoadRun {
     List<Channel> channels = new ArrayList<>();
     for (int i = 0; i < shape.clients(); i++) {
       RandomRequestParts draw =
-          new RandomRequestParts(seed * shape.clients() + i, keys, settings.valueBytes());
+          new RandomRequestParts(
+              seed * shape.clients() + i, keys, settings.valueBytes(), settings.ttl());
       long first = begin + interval * i / shape.clients(); // Stagger the clients' start times.
       ChannelFuture connecting =
           new Bootstrap()
@@ -164,7 +168,11 @@ final class LoadRun {
     return new EtcdClient(isPut, draw, tally, pace, shape.pipeline()).withProtocol();
   }
 
-  private Measurement result(long nanos, Usage before) {
+  private double expiredKeys() {
+    return load.expiriesPerRequest() == 0 ? Double.NaN : target.info("stats", "expired_keys");
+  }
+
+  private Measurement result(long nanos, Usage before, double expiredKeys) {
     String error = tally.firstError();
     String problem =
         error != null
@@ -174,6 +182,12 @@ final class LoadRun {
     long replies = tally.replies();
     Usage usage = Usage.of(target.processes()).perRequest(before, replies);
     return new Measurement(
-        replies / seconds, tally.executed(), tally.latencies(), tally.errors(), problem, usage);
+        replies / seconds,
+        tally.executed(),
+        tally.latencies(),
+        tally.errors(),
+        problem,
+        usage,
+        100 * expiredKeys / (replies * load.expiriesPerRequest()));
   }
 }

@@ -37,6 +37,9 @@ final class Loads {
   private static final byte[] SMALL_SORTED = bytes("bench:z:");
   private static final byte[] LARGE_HASH = bytes("bench:large-hash");
   private static final byte[] LARGE_SORTED = bytes("bench:large-zset");
+  private static final byte[] SESSION = bytes("bench:session:");
+  private static final byte[] HASH_SESSION = bytes("bench:hash-session:");
+  private static final byte[] DAY_SECONDS = bytes("86400");
   private static final byte[] FIELD = bytes("field");
   private static final byte[][] FIELDS = new byte[10][];
   private static final byte[] ZERO = bytes("0");
@@ -84,6 +87,9 @@ final class Loads {
     add("overwrite", set, set.requests());
     historical("get-at", set, "GET", KEY);
     addCollectionLoads();
+    sessions("session-set", 1, Loads::setSession);
+    sessions("session-hash", 2, Loads::putSession);
+    ALL.put("jobs", new JobQueue().load());
     ycsb("ycsb-a", 0.5, Loads::read, Loads::update);
     ycsb("ycsb-b", 0.95, Loads::read, Loads::update);
     ycsb("ycsb-c", 1, Loads::read, Loads::update);
@@ -127,6 +133,31 @@ final class Loads {
     add("update-large-zset", filling(largeSorted), largeSorted);
   }
 
+  /** Writes a session with a number and a time to live, and returns the number of requests. */
+  private interface Session {
+    int write(ByteBuf out, RandomRequestParts draw, long number, byte[] ttlSeconds);
+  }
+
+  /**
+   * Each turn adds a session, so as many expire as are written, at any rate. The preloaded sessions
+   * outlive the run: they give the state its size.
+   */
+  private static void sessions(String name, int requestsEach, Session session) {
+    Load fill = filling((out, draw) -> session.write(out, draw, draw.key(), DAY_SECONDS));
+    Writer requests = (out, draw) -> session.write(out, draw, draw.newKey(), draw.ttlSeconds());
+    ALL.put(name, new Load(name, fill, requests, null, List.of(), 1.0 / requestsEach));
+  }
+
+  private static int setSession(ByteBuf out, RandomRequestParts draw, long number, byte[] ttl) {
+    return request(out, bytes("SET"), numbered(SESSION, number), draw.value(), bytes("EX"), ttl);
+  }
+
+  private static int putSession(ByteBuf out, RandomRequestParts draw, long number, byte[] ttl) {
+    byte[] key = numbered(HASH_SESSION, number);
+    return request(out, bytes("HSET"), key, FIELD, draw.value())
+        + request(out, bytes("EXPIRE"), key, ttl);
+  }
+
   private static Load filling(Writer requests) {
     return new Load("fill", null, requests);
   }
@@ -138,7 +169,9 @@ final class Loads {
           return (out, draw) ->
               request(out, bytes("AT"), moment, bytes(command), numbered(prefix, draw.key()));
         };
-    ALL.put(name, new Load(name, fill, at.apply("now"), revision -> at.apply("@" + revision)));
+    ALL.put(
+        name,
+        new Load(name, fill, at.apply("now"), revision -> at.apply("@" + revision), List.of(), 0));
   }
 
   private static Load add(String name, Writer requests) {

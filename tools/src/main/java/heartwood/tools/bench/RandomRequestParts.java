@@ -3,6 +3,7 @@ package heartwood.tools.bench;
 import heartwood.resp.netty.RequestEncoder;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.SplittableRandom;
 
 /** The random parts of one client's requests. Confined to one thread. */
@@ -16,14 +17,17 @@ final class RandomRequestParts {
   private final SplittableRandom random;
   private final KeyChoice keys;
   private final byte[] value;
+  private final byte[] ttlSeconds;
 
   /**
    * @param valueBytes the size of each value
+   * @param ttl how long a new session lives
    */
-  RandomRequestParts(long seed, KeyChoice keys, int valueBytes) {
+  RandomRequestParts(long seed, KeyChoice keys, int valueBytes, Duration ttl) {
     this.random = new SplittableRandom(seed);
     this.keys = keys;
     this.value = letters(valueBytes);
+    this.ttlSeconds = bytes(Long.toString(ttl.toSeconds()));
   }
 
   /** The number of the next key. */
@@ -46,6 +50,10 @@ final class RandomRequestParts {
 
   int valueBytes() {
     return value.length;
+  }
+
+  byte[] ttlSeconds() {
+    return ttlSeconds;
   }
 
   int below(int bound) {

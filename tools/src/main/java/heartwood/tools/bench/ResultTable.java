@@ -63,10 +63,12 @@ record ResultTable(List<Target> targets, List<Row> rows) {
     cells.put("p99 ms", number("%.2f", rounds.median(each -> each.millisAt(99))));
     cells.put("max ms", number("%.0f", rounds.highest(each -> each.millisAt(100))));
     cells.put("CPU µs", number("%.1f", rounds.usage(Usage::processorMicros)));
+    cells.put("top thread %", number("%.0f", rounds.threads().topPercent()));
     cells.put("switches", number("%.2f", rounds.usage(Usage::switches)));
     cells.put("disk bytes", number("%.0f", rounds.usage(Usage::diskBytes)));
     cells.put("written", number("%.0f", rounds.usage(Usage::writtenBytes)));
     cells.put("faults", number("%.3f", rounds.usage(Usage::majorFaults)));
+    cells.put("expired %", number("%.0f", rounds.median(Measurement::expiredPercent)));
     Footprint footprint = row.footprints().get(server);
     cells.put("files MB", number("%.0f", footprint.fileBytes() / 1e6));
     cells.put("bytes/key", number("%.0f", footprint.keyBytes()));

@@ -25,6 +25,13 @@ record Rounds(List<Measurement> all) {
     return total / all.stream().mapToDouble(Measurement::perSecond).sum();
   }
 
+  /** The CPU time of each thread in all rounds, in proportion. */
+  ThreadTimes threads() {
+    return all.stream()
+        .map(each -> each.usage().threads().times(each.perSecond()))
+        .reduce(ThreadTimes.NONE, ThreadTimes::plus);
+  }
+
   double highest(ToDoubleFunction<Measurement> figure) {
     return all.stream().mapToDouble(figure).max().orElse(0);
   }

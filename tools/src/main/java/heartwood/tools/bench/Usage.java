@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The total resource usage of a server's processes, as Linux counts it. It includes children that
@@ -16,15 +18,17 @@ import java.util.List;
  *     that dirties one, which can be several times what reaches the disk
  * @param writeCallBytes bytes passed to write calls, on files and sockets alike
  * @param majorFaults page faults that waited for the disk
+ * @param threads the CPU time of each thread that is still running
  */
 record Usage(
     double processorMicros,
     double switches,
     double diskBytes,
     double writeCallBytes,
-    double majorFaults) {
+    double majorFaults,
+    ThreadTimes threads) {
   static final Usage UNKNOWN =
-      new Usage(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+      new Usage(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN, ThreadTimes.NONE);
 
   /** The unit of times in /proc (USER_HZ). */
   private static final double TICK_MICROS = 10_000;
@@ -52,12 +56,13 @@ record Usage(
     double diskBytes = 0;
     double writeCallBytes = 0;
     double faults = 0;
+    Map<ThreadTimes.Name, Double> threads = new HashMap<>();
     try {
       for (Path process : processes) {
         String stat = Files.readString(process.resolve("stat"));
         List<String> io = Files.readAllLines(process.resolve("io"));
         micros += TICK_MICROS * sum(stat, UTIME, CSTIME);
-        switches += switchesOf(process);
+        switches += readThreads(process, threads);
         diskBytes += field(io, "write_bytes: ");
         writeCallBytes += field(io, "wchar: ");
         faults += sum(stat, MAJFLT, CMAJFLT);
@@ -67,7 +72,7 @@ record Usage(
     }
     return processes.isEmpty()
         ? UNKNOWN
-        : new Usage(micros, switches, diskBytes, writeCallBytes, faults);
+        : new Usage(micros, switches, diskBytes, writeCallBytes, faults, new ThreadTimes(threads));
   }
 
   private static double sum(String stat, int firstField, int lastField) {
@@ -85,13 +90,19 @@ record Usage(
         .sum();
   }
 
-  private static long switchesOf(Path process) throws IOException {
+  /** Adds the CPU time of a process's threads to a map, and returns their context switches. */
+  private static long readThreads(Path process, Map<ThreadTimes.Name, Double> micros)
+      throws IOException {
     long switches = 0;
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
       for (Path thread : threads) {
         try {
-          String line = Files.readString(thread.resolve("schedstat")).strip();
-          switches += Long.parseLong(line.substring(line.lastIndexOf(' ') + 1));
+          // The fields are nanoseconds on a processor, nanoseconds of waiting, and time slices.
+          String[] fields = Files.readString(thread.resolve("schedstat")).strip().split(" ", -1);
+          switches += Long.parseLong(fields[2]);
+          String name = Files.readString(thread.resolve("comm")).strip();
+          long id = Long.parseLong(thread.getFileName().toString());
+          micros.put(new ThreadTimes.Name(name, id), Long.parseLong(fields[0]) / 1e3);
         } catch (IOException e) {
           // The thread has just ended.
         }
@@ -114,7 +125,8 @@ record Usage(
         switches + other.switches,
         diskBytes + other.diskBytes,
         writeCallBytes + other.writeCallBytes,
-        majorFaults + other.majorFaults);
+        majorFaults + other.majorFaults,
+        threads.plus(other.threads));
   }
 
   /** The average usage per request since an earlier reading. */
@@ -126,6 +138,7 @@ record Usage(
             (switches - before.switches) / requests,
             (diskBytes - before.diskBytes) / requests,
             (writeCallBytes - before.writeCallBytes) / requests,
-            (majorFaults - before.majorFaults) / requests);
+            (majorFaults - before.majorFaults) / requests,
+            threads.since(before.threads).times(1.0 / requests));
   }
 }

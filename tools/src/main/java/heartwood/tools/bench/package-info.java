@@ -3,7 +3,8 @@
  *
  * <ul>
  *   <li>What is sent: {@link heartwood.tools.bench.Load}, {@link heartwood.tools.bench.Loads},
- *       {@link heartwood.tools.bench.RandomRequestParts}, {@link heartwood.tools.bench.KeyChoice}.
+ *       {@link heartwood.tools.bench.JobQueue}, {@link heartwood.tools.bench.RandomRequestParts},
+ *       {@link heartwood.tools.bench.KeyChoice}.
  *   <li>One measurement: {@link heartwood.tools.bench.LoadRun} with a {@link
  *       heartwood.tools.bench.LoadClient} for each connection, counted by {@link
  *       heartwood.tools.bench.LoopMeasurements}.

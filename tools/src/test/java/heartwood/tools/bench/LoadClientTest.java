@@ -7,6 +7,7 @@ import heartwood.tools.client.ClientOptions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,8 @@ class LoadClientTest {
   private final long now = System.nanoTime();
   private final LoopMeasurements tally = new LoopMeasurements();
   private final Load load = Loads.named(List.of("get")).get(0);
-  private final RandomRequestParts draw = new RandomRequestParts(1, random -> 7, 3);
+  private final RandomRequestParts draw =
+      new RandomRequestParts(1, random -> 7, 3, Duration.ofSeconds(1));
 
   @Test
   void closedLoopSendsTheNextBatchAfterAllReplies() {

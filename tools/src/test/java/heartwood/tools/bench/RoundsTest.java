@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class RoundsTest {
   @Test
   void aCheckpointAfterOneRoundCountsForAllRequests() {
-    Measurement plain = new Measurement(100, 100, new Histogram(1), 0, "", micros(2));
+    Measurement plain = new Measurement(100, 100, new Histogram(1), 0, "", micros(2), Double.NaN);
     Measurement followedByACheckpoint = plain.withLaterUsage(micros(1000), micros(1900));
 
     Rounds rounds = new Rounds(List.of(plain, followedByACheckpoint, plain));
@@ -19,13 +19,13 @@ class RoundsTest {
 
   @Test
   void aRoundWithoutRepliesDoesNotHideTheOthers() {
-    Measurement plain = new Measurement(100, 100, new Histogram(1), 0, "", micros(2));
-    Measurement stalled = new Measurement(0, 0, new Histogram(1), 0, "", Usage.UNKNOWN);
+    Measurement plain = new Measurement(100, 100, new Histogram(1), 0, "", micros(2), Double.NaN);
+    Measurement stalled = new Measurement(0, 0, new Histogram(1), 0, "", Usage.UNKNOWN, Double.NaN);
 
     assertThat(new Rounds(List.of(plain, stalled)).usage(Usage::processorMicros)).isEqualTo(2);
   }
 
   private static Usage micros(double micros) {
-    return new Usage(micros, 0, 0, 0, 0);
+    return new Usage(micros, 0, 0, 0, 0, ThreadTimes.NONE);
   }
 }
