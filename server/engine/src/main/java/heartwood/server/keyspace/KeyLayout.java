@@ -263,6 +263,11 @@ public final class KeyLayout {
     return raw;
   }
 
+  /** A hash that is the same on all nodes, and that clients cannot predict. */
+  public long hash(byte[] bytes) {
+    return sipHash.hash(bytes);
+  }
+
   /**
    * The raw key of an element with a number. If the number is a hash, this is its position among
    * the members.

@@ -2,6 +2,7 @@ package heartwood.server.types;
 
 import heartwood.server.command.data.DataType;
 import heartwood.server.types.hash.HashType;
+import heartwood.server.types.json.JsonType;
 import heartwood.server.types.list.ListType;
 import heartwood.server.types.set.SetType;
 import heartwood.server.types.stream.StreamType;
@@ -18,7 +19,8 @@ public final class DataTypes {
           ListType.LIST,
           SetType.SET,
           SortedSetType.SORTED_SET,
-          StreamType.STREAM);
+          StreamType.STREAM,
+          JsonType.JSON);
 
   private DataTypes() {}
 }

@@ -24,6 +24,14 @@ public final class LargeChangeException extends RuntimeException {
             + " MB of memory (command-budget), nothing was written");
   }
 
+  /** For a type whose values must fit into one command. */
+  public static LargeChangeException overValueLimit(long maxBytes) {
+    return new LargeChangeException(
+        "ERR the value would be larger than "
+            + (maxBytes >> 20)
+            + " MB (a quarter of command-budget), nothing was written");
+  }
+
   /** Only one node runs a read, so its own memory is the limit. */
   public static LargeChangeException overReadLimit() {
     return new LargeChangeException("ERR the reply is too large for this node's memory");

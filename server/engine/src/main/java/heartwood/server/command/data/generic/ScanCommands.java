@@ -52,7 +52,7 @@ public final class ScanCommands {
                 cursor,
                 options.count(),
                 (key, type) -> {
-                  if ((wanted == null || wanted.equals(type.redisName()))
+                  if ((wanted == null || wanted.equalsIgnoreCase(type.redisName()))
                       && options.matches(key, keyspace.budget())) {
                     found.add(key);
                   }

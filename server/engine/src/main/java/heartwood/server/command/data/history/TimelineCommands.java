@@ -173,7 +173,7 @@ public final class TimelineCommands {
             options.cursor,
             options.count,
             (key, change, type, revision, laterRevision) -> {
-              if ((wanted == null || wanted.equals(type.redisName()))
+              if ((wanted == null || wanted.equalsIgnoreCase(type.redisName()))
                   && options.pattern.matches(key, keyspace.budget())
                   && keyspace.rights().mayRead(args, key)) {
                 found.add(new Difference(key, change, revision, laterRevision));

@@ -1,0 +1,132 @@
+package heartwood.server.types.json.value;
+
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Row;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The element rows of one document. It keeps what it has read, and holds changes back until {@link
+ * #save}. A page's array is never changed. Confined to the thread of its keyspace, valid within one
+ * command.
+ *
+ * <pre>
+ *   03 │ object id 8 │ 01 │ page 8   →   see {@link PageTree} and {@link NameIndex}
+ * </pre>
+ */
+final class Pages {
+  /** The numbers of pages are this far apart. Those between belong to a {@link NameIndex}. */
+  static final int SPACING_BITS = 20;
+
+  private static final byte KIND = 1;
+  private static final byte[] DELETED = {};
+
+  /** What a page costs in memory besides its bytes. */
+  private static final int PAGE_BYTES = 128;
+
+  private static final int READ_STEPS = 600;
+
+  final JsonMeter meter;
+
+  private final Keyspace keyspace;
+  private final long objectId;
+  private final Map<Long, byte[]> known = new HashMap<>();
+  private final Set<Long> changed = new TreeSet<>();
+
+  /** The pages up to this count were allocated by earlier commands. */
+  private long storedCount;
+
+  private long count;
+  private long bytes;
+
+  /**
+   * @param count how many pages were ever allocated
+   * @param bytes of all pages that exist
+   */
+  Pages(Keyspace keyspace, JsonMeter meter, long objectId, long count, long bytes) {
+    this.keyspace = keyspace;
+    this.meter = meter;
+    this.objectId = objectId;
+    this.storedCount = count;
+    this.count = count;
+    this.bytes = bytes;
+  }
+
+  long count() {
+    return count;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** A hash that clients cannot predict. */
+  int hash(byte[] name) {
+    meter.steps(30 + name.length);
+    return (int) keyspace.layout().hash(name);
+  }
+
+  byte[] get(long page) {
+    byte[] content = known.get(page);
+    if (content == null) {
+      meter.steps(READ_STEPS);
+      Row row = keyspace.reads().get(KeyLayout.numberedKey(objectId, KIND, page));
+      if (row == null) {
+        throw new IllegalStateException("a document lacks its page " + page);
+      }
+      meter.collect(PAGE_BYTES + row.value().remaining());
+      content = KeyLayout.bytes(row.value());
+      known.put(page, content);
+    }
+    return content;
+  }
+
+  /** Stores a new page, and returns its number. */
+  long add(byte[] content) {
+    long page = ++count << SPACING_BITS;
+    create(page, content);
+    return page;
+  }
+
+  /** Stores a page that does not exist. */
+  void create(long page, byte[] content) {
+    meter.collect(PAGE_BYTES);
+    known.put(page, DELETED);
+    set(page, content);
+  }
+
+  void set(long page, byte[] content) {
+    byte[] old = get(page);
+    if (!Arrays.equals(old, content)) {
+      meter.collect(content.length - old.length);
+      bytes += content.length - old.length;
+      known.put(page, content);
+      changed.add(page);
+    }
+  }
+
+  void delete(long page) {
+    set(page, DELETED);
+  }
+
+  /** Writes the changed pages under the object of a key. */
+  void save(KeyEntry entry) {
+    for (long page : changed) {
+      byte[] content = get(page);
+      byte[] rawKey = KeyLayout.numberedKey(entry.objectId(), KIND, page);
+      meter.collect(-content.length); // The transaction counts it from now on.
+      if (content.length > 0) {
+        keyspace.writer().putElement(entry, rawKey, content);
+      } else if (page >> SPACING_BITS <= storedCount) {
+        keyspace.writer().deleteElement(entry, rawKey);
+      }
+    }
+    changed.clear();
+    storedCount = count;
+  }
+}
