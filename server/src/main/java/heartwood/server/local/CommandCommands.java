@@ -110,6 +110,10 @@ final class CommandCommands {
       }
     } else if (!args.is(3, "module")) {
       throw Errors.syntax();
+    } else if (args.text(4).equals(JsonModule.NAME)) {
+      table.all().stream()
+          .filter(command -> command.facts().group().equals(JsonModule.GROUP))
+          .forEach(found::add);
     }
     reply.array(found.size());
     found.forEach(command -> reply.bulk(command.name()));

@@ -263,7 +263,11 @@ final class ConnectionCommands {
       field(reply, "role", isMaster ? "master" : "replica");
     }
     reply.bulk("modules");
-    reply.array(0);
+    if (isSentinel) {
+      reply.array(0);
+    } else {
+      JsonModule.list(reply);
+    }
   }
 
   /** SELECT index: the number of databases is fixed. */

@@ -112,6 +112,7 @@ class RedisDirectivesTest {
     assertRefused("rename-command FLUSHALL \"\"\nrename-command GET GET2");
     assertRefused("cluster-announce-tls-port 6380");
     assertRefused("loadmodule /usr/lib/search.so");
+    assertRefused("loadmodule /usr/lib/search.so\nloadmodule /usr/lib/rejson.so");
     assertRefused("replicaof 10.0.0.1 6379");
     assertRefused("maxmemory 100mb\nmaxmemory-policy allkeys-lru");
     assertRefused("maxmemory much");
@@ -135,6 +136,7 @@ class RedisDirectivesTest {
         notify-keyspace-events ""
         aclfile ""
         tls-port 0
+        loadmodule /usr/local/lib/redis/modules/rejson.so
         replicaof no one
         save 900 1
         save 300 10
