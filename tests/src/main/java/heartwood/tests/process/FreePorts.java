@@ -1,5 +1,6 @@
 package heartwood.tests.process;
 
+import heartwood.tools.cluster.FreeBasePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -18,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ports are below the kernel's range for outgoing connections. Otherwise, while a node is
  * down, the kernel could give its port to a connection, even to one that is looking for that node.
+ * They are above the ports of {@link FreeBasePort}, which reserves its own.
  */
 public final class FreePorts {
-  private static final int FIRST = 12_000;
+  private static final int FIRST = FreeBasePort.END;
   private static final int BLOCK = 64;
-  private static final int BLOCKS = 300;
+  private static final int BLOCKS = 260;
   private static final int TRIES = 10 * BLOCKS;
 
   /** The number of blocks that can be reserved at the same time. */
-  private static final int MAX_GUARDS = BLOCKS / 3;
+  private static final int MAX_GUARDS = BLOCKS / 2;
 
   private static final Queue<ServerSocket> GUARDS = new ArrayDeque<>();
 

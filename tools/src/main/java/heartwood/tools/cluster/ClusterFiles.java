@@ -137,6 +137,11 @@ public final class ClusterFiles {
     members(nodeCount, basePort).forEach(member -> FreePorts.require(member, advice));
   }
 
+  /** Whether all ports of a new cluster are free. */
+  static boolean hasFreePorts(int nodeCount, int basePort) {
+    return members(nodeCount, basePort).stream().allMatch(FreePorts::areFree);
+  }
+
   private static List<MemberAddress> members(int nodeCount, int basePort) {
     if (nodeCount < 1 || nodeCount > MAX_NODES) {
       throw Failure.usage("--nodes " + nodeCount + " (expected: 1.." + MAX_NODES + ")");

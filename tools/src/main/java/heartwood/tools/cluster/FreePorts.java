@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.List;
 
 /** Checks that ports are free. Stateless. */
 final class FreePorts {
@@ -17,14 +18,20 @@ final class FreePorts {
    * @param advice the end of the message
    */
   static void require(MemberAddress member, String advice) {
-    int[] ports = {
-      member.redirectPort(), member.proxyPort(), member.peerPort(), member.adminPort()
-    };
-    for (int port : ports) {
+    for (int port : portsOf(member)) {
       if (!isFree(member, port)) {
         throw Failure.failed("port " + port + ", for node " + member.id() + ", is in use" + advice);
       }
     }
+  }
+
+  static boolean areFree(MemberAddress member) {
+    return portsOf(member).stream().allMatch(port -> isFree(member, port));
+  }
+
+  private static List<Integer> portsOf(MemberAddress member) {
+    return List.of(
+        member.redirectPort(), member.proxyPort(), member.peerPort(), member.adminPort());
   }
 
   /** Whether the member could listen on a port. */

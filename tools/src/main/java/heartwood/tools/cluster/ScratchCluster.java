@@ -1,19 +1,13 @@
 package heartwood.tools.cluster;
 
-import heartwood.tools.console.Failure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A temporary cluster. The caller ends its processes, and deletes the directory. Immutable. */
 public final class ScratchCluster {
-  private static final int FIRST_PORT = 10_000;
-  private static final int LAST_PORT = 30_000;
-  private static final int ATTEMPTS = 20;
-
   /** The JVM flags that name this build's class archive, which another build cannot use. */
   private static final String ARCHIVE_FLAGS = "-XX:(SharedArchiveFile|AOTCache)=\\S+";
 
@@ -29,22 +23,8 @@ public final class ScratchCluster {
   public ScratchCluster(Path directory, int nodes, @Nullable Path launcher) {
     this.directory = directory;
     this.nodes = nodes;
-    this.basePort = freeBasePort(nodes);
+    this.basePort = FreeBasePort.find(nodes);
     this.launcher = launcher;
-  }
-
-  private static int freeBasePort(int nodes) {
-    for (int attempt = 1; ; attempt++) {
-      int basePort = RandomGenerator.getDefault().nextInt(FIRST_PORT, LAST_PORT);
-      try {
-        ClusterFiles.requireFreePorts(nodes, basePort);
-        return basePort;
-      } catch (Failure e) {
-        if (attempt == ATTEMPTS) {
-          throw e;
-        }
-      }
-    }
   }
 
   /**
