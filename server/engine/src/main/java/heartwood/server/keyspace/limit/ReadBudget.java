@@ -12,12 +12,14 @@ public final class ReadBudget {
   private long maxRows = Long.MAX_VALUE;
   private boolean isWrite;
   private long steps;
+  private long limitedSteps;
   private long visitedRows;
   private Runnable stepWatch = () -> {};
 
   public void begin(boolean forWrite) {
     isWrite = forWrite;
     steps = 0;
+    limitedSteps = 0;
     visitedRows = 0;
   }
 
@@ -69,6 +71,15 @@ public final class ReadBudget {
     steps += more;
     requireShort(steps / STEPS_A_ROW);
     stepWatch.run();
+  }
+
+  /**
+   * Adds up the steps of work that has one limit for all commands of a revision or a read. Returns
+   * their sum, which the caller checks.
+   */
+  public long addLimitedSteps(long more) {
+    limitedSteps += more;
+    return limitedSteps;
   }
 
   /** Counts a row that is visited, where the number of rows is not known in advance. */

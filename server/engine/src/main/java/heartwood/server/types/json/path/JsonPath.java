@@ -1,0 +1,95 @@
+package heartwood.server.types.json.path;
+
+import heartwood.server.command.CommandException;
+import heartwood.server.types.json.path.Segment.Indexes;
+import heartwood.server.types.json.path.Segment.Names;
+import heartwood.server.types.json.text.Utf8;
+import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.types.json.value.JsonValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A parsed path. It is a JSONPath if it is {@code $}, or begins with {@code $.} or {@code $[}. Any
+ * other is a legacy path. Both select alike, but commands reply with all matches of a JSONPath, and
+ * with one match of a legacy path. Confined to one command.
+ */
+public final class JsonPath {
+  private final List<Segment> segments;
+  private final boolean isLegacy;
+
+  private JsonPath(List<Segment> segments, boolean isLegacy) {
+    this.segments = segments;
+    this.isLegacy = isLegacy;
+  }
+
+  /**
+   * @throws CommandException if the path is malformed
+   */
+  public static JsonPath parse(byte[] text, JsonMeter meter) {
+    Utf8.require(text, 0, text.length);
+    boolean isLegacy = isLegacy(text);
+    return new JsonPath(PathParser.parse(isLegacy ? fromLegacy(text) : text, meter), isLegacy);
+  }
+
+  public static boolean isLegacy(byte[] text) {
+    return text.length == 0
+        || text[0] != '$'
+        || (text.length > 1 && text[1] != '.' && text[1] != '[');
+  }
+
+  /** Turns {@code .} into {@code $}, and both {@code .a} and {@code a} into {@code $.a}. */
+  private static byte[] fromLegacy(byte[] text) {
+    boolean hasDot = text.length > 0 && text[0] == '.';
+    if (hasDot && text.length == 1) {
+      return new byte[] {'$'};
+    }
+    byte[] path = new byte[text.length + (hasDot ? 1 : 2)];
+    path[0] = '$';
+    path[1] = '.';
+    System.arraycopy(text, 0, path, path.length - text.length, text.length);
+    return path;
+  }
+
+  public boolean isLegacy() {
+    return isLegacy;
+  }
+
+  public boolean isRoot() {
+    return segments.isEmpty();
+  }
+
+  /** Whether each segment is one name or one index, so that there is at most one match. */
+  public boolean isStatic() {
+    return segments.stream()
+        .allMatch(
+            segment ->
+                (segment instanceof Names names && names.names().size() == 1)
+                    || (segment instanceof Indexes indexes && indexes.indexes().size() == 1));
+  }
+
+  /** The name with which a static path ends; null if it ends with an index. Not for the root. */
+  public byte @Nullable [] lastName() {
+    return segments.get(segments.size() - 1) instanceof Names last ? last.names().get(0) : null;
+  }
+
+  /** A static path without its last segment. Not for the root. */
+  public JsonPath parent() {
+    return new JsonPath(segments.subList(0, segments.size() - 1), isLegacy);
+  }
+
+  /**
+   * All matches, in RedisJSON's order. A value may match several times.
+   *
+   * @param meter a {@link StepLimit}, if the path is a client's
+   */
+  public List<JsonValue> find(JsonValue root, JsonMeter meter) {
+    return new Search(root, segments, Integer.MAX_VALUE, meter).from(root);
+  }
+
+  /** The first match, or null. */
+  public @Nullable JsonValue first(JsonValue root, JsonMeter meter) {
+    List<JsonValue> matches = new Search(root, segments, 1, meter).from(root);
+    return matches.isEmpty() ? null : matches.get(0);
+  }
+}

@@ -1,0 +1,180 @@
+package heartwood.server.types.json.path;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.types.json.path.Segment.Descent;
+import heartwood.server.types.json.path.Segment.Filter;
+import heartwood.server.types.json.path.Segment.Indexes;
+import heartwood.server.types.json.path.Segment.Names;
+import heartwood.server.types.json.path.Segment.Slice;
+import heartwood.server.types.json.value.JsonKind;
+import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.types.json.value.JsonValue;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One evaluation of a path, depth first. Each level of its recursion is a level of the document, so
+ * a long path does not deepen it.
+ */
+final class Search {
+  static final int STEPS_A_VALUE = 30;
+
+  /** A filter needs only to know whether its path has more than one match. */
+  private static final int MAX_MATCHES_IN_FILTER = 2;
+
+  private final JsonValue root;
+  private final List<Segment> segments;
+  private final int maxMatches;
+  private final JsonMeter meter;
+  private final List<JsonValue> matches = new ArrayList<>();
+
+  Search(JsonValue root, List<Segment> segments, int maxMatches, JsonMeter meter) {
+    this.root = root;
+    this.segments = segments;
+    this.maxMatches = maxMatches;
+    this.meter = meter;
+  }
+
+  JsonMeter meter() {
+    return meter;
+  }
+
+  JsonValue root() {
+    return root;
+  }
+
+  List<JsonValue> from(JsonValue start) {
+    visit(start, 0);
+    return matches;
+  }
+
+  /** The match of a path inside a filter; null if it has none or several. */
+  @Nullable JsonValue onlyMatch(JsonValue start, List<Segment> path) {
+    List<JsonValue> found = new Search(root, path, MAX_MATCHES_IN_FILTER, meter).from(start);
+    return found.size() == 1 ? found.get(0) : null;
+  }
+
+  /** Applies the segments from a position on. Returns false once there are enough matches. */
+  private boolean visit(JsonValue value, int position) {
+    meter.steps(STEPS_A_VALUE);
+    if (position == segments.size() || !value.kind().isContainer()) {
+      return !passes(value, position) || add(value);
+    }
+    Segment segment = segments.get(position);
+    if (segment instanceof Names names) {
+      return value.kind() != JsonKind.OBJECT || visitMembers(value, names, position + 1);
+    }
+    if (segment instanceof Indexes indexes) {
+      return value.kind() != JsonKind.ARRAY || visitElements(value, indexes, position + 1);
+    }
+    if (segment instanceof Slice slice) {
+      return value.kind() != JsonKind.ARRAY || visitSlice(value, slice, position + 1);
+    }
+    boolean isDescent = segment instanceof Descent;
+    if (isDescent && !visit(value, position + 1)) {
+      return false;
+    }
+    for (JsonValue child : value.children()) {
+      boolean isSelected = !(segment instanceof Filter filter) || holds(filter, child);
+      if (isSelected && !visit(child, isDescent ? position : position + 1)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether the remaining segments select a scalar itself. */
+  private boolean passes(JsonValue scalar, int position) {
+    for (int i = position; i < segments.size(); i++) {
+      Segment segment = segments.get(i);
+      if (segment instanceof Filter filter
+          ? !holds(filter, scalar)
+          : !(segment instanceof Descent)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean holds(Filter filter, JsonValue value) {
+    meter.steps(STEPS_A_VALUE);
+    return filter.condition().holds(value, this);
+  }
+
+  private boolean visitMembers(JsonValue object, Names names, int next) {
+    for (byte[] name : names.names()) {
+      meter.steps((long) STEPS_A_VALUE + name.length);
+      JsonValue member = object.member(name);
+      if (member != null && !visit(member, next)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean visitElements(JsonValue array, Indexes indexes, int next) {
+    for (long index : indexes.indexes()) {
+      meter.steps(STEPS_A_VALUE);
+      int at = clamp(index, array.size());
+      if (at < array.size() && !visit(array.child(at), next)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean visitSlice(JsonValue array, Slice slice, int next) {
+    int start = clamp(slice.start(), array.size());
+    int end = clamp(slice.end(), array.size());
+    if (start >= end) {
+      return true;
+    }
+    for (JsonValue element : array.children(start)) {
+      meter.steps(STEPS_A_VALUE);
+      if (element.index() >= end) {
+        break;
+      }
+      if ((element.index() - start) % slice.step() == 0 && !visit(element, next)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** As in RedisJSON, an index before the first element means the first element. */
+  private static int clamp(long index, int size) {
+    return (int) (index < 0 ? Math.max(0, index + size) : Math.min(index, size));
+  }
+
+  private boolean add(JsonValue match) {
+    if (matches.size() >= MAX_MATCHES_IN_FILTER) { // Those of filters are garbage at once.
+      meter.collect((long) JsonValue.BYTES * (1 + newAncestors(match)));
+    }
+    matches.add(match);
+    return matches.size() < maxMatches;
+  }
+
+  /** A match keeps the cursors above it alive. Counts those that the last match does not share. */
+  private int newAncestors(JsonValue match) {
+    JsonValue above = match.parent();
+    JsonValue last = matches.get(matches.size() - 1);
+    if (above == last.parent()) {
+      return 0;
+    }
+    int lastDepth = last.depth();
+    int depth = match.depth() - 1;
+    meter.steps(2L * (lastDepth + depth));
+    int count = 0;
+    for (; above != null; above = above.parent(), depth--, count++) {
+      for (; lastDepth > depth; lastDepth--) {
+        last = requireNonNull(last.parent());
+      }
+      if (last == above) {
+        break;
+      }
+    }
+    return count;
+  }
+}
