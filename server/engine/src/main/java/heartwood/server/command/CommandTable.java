@@ -52,6 +52,7 @@ public final class CommandTable {
           "geo",
           "hyperloglog",
           "stream",
+          "json",
           "scripting",
           "transactions",
           "history",

@@ -28,6 +28,7 @@ public enum AclCategory {
   CONNECTION,
   TRANSACTION,
   SCRIPTING,
+  JSON,
   /** Commands that read or change the past. Redis has no such category. */
   HISTORY;
 

@@ -46,6 +46,7 @@ public final class CommandFile {
           Map.entry("set", AclCategory.SET),
           Map.entry("sorted-set", AclCategory.SORTEDSET),
           Map.entry("stream", AclCategory.STREAM),
+          Map.entry("json", AclCategory.JSON),
           Map.entry("bitmap", AclCategory.BITMAP),
           Map.entry("hyperloglog", AclCategory.HYPERLOGLOG),
           Map.entry("geo", AclCategory.GEO),

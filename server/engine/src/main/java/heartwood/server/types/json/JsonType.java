@@ -35,7 +35,14 @@ public enum JsonType implements DataType {
   }
 
   @Override
-  public void registerCommands(CommandTable table) {}
+  public void registerCommands(CommandTable table) {
+    JsonGetCommands.register(table);
+    JsonQueryCommands.register(table);
+    JsonSetCommands.register(table);
+    JsonDeleteCommands.register(table);
+    JsonScalarCommands.register(table);
+    JsonArrayCommands.register(table);
+  }
 
   @Override
   public long rowsOf(long size) {

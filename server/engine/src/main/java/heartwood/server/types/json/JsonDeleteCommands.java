@@ -1,0 +1,88 @@
+package heartwood.server.types.json;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.json.value.JsonDocument;
+import heartwood.server.types.json.value.JsonKind;
+import heartwood.server.types.json.value.JsonValue;
+import java.util.List;
+
+/** JSON.DEL, its other name JSON.FORGET, and JSON.CLEAR. They reply with a number of values. */
+final class JsonDeleteCommands {
+  private JsonDeleteCommands() {}
+
+  static void register(CommandTable table) {
+    table.write("json.del", JsonDeleteCommands::delete);
+    table.write("json.forget", JsonDeleteCommands::delete);
+    table.write("json.clear", JsonDeleteCommands::clear);
+  }
+
+  /** JSON.DEL key [path]: also deletes the key if it leaves the root empty. */
+  private static void delete(Arguments args, Keyspace keyspace, ReplySink reply) {
+    JsonCall call = new JsonCall(args, keyspace);
+    JsonDocument document = call.open(1);
+    List<JsonValue> targets =
+        document.exists()
+            ? OutermostMatches.of(call.matches(document, 2), call.limit())
+            : List.of();
+    for (int i = 0; i < targets.size(); ) {
+      i += removeRun(document, targets, i);
+    }
+    if (!targets.isEmpty()) {
+      if (document.exists() && document.root().size() == 0) {
+        document.remove(document.root());
+      }
+      call.save(document, "json.del");
+    }
+    reply.integer(targets.size());
+  }
+
+  /** Removes a target, with those that precede it in its array without a gap. Returns how many. */
+  private static int removeRun(JsonDocument document, List<JsonValue> targets, int first) {
+    JsonValue last = targets.get(first);
+    JsonValue array = last.parent();
+    if (array == null || array.kind() != JsonKind.ARRAY) {
+      document.remove(last);
+      return 1;
+    }
+    int count = 1;
+    while (first + count < targets.size()
+        && targets.get(first + count).parent() == array
+        && targets.get(first + count).index() == last.index() - count) {
+      count++;
+    }
+    document.removeRange(array, last.index() + 1 - count, last.index() + 1);
+    return count;
+  }
+
+  /** JSON.CLEAR key [path]: empties containers, and sets numbers to 0. */
+  private static void clear(Arguments args, Keyspace keyspace, ReplySink reply) {
+    JsonCall call = new JsonCall(args, keyspace);
+    call.requireCount(args.count() <= 3);
+    JsonDocument document = call.openExisting();
+    List<JsonValue> filled =
+        call.matches(document, 2).stream().filter(JsonDeleteCommands::isFilled).toList();
+    List<JsonValue> targets = OutermostMatches.of(filled, call.limit());
+    for (JsonValue target : targets) {
+      document.replace(
+          target,
+          switch (target.kind()) {
+            case ARRAY -> JsonValue.emptyArray();
+            case OBJECT -> JsonValue.emptyObject();
+            default -> JsonValue.of(0);
+          });
+    }
+    if (!targets.isEmpty()) {
+      call.save(document, "json.clear");
+    }
+    reply.integer(targets.size());
+  }
+
+  private static boolean isFilled(JsonValue value) {
+    return value.kind().isNumber()
+        ? value.asDouble() != 0
+        : value.kind().isContainer() && value.size() > 0;
+  }
+}
