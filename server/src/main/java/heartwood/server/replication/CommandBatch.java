@@ -343,6 +343,18 @@ public final class CommandBatch {
     return writeBytes;
   }
 
+  /** Adds the protocol of each write's client to its header. */
+  void putProtocols() {
+    if (isPayloadTaken) {
+      writeBytes = writeBytes.clone(); // The earlier entry must not change.
+    }
+    for (int i = 0; i < count; i++) {
+      if (isWrite(i) && version(i) == RespVersion.RESP3) {
+        CommandHeader.putResp3(writeBytes, offsets[i]);
+      }
+    }
+  }
+
   /**
    * The write bytes as the payload of an entry, without a copy; null if their array has another
    * length. Returned only once, because the caller writes the header into it.

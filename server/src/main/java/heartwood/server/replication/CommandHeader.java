@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  *   id(2) flags(1) database(2) [user] [origin] [token]
  *
  *   origin = ticket(8)                                 flag 4; the {@link Ticket} of a forwarded write
- *   token = time(8) fingerprint(8) length(1) text      flag 8; with flag 1, its client uses RESP3
+ *   token = time(8) fingerprint(8) length(1) text      flag 8
  * </pre>
  *
  * The user is its number (4); without that field it is the default user. A flag says that its field
- * is present. The flags are 0 before cluster version 3.
+ * is present. Flag 1 says that the client uses RESP3; before cluster version 4, only a command with
+ * a token has it. The flags are 0 before cluster version 3.
  */
 public final class CommandHeader {
   /** The length of a header without optional fields. */
@@ -156,7 +157,15 @@ public final class CommandHeader {
         Bytes.getLong(source, at),
         heartwood.resp.Bytes.wrap(text),
         Bytes.getLong(source, at + Long.BYTES),
-        (source[offset + FLAGS_OFFSET] & RESP3) == 0 ? RespVersion.RESP2 : RespVersion.RESP3);
+        protocol(source, offset));
+  }
+
+  static void putResp3(byte[] target, int offset) {
+    target[offset + FLAGS_OFFSET] |= RESP3;
+  }
+
+  static RespVersion protocol(byte[] source, int offset) {
+    return has(source, offset, RESP3) ? RespVersion.RESP3 : RespVersion.RESP2;
   }
 
   /** The token follows all other fields. */

@@ -91,6 +91,9 @@ public final class EntryProposal implements Proposal {
     for (CommandBatch batch : batches) {
       bytes += batch.writeLength();
       count += batch.writeCount();
+      if (Feature.LOGGED_PROTOCOL.isIn(version)) {
+        batch.putProtocols();
+      }
     }
     for (Tries each : tries) {
       count += each.clients().size();

@@ -8,6 +8,7 @@ import heartwood.raft.node.DigestRing;
 import heartwood.raft.node.Proposal;
 import heartwood.raft.node.StateMachine;
 import heartwood.resp.ReplySink;
+import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.BlockedRetry;
 import heartwood.server.command.CommandSpec;
@@ -71,6 +72,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final CommitListeners listeners;
   private final Arguments arguments = new Arguments();
   private final ReplySink nobody = new SilentSink();
+  private final ReplySink nobodyInResp3 = new SilentSink(RespVersion.RESP3);
   private final Set<StateView> views = ConcurrentHashMap.newKeySet();
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
@@ -478,6 +480,8 @@ public final class ReplicatedKeyspace implements StateMachine {
     replies.calls().onRevision(revision);
     KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
     OnceToken token = CommandHeader.token(payload, offset);
+    boolean isResp3 = CommandHeader.protocol(payload, offset) == RespVersion.RESP3;
+    ReplySink sink = reply == nobody && isResp3 ? nobodyInResp3 : reply;
     state
         .executor()
         .write(
@@ -486,7 +490,7 @@ public final class ReplicatedKeyspace implements StateMachine {
             CommandHeader.database(payload, offset),
             state.store().write(revision, spec.id()),
             new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
-            kept == null ? reply : kept);
+            kept == null ? sink : kept);
     if (kept != null) {
       forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());
     }

@@ -6,9 +6,19 @@ import java.nio.ByteBuffer;
 
 /** Discards replies: on followers, and for clients that have switched replies off. */
 public class SilentSink implements ReplySink {
+  private final RespVersion version;
+
+  public SilentSink() {
+    this(RespVersion.RESP2);
+  }
+
+  public SilentSink(RespVersion version) {
+    this.version = version;
+  }
+
   @Override
   public RespVersion version() {
-    return RespVersion.RESP2;
+    return version;
   }
 
   @Override

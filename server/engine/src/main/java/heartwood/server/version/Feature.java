@@ -144,6 +144,9 @@ public enum Feature {
   /** A transaction can watch keys since an earlier moment. */
   WATCH_SINCE(4),
 
+  /** The log has the protocol of each write's client, because JSON commands depend on it. */
+  LOGGED_PROTOCOL(4),
+
   /** RESTORE reads the payloads of RDB version 15. */
   RDB_15(4),
 
