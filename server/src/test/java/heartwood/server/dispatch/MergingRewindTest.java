@@ -145,6 +145,9 @@ class MergingRewindTest {
     "HSET k n 7, HINCRBY k n 1000, HINCRBY k n 1, MERGE, field n .* 7 .* 2008 .* 2008",
     "HSET k n 7, HINCRBY k n 1000, HEXPIRE k 99 FIELDS 1 n, MERGE, field n .* 7 .* 2007 .* 2007",
     "ZADD k 7 m, ZINCRBY k 1000 m, ZINCRBY k 1 m, MERGE, member m .* 7 .* 2008 .* 2008",
+    "ZADD k 7 m, ZINCRBY k 1000 m, ZADD k INCR 1 m, MERGE, member m .* 7 .* 2008 .* 2008",
+    "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|EXPIRE k 99|EXEC, MERGE, field n .* 2008",
+    "HSET k n 7, HINCRBY k n 1000, MULTI|HINCRBY k n 1|HSET k o 1|EXEC, MERGE, field n .* 2008",
     "HSET k n 7, HINCRBY k n 1000, HSET k other 1, KEEP, key nil hash 1 .*"
   })
   void aGoodWriteThatBuildsOnABadOneIsAConflict(
@@ -155,6 +158,17 @@ class MergingRewindTest {
 
     assertThat(rewind("k", options)).matches("k skipped \\d+ \\w+ 1 1 0");
     assertThat(conflicts("k", options)).matches("0 " + conflict);
+  }
+
+  @Test
+  void aGoodTransactionThatOnlyReplacesSurvivesAndHistoryNamesItsCommand() {
+    call("MULTI|HINCRBY k other 1|EXPIRE k 99|EXEC");
+    assertThat(call("HISTORY k")).contains("expire");
+    damage(BAD + "HSET k f bad", "MULTI|HSET k f good|EXPIRE k 99|EXEC", BAD + "HSET k f worse");
+
+    rewind("k", "CLIENT bad*");
+
+    assertThat(call("HGET k f")).isEqualTo("good");
   }
 
   @Test

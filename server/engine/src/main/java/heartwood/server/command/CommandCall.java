@@ -1,6 +1,7 @@
 package heartwood.server.command;
 
 import heartwood.resp.ReplySink;
+import heartwood.server.command.spec.CommandTrait;
 import heartwood.server.keyspace.BelowFloorException;
 import heartwood.server.keyspace.ForbiddenKeyException;
 import heartwood.server.keyspace.ImportRunningException;
@@ -54,6 +55,9 @@ public final class CommandCall {
       Keyspace keyspace,
       ReplySink reply) {
     keyspace.beginInner(spec.id());
+    if (spec.has(CommandTrait.AMENDS_UNITS)) {
+      keyspace.markAmending(spec.id());
+    }
     keyspace.calls().onCall(spec.id(), args, database);
     long mark = reply.mark();
     if (!run(spec.keyspaceCommand(), args, database, place, keyspace, reply)) {

@@ -1,5 +1,6 @@
 package heartwood.server.keyspace;
 
+import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.author.AuthorTable;
 import heartwood.server.keyspace.event.CallListener;
@@ -92,6 +93,9 @@ public final class Keyspace {
   private CommandContext context = new CommandContext(0, 0, 0);
   private int foundCount;
   private int missedCount;
+
+  /** Whether a command of this revision has built on the value of a field or member. */
+  private boolean isAmending;
 
   /**
    * @param types all types that the store may hold
@@ -198,6 +202,7 @@ public final class Keyspace {
     writer.begin();
     foundCount = 0;
     missedCount = 0;
+    isAmending = false;
     databases.select(0);
   }
 
@@ -220,7 +225,15 @@ public final class Keyspace {
     writer.flush();
     if (writes != null) {
       writer.freeTemporaryValues();
-      writes.operation(operation);
+      writes.operation(isAmending ? AmendingMark.addTo(operation) : operation);
+    }
+  }
+
+  /** Says that the running command builds on the value of a field or member. */
+  public void markAmending(int operation) {
+    if (writes != null && has(Feature.MERGING_REWIND)) {
+      isAmending = true;
+      writes.operation(AmendingMark.addTo(operation));
     }
   }
 

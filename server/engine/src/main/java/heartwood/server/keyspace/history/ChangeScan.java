@@ -6,6 +6,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.MomentGuard;
 import heartwood.server.keyspace.Namespaces;
+import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.author.Author;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
@@ -84,7 +85,7 @@ public final class ChangeScan implements AutoCloseable {
 
   /** The command that made the change: see {@link Past.Changes#operation}. */
   public int operation() {
-    return changes.operation();
+    return AmendingMark.removeFrom(changes.operation());
   }
 
   /** Who made the change; null if it has no author, or if the key was purged since. */

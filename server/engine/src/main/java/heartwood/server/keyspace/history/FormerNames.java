@@ -5,6 +5,7 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.RaisedFloors;
+import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.version.Feature;
 import heartwood.storage.Past;
@@ -144,7 +145,7 @@ final class FormerNames {
       try (Past.Changes changes = past.changes(revisions[first] - 1, revisions[end - 1])) {
         while (hasRoom() && changes.next()) {
           changeCount++;
-          if (isRename.test(changes.operation())
+          if (isRename.test(AmendingMark.removeFrom(changes.operation()))
               && Arrays.binarySearch(revisions, first, end, changes.revision()) >= 0) {
             found.add(changes.revision());
           }
@@ -166,7 +167,8 @@ final class FormerNames {
         byte[] rawKey = KeyLayout.bytes(changes.key());
         if (rawKey[0] == KeyLayout.DIRECTORY
             && firstReadable(rawKey) <= before
-            && (stay.objectId != KeyEntry.NO_OBJECT || isRename.test(changes.operation()))
+            && (stay.objectId != KeyEntry.NO_OBJECT
+                || isRename.test(AmendingMark.removeFrom(changes.operation())))
             && held(rawKey, stay)) {
           return rawKey;
         }

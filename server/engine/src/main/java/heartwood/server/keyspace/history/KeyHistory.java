@@ -8,6 +8,7 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.MetadataRow;
 import heartwood.server.keyspace.Namespaces;
+import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
@@ -204,13 +205,14 @@ public final class KeyHistory {
    * revision.
    */
   public int operationOf(long revision) {
-    return operationOf(revision, Long.MAX_VALUE);
+    return AmendingMark.removeFrom(markedOperationOf(revision, Long.MAX_VALUE));
   }
 
   /**
-   * The same, or {@link #TOO_MANY_CHANGES} if the key is not among the revision's first changes.
+   * The same with its {@link AmendingMark}, or {@link #TOO_MANY_CHANGES} if the key is not among
+   * the revision's first changes.
    */
-  int operationOf(long revision, long maxChanges) {
+  int markedOperationOf(long revision, long maxChanges) {
     int first;
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       if (!changes.next()) {
@@ -238,7 +240,7 @@ public final class KeyHistory {
   /** The operation of a revision's first change; 0 if it has none. */
   public static int firstOperationOf(Keyspace keyspace, long revision) {
     try (Past.Changes changes = keyspace.past().changes(revision - 1, revision)) {
-      return changes.next() ? changes.operation() : 0;
+      return changes.next() ? AmendingMark.removeFrom(changes.operation()) : 0;
     }
   }
 
@@ -255,7 +257,7 @@ public final class KeyHistory {
         byte[] changed = new byte[changes.key().remaining()];
         changes.key().get(changes.key().position(), changed);
         if (changed[0] != KeyLayout.DIRECTORY
-            || changes.operation() != operation
+            || AmendingMark.removeFrom(changes.operation()) != operation
             || Arrays.equals(changed, rawKey)) {
           continue;
         }

@@ -4,6 +4,7 @@ import heartwood.server.keyspace.ExpirySweep;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.author.AmendingMark;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.name.GlobPattern;
@@ -82,23 +83,25 @@ final class KeyPast {
     if (event.type() != null) {
       return false;
     }
-    int operation = new KeyHistory(keyspace, key).operationOf(event.revision(), MAX_CHANGES);
-    return operation == KeyHistory.TOO_MANY_CHANGES || operations.isOfWholeKeys(operation);
+    int operation = new KeyHistory(keyspace, key).markedOperationOf(event.revision(), MAX_CHANGES);
+    return operation == KeyHistory.TOO_MANY_CHANGES
+        || operations.isOfWholeKeys(AmendingMark.removeFrom(operation));
   }
 
   /** Whether a revision has built on the value that the key had. */
   boolean amendsKey(long revision) {
-    return operations.amendsKeys(operationOf(revision));
+    return operations.amendsKeys(AmendingMark.removeFrom(operationOf(revision)));
   }
 
-  /** Whether a revision has built on the values of the units that it wrote. */
+  /** Whether a revision may have built on the values of the units that it wrote. */
   boolean amendsUnits(long revision) {
-    return operations.amendsUnits(operationOf(revision));
+    int operation = operationOf(revision);
+    return AmendingMark.isOn(operation) || operations.amendsUnits(operation);
   }
 
   /** A revision's last command on the key. In a large revision, its first change stands for it. */
   private int operationOf(long revision) {
-    int operation = new KeyHistory(keyspace, key).operationOf(revision, MAX_CHANGES);
+    int operation = new KeyHistory(keyspace, key).markedOperationOf(revision, MAX_CHANGES);
     return operation == KeyHistory.TOO_MANY_CHANGES
         ? KeyHistory.firstOperationOf(keyspace, revision)
         : operation;

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * SortedSetPopCommands} those that pop, {@code SortedSetAlgebraCommands} those that combine sets.
  */
 public final class SortedSetCommands {
+  /** The id of ZADD in the log. It never changes. */
+  private static final int ZADD = 800;
+
   private SortedSetCommands() {}
 
   public static void register(CommandTable table) {
@@ -46,6 +49,7 @@ public final class SortedSetCommands {
     }
     SortedSetValue set = SortedSetValue.open(keyspace, args.bytes(1));
     if (update.isIncrement()) {
+      keyspace.markAmending(ZADD);
       increment(set, args.bytes(first + 1), scores[0], update, keyspace, reply);
       return;
     }

@@ -1,0 +1,25 @@
+package heartwood.server.keyspace.author;
+
+/**
+ * Marks an operation in the list of changes: its revision has built on the value of a field or
+ * member. The list names only the last command on a key, so the undo of an author's writes would
+ * otherwise miss a HINCRBY that an EXPIRE follows. Stateless.
+ */
+public final class AmendingMark {
+  /** It is added to the id of a command, which is smaller. */
+  private static final int MARK = 1 << 14;
+
+  private AmendingMark() {}
+
+  public static int addTo(int command) {
+    return command + MARK;
+  }
+
+  public static boolean isOn(int operation) {
+    return operation >= MARK && operation < 2 * MARK;
+  }
+
+  public static int removeFrom(int operation) {
+    return isOn(operation) ? operation - MARK : operation;
+  }
+}
