@@ -202,6 +202,7 @@ final class NodeCore {
         engine.state()::store,
         data.files()::overlayBytes,
         bytes -> raftLoop.execute(() -> node.setMaxLogBytes(bytes)),
+        bytes -> raftLoop.execute(() -> node.setTrimmedLogBytes(bytes)),
         System::nanoTime);
   }
 

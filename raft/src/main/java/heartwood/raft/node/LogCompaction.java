@@ -3,6 +3,7 @@ package heartwood.raft.node;
 import heartwood.raft.core.Input;
 import heartwood.raft.core.RaftCore;
 import heartwood.raft.log.LogStore;
+import heartwood.raft.message.Member;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ final class LogCompaction {
   private final NodeExecutors executors;
 
   private long maxLogBytes;
+  private long trimmedLogBytes = Long.MAX_VALUE;
   private LogHold hold = LogHold.NONE;
   private int ticks;
   private boolean isCompacting;
@@ -55,6 +57,10 @@ final class LogCompaction {
     maxLogBytes = bytes;
   }
 
+  void setTrimmedLogBytes(long bytes) {
+    trimmedLogBytes = bytes;
+  }
+
   void setHold(LogHold hold) {
     this.hold = hold;
   }
@@ -67,13 +73,15 @@ final class LogCompaction {
   }
 
   private void maybeCompact() {
-    if (isCompacting || node.hasFailed() || log.sizeBytes() <= maxLogBytes) {
+    long excessBytes = Math.max(0, log.sizeBytes() - maxLogBytes);
+    long limitBytes = excessBytes > 0 ? maxLogBytes : trimmedLogBytes;
+    if (isCompacting || node.hasFailed() || log.sizeBytes() <= limitBytes) {
       return;
     }
     RaftCore core = node.core();
     // Delete a small part at a time, so that other work is not held up. Delete more if the log is
     // far above its limit.
-    double part = 1 - (1 - LOG_CUT) * maxLogBytes / log.sizeBytes();
+    double part = 1 - (1 - LOG_CUT) * limitBytes / log.sizeBytes();
     long cut = core.baseIndex() + (long) Math.ceil(part * (core.lastIndex() - core.baseIndex()));
     // The state may be ahead of this node's durable log, after a snapshot or when others committed
     // the entries.
@@ -84,10 +92,22 @@ final class LogCompaction {
     if (log.sizeBytes() <= MAX_LOG_FACTOR * maxLogBytes) {
       upTo = Math.min(upTo, snapshotSource.keepAfterIndex());
     }
-    upTo = Math.min(upTo, hold.keepAfterIndex(core.baseIndex(), log.sizeBytes() - maxLogBytes));
+    upTo = Math.min(upTo, hold.keepAfterIndex(core.baseIndex(), excessBytes));
+    if (excessBytes == 0 && core.isLeader()) {
+      upTo = Math.min(upTo, lowestMatchIndex(core));
+    }
     if (upTo > core.baseIndex()) {
       compact(upTo);
     }
+  }
+
+  private static long lowestMatchIndex(RaftCore leader) {
+    return leader.configuration().members().stream()
+        .map(Member::id)
+        .filter(id -> !id.equals(leader.self()))
+        .mapToLong(leader::matchIndex)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /**

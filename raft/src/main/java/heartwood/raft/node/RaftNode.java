@@ -340,6 +340,14 @@ public final class RaftNode {
     compaction.setMaxLogBytes(bytes);
   }
 
+  /**
+   * Lets the log shrink to a size below its limit; {@code Long.MAX_VALUE} ends that. Entries stay
+   * if a {@link LogHold} wants them, or if this node leads and a member may lack them.
+   */
+  public void setTrimmedLogBytes(long bytes) {
+    compaction.setTrimmedLogBytes(bytes);
+  }
+
   /** Sets whether the disk is nearly full. While it is, this node declines leadership transfers. */
   public void setDiskLow(boolean isLow) {
     step(new Input.DiskLow(isLow));

@@ -306,6 +306,31 @@ class RaftNodeTest {
     assertThat(rig.log.baseIndex()).isPositive();
   }
 
+  @Test
+  void trimmingKeepsWhatAMemberOrAHoldNeeds() {
+    NodeRig rig = new NodeRig(3).start(1 << 30);
+    rig.lead();
+    commit(rig, 40);
+    rig.receive(3, new Message.AppendEntriesAccepted(1, 5));
+    rig.node().setTrimmedLogBytes(1);
+
+    assertThat(baseIndexAfterCompaction(rig)).isEqualTo(5);
+
+    rig.receive(3, new Message.AppendEntriesAccepted(1, 41));
+    rig.node().setLogHold((baseIndex, excessBytes) -> excessBytes == 0 ? 20 : Long.MAX_VALUE);
+    assertThat(baseIndexAfterCompaction(rig)).isEqualTo(20);
+
+    rig.node().setLogHold(LogHold.NONE);
+    assertThat(baseIndexAfterCompaction(rig)).isEqualTo(41);
+  }
+
+  private static long baseIndexAfterCompaction(NodeRig rig) {
+    for (int i = 0; i < 60; i++) {
+      tickAsLeader(rig);
+    }
+    return rig.log.baseIndex();
+  }
+
   private static void proposeEachTick(NodeRig rig, int ticks) {
     for (int i = 0; i < ticks; i++) {
       rig.node().propose(new TestProposal());

@@ -10,14 +10,15 @@ import java.util.function.Supplier;
 
 /**
  * Decides how much a node writes between two checkpoints: lets the overlay and the log grow with
- * the data, limits the replay after a crash, and checkpoints when the node is idle. One thread
- * calls {@link #look}; any thread may call the rest.
+ * the data, limits the replay after a crash, and checkpoints and trims the log when the node is
+ * idle. One thread calls {@link #look}; any thread may call the rest.
  */
 public final class CheckpointSchedule {
   private final Supplier<ServerConfig> config;
   private final Supplier<VersionedStore> store;
   private final LongSupplier overlayBytes;
   private final LongConsumer limitLog;
+  private final LongConsumer trimLog;
   private final LongSupplier clockNanos;
 
   /** The store's revision at the last look, and since when it has had that one. */
@@ -28,17 +29,20 @@ public final class CheckpointSchedule {
   /**
    * @param overlayBytes the size of overlay that suits the data
    * @param limitLog sets the size above which the log is compacted
+   * @param trimLog sets the size to which the log shrinks if no peer or archive needs its entries
    */
   public CheckpointSchedule(
       Supplier<ServerConfig> config,
       Supplier<VersionedStore> store,
       LongSupplier overlayBytes,
       LongConsumer limitLog,
+      LongConsumer trimLog,
       LongSupplier clockNanos) {
     this.config = config;
     this.store = store;
     this.overlayBytes = overlayBytes;
     this.limitLog = limitLog;
+    this.trimLog = trimLog;
     this.clockNanos = clockNanos;
   }
 
@@ -48,9 +52,9 @@ public final class CheckpointSchedule {
     int replaySeconds = config.get().get(Directives.REPLAY_MAX_SECONDS);
     present.limitOverlays(overlayBytes.getAsLong(), TimeUnit.SECONDS.toNanos(replaySeconds));
     limitLog.accept(logLimitBytes());
-    if (isIdle(present.applied().revision())
-        && present.durable().revision() < revision
-        && !present.isCheckpointPending()) {
+    boolean isIdle = isIdle(present.applied().revision());
+    trimLog.accept(isIdle ? config.get().get(Directives.LOG_MAX_BYTES) : Long.MAX_VALUE);
+    if (isIdle && present.durable().revision() < revision && !present.isCheckpointPending()) {
       present.requestCheckpoint();
     }
   }

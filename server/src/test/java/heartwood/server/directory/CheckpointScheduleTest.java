@@ -22,10 +22,16 @@ class CheckpointScheduleTest {
   private ServerConfig config = ServerConfig.defaults();
   private long overlayBytes = 128 * MB;
   private long logBytes;
+  private long trimmedLogBytes;
   private long nowNanos;
   private final CheckpointSchedule schedule =
       new CheckpointSchedule(
-          () -> config, () -> store, () -> overlayBytes, bytes -> logBytes = bytes, () -> nowNanos);
+          () -> config,
+          () -> store,
+          () -> overlayBytes,
+          bytes -> logBytes = bytes,
+          bytes -> trimmedLogBytes = bytes,
+          () -> nowNanos);
 
   @AfterEach
   void close() {
@@ -46,6 +52,23 @@ class CheckpointScheduleTest {
     config = config.with(Directives.LOG_MAX_BYTES, 256 * MB);
     lookAfter(1);
     assertThat(logBytes).isEqualTo(256 * MB);
+  }
+
+  @Test
+  void aGrownLogIsTrimmedOnlyWhileTheNodeIsIdle() {
+    overlayBytes = 700 * MB;
+    write(0);
+    lookAfter(0);
+    lookAfter(29);
+    assertThat(trimmedLogBytes).isGreaterThan(logBytes);
+
+    lookAfter(1);
+    assertThat(trimmedLogBytes).isEqualTo(256 * MB);
+    assertThat(logBytes).isEqualTo(700 * MB);
+
+    write(0);
+    lookAfter(0);
+    assertThat(trimmedLogBytes).isGreaterThan(logBytes);
   }
 
   @Test
