@@ -177,7 +177,7 @@ public final class StateFiles implements AutoCloseable {
   }
 
   /**
-   * Moves the state to a file without free pages. Checkpoints wait meanwhile.
+   * Moves the state to a file with full pages and no free ones. Checkpoints wait meanwhile.
    *
    * @return by how many bytes the new file is smaller
    */

@@ -205,6 +205,15 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
+  long rowCount(Dbi<ByteBuffer> table) {
+    enter();
+    try (Txn<ByteBuffer> txn = env.txnRead()) {
+      return table.stat(txn).entries;
+    } finally {
+      leave();
+    }
+  }
+
   private static long pagesOf(Stat stat) {
     return stat.branchPages + stat.leafPages + stat.overflowPages;
   }

@@ -130,6 +130,11 @@ public final class LmdbTables implements Tables {
     return opened.get(name) instanceof LmdbTable table ? environment.bytesOf(table.dbi()) : 0;
   }
 
+  /** The number of rows in a table, as LMDB has counted them. Opens the table. */
+  public long rowCount(String name) {
+    return environment.rowCount(((LmdbTable) open(name)).dbi());
+  }
+
   /** The space left in the file, computed from the tables that were opened. Never blocks. */
   public FileRoom room() {
     return environment.room(

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -293,9 +294,9 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   /**
-   * Replaces the current state by a copy without free pages, while its tables are in use. Their
-   * writers wait until the copy is synced and checked. The disk gets the space back with {@link
-   * MovableTables#closeFormerFiles}.
+   * Replaces the current state by a copy with full pages and no free ones, while its tables are in
+   * use. Their writers wait until the copy is synced and checked. The disk gets the space back with
+   * {@link MovableTables#closeFormerFiles}.
    *
    * @param reservedBytes what must stay free on the disk beside the copy
    * @throws StorageException.Full when the disk has too little free space; nothing was changed
@@ -321,10 +322,8 @@ public final class StateDirectory implements AutoCloseable {
     try {
       Directories.create(copy);
       progress.onCopyBegun(copy.resolve(DATA_FILE), bytes);
-      file.copyTo(copy);
-      Directories.sync(copy.resolve(DATA_FILE));
-      Directories.sync(copy);
       opened = LmdbTables.open(copy, options);
+      new PackedCopy(file, opened, progress).run();
       RowWalk walk =
           new RowWalk(
               opened,
@@ -335,6 +334,7 @@ public final class StateDirectory implements AutoCloseable {
         progress.requireNotCancelled();
         progress.onChecked(walk.bytes());
       } while (walk.step(CHECK_STEP_BYTES, Long.MAX_VALUE));
+      requireAllRows(file, walk.rowsByTable());
       return opened;
     } catch (RuntimeException e) {
       if (opened != null) {
@@ -342,6 +342,18 @@ public final class StateDirectory implements AutoCloseable {
       }
       Directories.delete(copy);
       throw e;
+    }
+  }
+
+  /** Checksums do not detect a missing row, but LMDB counts the rows of each table. */
+  private static void requireAllRows(LmdbTables file, Map<String, Long> copiedRows) {
+    for (String name : file.names()) {
+      long copied = copiedRows.getOrDefault(name, 0L);
+      long expected = file.rowCount(name);
+      if (copied != expected) {
+        throw new StorageException.Corrupt(
+            "table " + name + ": " + copied + " rows (expected: " + expected + ")");
+      }
     }
   }
 

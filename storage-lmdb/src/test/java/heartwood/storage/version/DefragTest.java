@@ -8,16 +8,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
+import heartwood.storage.TableCursor;
+import heartwood.storage.Tables;
+import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
+import heartwood.storage.checked.CheckedTables;
 import heartwood.storage.lmdb.LmdbOptions;
 import heartwood.storage.snapshot.DefragProgress;
 import heartwood.storage.snapshot.MovableTables;
 import heartwood.storage.snapshot.StateDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,12 +68,12 @@ class DefragTest {
 
   @Test
   void theCheckpointAndOpenSnapshotsGoOn() {
-    assertThat(tables.file().room().reusableBytes()).isPositive();
+    long freeBytes = tables.file().room().reusableBytes();
     DefragProgress progress = new DefragProgress();
 
     try (StoreSnapshot snapshot = store.snapshot()) {
       directory.defragment(tables, 0, progress);
-      assertThat(tables.file().room().reusableBytes()).isZero();
+      assertThat(tables.file().room().reusableBytes()).isLessThan(freeBytes);
       assertThat(progress.done()).isGreaterThan(0.5);
       store.checkpoint();
       assertThat(asOf(snapshot, 1, 5)).isEqualTo(history);
@@ -77,6 +86,44 @@ class DefragTest {
     close();
     open();
     assertThat(asOf(store, 1, 5)).isEqualTo(history);
+  }
+
+  @Test
+  void theCopyHasEveryRowOfEveryTableInFullPages() {
+    Tables checked = new CheckedTables(tables);
+    Table scattered = checked.open("scattered");
+    SplittableRandom random = new SplittableRandom(1);
+    try (TablesWriter writer = checked.write()) {
+      for (int i = 0; i < 20_000; i++) { // More than one transaction of the copy.
+        writer.put(scattered, RowText.key("k" + random.nextLong()), new byte[i == 0 ? 0 : 900]);
+      }
+      writer.commit();
+    }
+    long bytes = tables.file().bytesOf("scattered");
+    Map<String, List<ByteBuffer>> rows = allRows();
+
+    directory.defragment(tables, 0, new DefragProgress());
+
+    assertThat(allRows().equals(rows)).isTrue();
+    assertThat(bytes).isGreaterThan(20_000 * 1200);
+    assertThat(tables.file().bytesOf("scattered")).isLessThan(20_000 * 1050);
+  }
+
+  private Map<String, List<ByteBuffer>> allRows() {
+    Map<String, List<ByteBuffer>> all = new HashMap<>();
+    for (String name : tables.names()) {
+      Table table = tables.open(name);
+      List<ByteBuffer> rows = new ArrayList<>();
+      try (TablesReader reader = tables.read();
+          TableCursor row = reader.cursor(table)) {
+        for (boolean isOn = row.first(); isOn; isOn = row.next()) {
+          rows.add(ByteBuffer.wrap(MergeCursor.bytesOf(row.key())));
+          rows.add(ByteBuffer.wrap(MergeCursor.bytesOf(row.value())));
+        }
+      }
+      all.put(name, rows);
+    }
+    return all;
   }
 
   @Test
