@@ -1,10 +1,13 @@
 package heartwood.storage;
 
 import java.nio.ByteBuffer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a store must know about rows whose contents it does not understand. Stateless; called on the
- * apply thread and the checkpoint thread.
+ * What a store must know about rows whose contents it does not understand. Stateless; any thread
+ * may call it.
  */
 public interface RowKinds {
   /** Whether earlier versions of the row are kept. */
@@ -12,6 +15,24 @@ public interface RowKinds {
 
   /** Whether changes of the row appear in {@link Past#changes}. */
   boolean isListed(byte[] key);
+
+  /**
+   * The form in which the list of changes stores a listed key, from state format 7 on. It may omit
+   * bytes that the {@link #expander} can compute. Does not move the buffer's position.
+   */
+  default ByteBuffer shorten(ByteBuffer key) {
+    return key;
+  }
+
+  /**
+   * Returns the inverse of {@link #shorten}, for one thread. It must return a key that was not
+   * shortened as it is, because older formats have whole keys.
+   *
+   * @param rows finds the value of a row that was written before the first listed one, or null
+   */
+  default UnaryOperator<ByteBuffer> expander(Function<byte[], @Nullable ByteBuffer> rows) {
+    return UnaryOperator.identity();
+  }
 
   /**
    * Whether writes of the row count in the digest. A row that does not count may differ between

@@ -1,11 +1,14 @@
 package heartwood.storage;
 
 import java.nio.ByteBuffer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows that begin with N have no history. Those that begin with k are listed. Those that begin with
  * P are floors: the value is a revision in eight bytes, and a longer value means a floor that is
- * not urgent.
+ * not urgent. The list of changes stores a listed key's k as s.
  */
 public final class TestKinds {
   public static final RowKinds KINDS =
@@ -18,6 +21,16 @@ public final class TestKinds {
         @Override
         public boolean isListed(byte[] key) {
           return key[0] == 'k';
+        }
+
+        @Override
+        public ByteBuffer shorten(ByteBuffer key) {
+          return withFirstByte(key, 's');
+        }
+
+        @Override
+        public UnaryOperator<ByteBuffer> expander(Function<byte[], @Nullable ByteBuffer> rows) {
+          return listed -> withFirstByte(listed, 'k');
         }
 
         @Override
@@ -37,4 +50,8 @@ public final class TestKinds {
       };
 
   private TestKinds() {}
+
+  private static ByteBuffer withFirstByte(ByteBuffer key, char first) {
+    return ByteBuffer.allocate(key.remaining()).put(key.duplicate()).put(0, (byte) first).flip();
+  }
 }

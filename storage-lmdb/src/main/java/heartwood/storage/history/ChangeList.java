@@ -26,7 +26,8 @@ import java.util.Arrays;
  * </pre>
  *
  * <p>A segment begins without an author. So an author costs at most three bytes, and nothing while
- * it stays the same. State formats before 7 have no authors.
+ * it stays the same. State formats before 7 have no authors. From format 7 on, a key may be in the
+ * form that {@code RowKinds.shorten} gives it.
  *
  * <p>Thread-safe; its appenders and readers belong to one thread each.
  */
@@ -69,7 +70,7 @@ public final class ChangeList {
     segments.truncate(writer, revision);
   }
 
-  /** Adds changes. They must be ordered by revision, then by key. */
+  /** Adds changes. They must be ordered by revision, and are read in the same order. */
   public final class Appender {
     private final byte[] bytes = new byte[2 * Block.TARGET_BYTES];
     private int length;

@@ -37,6 +37,9 @@ final class CheckpointDriver {
   /** The first {@link VersionedStore#rules} under which history is compressed. */
   private static final int COMPRESSED_HISTORY_RULES = 3;
 
+  /** The first rules under which the list of changes has {@link RowKinds#shorten short} keys. */
+  private static final int SHORT_KEYS_RULES = 4;
+
   private static final long MERGE_STEP_BYTES = 1 << 20;
 
   /** For the simulation: small steps give it more places to crash in between. */
@@ -62,6 +65,9 @@ final class CheckpointDriver {
    * thread.
    */
   private long durableHorizon;
+
+  /** Whether the format in the tables allows short keys. Checkpoint thread. */
+  private boolean shortensKeys;
 
   private volatile boolean wantsMerge;
 
@@ -119,6 +125,7 @@ final class CheckpointDriver {
     if (rules >= COMPRESSED_HISTORY_RULES) {
       history.startCompressing();
     }
+    shortensKeys = rules >= SHORT_KEYS_RULES;
   }
 
   /** Reads the floors from the tables, so that runs drop the versions below them. */
@@ -154,7 +161,7 @@ final class CheckpointDriver {
       if (history.mustMerge()) {
         return maybeMerge(); // Only one step, so that the store can close in between.
       }
-      present = new CheckpointWriter(next, durableHorizon, target, sliceSize, pace);
+      present = new CheckpointWriter(next, durableHorizon, shortensKeys, target, sliceSize, pace);
       slices = present;
     }
     boolean isLast;

@@ -114,6 +114,7 @@ final class CheckpointWriter implements AutoCloseable {
   // The changes and the stamps, and the next one of each to write.
   private final OverlayLog log;
   private final ChangeList.Appender changes;
+  private final boolean shortensKeys;
   private int changeAt;
   private final StampList.Appender stamps;
   private int stampAt;
@@ -130,10 +131,12 @@ final class CheckpointWriter implements AutoCloseable {
 
   /**
    * @param durableHorizon the horizon of the previous checkpoint
+   * @param shortensKeys whether the list of changes gets {@link RowKinds#shorten short} keys
    */
   CheckpointWriter(
       Checkpoint checkpoint,
       long durableHorizon,
+      boolean shortensKeys,
       Target target,
       SliceSize sliceSize,
       WorkThrottle pace) {
@@ -146,6 +149,7 @@ final class CheckpointWriter implements AutoCloseable {
     this.durableHorizon = durableHorizon;
     this.log = overlay.log();
     this.changes = target.changes.appender();
+    this.shortensKeys = shortensKeys;
     this.changeAt = log.firstChangeAfter(horizon);
     this.stamps = target.stamps.appender();
     this.isRemembered = horizon < checkpoint.applied().revision();
@@ -383,7 +387,7 @@ final class CheckpointWriter implements AutoCloseable {
           log.changeRevision(changeAt),
           log.changeOperation(changeAt),
           log.changeAuthor(changeAt),
-          key);
+          shortensKeys ? target.kinds.shorten(key) : key);
       maybeRest(changeAt);
     }
     changes.end(writer);

@@ -1,8 +1,10 @@
 package heartwood.storage.version;
 
 import heartwood.storage.Past;
+import heartwood.storage.RowKinds;
 import heartwood.storage.history.ChangeList;
 import java.nio.ByteBuffer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListedChanges implements Past.Changes {
   private final Layers layers;
+  private final UnaryOperator<ByteBuffer> expander;
   private final long after;
   private final long to;
 
@@ -24,8 +27,9 @@ final class ListedChanges implements Past.Changes {
 
   private boolean isClosed;
 
-  ListedChanges(Layers layers, ChangeList changeList, long after, long to) {
+  ListedChanges(Layers layers, ChangeList changeList, RowKinds kinds, long after, long to) {
     this.layers = layers;
+    this.expander = kinds.expander(this::storedValue);
     this.after = after;
     this.to = to;
     if (after < layers.tablesRevision()) {
@@ -34,6 +38,12 @@ final class ListedChanges implements Past.Changes {
       enterOverlays();
     }
     layers.cursorOpened();
+  }
+
+  /** Counts no visit: that would make a read's cost depend on this node's checkpoints. */
+  private @Nullable ByteBuffer storedValue(byte[] key) {
+    ByteBuffer row = layers.currentRow(key);
+    return row == null ? null : CurrentRow.value(row);
   }
 
   @Override
@@ -114,7 +124,7 @@ final class ListedChanges implements Past.Changes {
   @Override
   public ByteBuffer key() {
     if (tables != null) {
-      return tables.key();
+      return expander.apply(tables.key());
     }
     Overlay present = requireOverlay();
     return present.key(layers.log(present).changeRow(at));

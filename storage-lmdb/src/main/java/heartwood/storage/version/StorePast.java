@@ -4,6 +4,7 @@ import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
+import heartwood.storage.RowKinds;
 import heartwood.storage.history.ChangeList;
 import heartwood.storage.history.StampList;
 import heartwood.storage.history.StampList.Stamp;
@@ -29,12 +30,14 @@ final class StorePast implements Past {
   private final Layers layers;
   private final ChangeList changeList;
   private final StampList stampList;
+  private final RowKinds kinds;
 
-  StorePast(End end, Layers layers, ChangeList changeList, StampList stampList) {
+  StorePast(End end, Layers layers, ChangeList changeList, StampList stampList, RowKinds kinds) {
     this.end = end;
     this.layers = layers;
     this.changeList = changeList;
     this.stampList = stampList;
+    this.kinds = kinds;
   }
 
   @Override
@@ -153,7 +156,7 @@ final class StorePast implements Past {
   @Override
   public Changes changes(long after, long to) {
     requireKept(after);
-    return new ListedChanges(layers, changeList, after, to);
+    return new ListedChanges(layers, changeList, kinds, after, to);
   }
 
   /** The rows as they were at a revision. */

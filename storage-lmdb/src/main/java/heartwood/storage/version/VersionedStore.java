@@ -177,7 +177,7 @@ public final class VersionedStore implements Store {
     HistoryMark mark = readHistory();
     this.horizon = mark.horizon();
     this.writtenBytes = mark.writtenBytes();
-    this.past = new StorePast(new PresentEnd(), layers, changeList, stampList);
+    this.past = new StorePast(new PresentEnd(), layers, changeList, stampList, kinds);
     this.checkpointThread = ownThread ? new CheckpointThread(driver, this::isBehind) : null;
   }
 
@@ -425,7 +425,7 @@ public final class VersionedStore implements Store {
     StorePast.End end = new SnapshotEnd(horizon, applied.stamp(), writtenBytes);
     now.open();
     return new StoreSnapshot(
-        revision, below, new StorePast(end, below, changeList, stampList), now::close);
+        revision, below, new StorePast(end, below, changeList, stampList, kinds), now::close);
   }
 
   private record SnapshotEnd(long horizon, long stampMillis, long writtenBytes)

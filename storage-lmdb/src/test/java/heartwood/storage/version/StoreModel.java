@@ -101,7 +101,7 @@ final class StoreModel {
   void run(int steps) {
     for (int step = 0; step < steps; step++) {
       if (step >= steps / 3 && store.rules() < VersionedStore.LAST_RULES) {
-        store.takeRules(VersionedStore.LAST_RULES); // Later runs are compressed.
+        store.takeRules(VersionedStore.LAST_RULES); // Compresses runs, and shortens listed keys.
       }
       int action = random.nextInt(100);
       if (action < 55) {

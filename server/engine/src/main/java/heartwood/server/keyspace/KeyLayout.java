@@ -10,6 +10,8 @@ import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *              … │ 03 │ expiry 8 │ hash 8 │ field …            a field's expiry → format 1
  *              … │ any other kind │ …                          see the value's type
  *   EXPIRY     04 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1, or 1 │ 1
+ *   SHORT      05 │ …                                          no row, see ShortKeys
  *   FIELDS     06 │ namespace 4 │ expiry 8 │ slot 2 │ hash 8 │ key …     → format 1
  *   DEAD       41 │ revision 8 │ kind 1 │ id 8                 → format 1; kind 1 object, 2 namespace
  *                                                              kind 3: format 1 │ FLOOR without 43
@@ -81,6 +84,7 @@ public final class KeyLayout {
   public static final byte DIRECTORY = 2;
   static final byte ELEMENT = 3;
   public static final byte EXPIRY = 4;
+  static final byte SHORT = 5;
   public static final byte FIELDS = 6;
   static final byte DEAD = 0x41;
   static final byte COUNTER = 0x42;
@@ -158,6 +162,16 @@ public final class KeyLayout {
         @Override
         public boolean isListed(byte[] key) {
           return key[0] == DIRECTORY || (key[0] == META && key[1] == META_DATABASE);
+        }
+
+        @Override
+        public ByteBuffer shorten(ByteBuffer key) {
+          return ShortKeys.shorten(key);
+        }
+
+        @Override
+        public UnaryOperator<ByteBuffer> expander(Function<byte[], @Nullable ByteBuffer> rows) {
+          return new ShortKeys(rows)::expand;
         }
 
         @Override

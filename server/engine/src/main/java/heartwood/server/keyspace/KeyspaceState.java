@@ -50,9 +50,8 @@ record KeyspaceState(
     if (cluster == null) {
       return null;
     }
-    byte[] secret = new byte[SipHash.SECRET_BYTES];
+    byte[] secret = secretOf(cluster.value());
     int position = cluster.value().position();
-    cluster.value().get(position + 1, secret);
     int databaseCount = cluster.value().getInt(position + 1 + SipHash.SECRET_BYTES);
     boolean isRecovered = cluster.value().remaining() > INCARNATION_OFFSET;
     long incarnation =
@@ -70,6 +69,13 @@ record KeyspaceState(
         new Namespaces(txn, databaseCount),
         nextObjectId,
         HistoryRules.read(txn));
+  }
+
+  /** The secret in the first row. It never changes. */
+  static byte[] secretOf(ByteBuffer cluster) {
+    byte[] secret = new byte[SipHash.SECRET_BYTES];
+    cluster.get(cluster.position() + 1, secret);
+    return secret;
   }
 
   /** Writes an incarnation that differs from the current one, and its gap, into the first row. */

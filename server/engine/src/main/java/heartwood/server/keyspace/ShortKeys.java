@@ -1,0 +1,67 @@
+package heartwood.server.keyspace;
+
+import heartwood.storage.StorageException;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The form of a directory key in the store's list of changes, from state format 7 on:
+ *
+ * <pre>
+ *   05 │ namespace 4 │ the key's name, not escaped …
+ * </pre>
+ *
+ * <p>Slot and hash follow from the name. Without them, the list can also share the beginnings of
+ * consecutive names. A directory key that does not hold its whole name is not shortened. Confined
+ * to one thread.
+ */
+final class ShortKeys {
+  private static final int HEAD_BYTES = 1 + Integer.BYTES;
+
+  private final Function<byte[], @Nullable ByteBuffer> rows;
+
+  /** Null until the first short key is expanded. */
+  private @Nullable KeyLayout layout;
+
+  /**
+   * @param rows finds the row with the cluster's secret
+   */
+  ShortKeys(Function<byte[], @Nullable ByteBuffer> rows) {
+    this.rows = rows;
+  }
+
+  static ByteBuffer shorten(ByteBuffer raw) {
+    if (raw.get(raw.position()) != KeyLayout.DIRECTORY
+        || KeyLayout.isHashed(raw.remaining(), KeyLayout.DIRECTORY_HEAD)) {
+      return raw;
+    }
+    byte[] name = KeyLayout.tail(raw, KeyLayout.DIRECTORY_HEAD);
+    return ByteBuffer.allocate(HEAD_BYTES + name.length)
+        .put(KeyLayout.SHORT)
+        .putInt(raw.getInt(raw.position() + 1))
+        .put(name)
+        .flip();
+  }
+
+  ByteBuffer expand(ByteBuffer listed) {
+    int start = listed.position();
+    if (listed.get(start) != KeyLayout.SHORT) {
+      return listed;
+    }
+    byte[] name = new byte[listed.remaining() - HEAD_BYTES];
+    listed.get(start + HEAD_BYTES, name);
+    return ByteBuffer.wrap(layout().directoryKey(listed.getInt(start + 1), name));
+  }
+
+  private KeyLayout layout() {
+    if (layout == null) {
+      ByteBuffer cluster = rows.apply(KeyLayout.metaKey(KeyLayout.META_CLUSTER));
+      if (cluster == null) {
+        throw new StorageException.Corrupt("the state has changes, but no row of the cluster");
+      }
+      layout = new KeyLayout(KeyspaceState.secretOf(cluster));
+    }
+    return layout;
+  }
+}
