@@ -331,6 +331,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       renewIncarnation(seed);
     }
     Keyspace keyspace = state.keyspace();
+    long storedBefore = keyspace.writer().storedItemCount();
     long expiredBefore = keyspace.writer().expiredKeyCount();
     long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
     int offset = EntryFormat.commandsOffset(payload);
@@ -358,7 +359,8 @@ public final class ReplicatedKeyspace implements StateMachine {
       throw new MalformedException(
           "entry " + entry + ": commands end at " + offset + " (expected: " + commandsEnd + ")");
     }
-    sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, seed);
+    long storedItems = keyspace.writer().storedItemCount() - storedBefore;
+    sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
     applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
     counters.onExpired(
         keyspace.writer().expiredKeyCount() - expiredBefore,

@@ -7,23 +7,39 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.OnceTokens;
 import heartwood.server.keyspace.job.Jobs;
 import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.version.Feature;
 import heartwood.storage.Past;
 import heartwood.storage.WriteTxn;
 import java.util.function.LongSupplier;
 
 /**
  * Cleans up at the end of each entry: removes expired keys and the rows of deleted values, and
- * moves the horizon. Confined to the apply thread, except for the methods that say "any thread".
+ * moves the horizon.
+ *
+ * <p>The leader logs one sweep entry at a time, and many writes may come between two of them. So an
+ * entry also cleans up in proportion to what it has stored. Otherwise heavy writes could leave more
+ * behind than the sweeps remove, until the disk is full.
+ *
+ * <p>Confined to the apply thread, except for the methods that say "any thread".
  */
 public final class Sweeper {
-  /** The most rows of deleted values that an entry removes. */
+  /** The rows of deleted values that any entry may remove. */
   private static final int SWEEP_ROWS = 256;
 
-  /** The most rows of deleted values that a sweep entry removes. */
+  /** The rows of deleted values that a sweep entry may remove. */
   private static final int SWEEP_ENTRY_ROWS = 2048;
 
-  /** The most expired keys and fields that an entry removes. */
+  /** The most expired keys and fields that one revision removes. */
   private static final int SWEEP_ITEMS = 1000;
+
+  /** How many items an entry may remove for each key or element that it has stored. */
+  private static final int SHARE_PER_ITEM = 2;
+
+  /** Sweep entries keep up with entries that store fewer items. */
+  private static final int MIN_STORED_ITEMS = 8;
+
+  /** The largest share of one entry. */
+  private static final int MAX_SHARE = 64 * SWEEP_ITEMS;
 
   private final CurrentState state;
   private final LongSupplier clockMillis;
@@ -49,10 +65,19 @@ public final class Sweeper {
 
   /**
    * @param isSweep whether the leader logged the entry for a sweep, which removes more
+   * @param storedItems how many keys and elements the entry has stored
+   * @param lastRevision nothing expires in a later revision; for a restore to that revision
    */
-  void endEntry(boolean isSweep, long seed) {
+  void endEntry(boolean isSweep, long storedItems, long seed, long lastRevision) {
     long timestampMillis = state.stampMillis();
-    boolean usedAllItems = isSweep && sweepExpired(seed) == SWEEP_ITEMS;
+    boolean usedAllItems = isSweep && sweepExpired(SWEEP_ITEMS, seed) == SWEEP_ITEMS;
+    int share = shareOf(storedItems);
+    for (int left = share; left > 0 && state.revision() < lastRevision; left -= SWEEP_ITEMS) {
+      if (!hasExpired(timestampMillis)) {
+        break;
+      }
+      sweepExpired(Math.min(left, SWEEP_ITEMS), seed);
+    }
     historySettings = retention.settings();
     boolean isHistoryOff = historySettings.isOff();
     if (isSweep || isHistoryOff) {
@@ -65,7 +90,8 @@ public final class Sweeper {
       OnceTokens.sweep(txn, timestampMillis);
       state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
     }
-    state.keyspace().endEntry(txn, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS, forgotten());
+    int rows = Math.max(share, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS);
+    state.keyspace().endEntry(txn, rows, forgotten());
     txn.commit();
     txn.close();
     if (isHistoryOff) {
@@ -80,13 +106,19 @@ public final class Sweeper {
     }
   }
 
-  private int sweepExpired(long seed) {
+  private int shareOf(long storedItems) {
+    return storedItems >= MIN_STORED_ITEMS && state.keyspace().has(Feature.PROPORTIONAL_SWEEP)
+        ? (int) Math.min(MAX_SHARE, SHARE_PER_ITEM * storedItems)
+        : 0;
+  }
+
+  private int sweepExpired(int items, long seed) {
     long revision = state.nextRevision();
     Keyspace keyspace = state.keyspace();
     keyspace.begin(
         state.store().write(revision, RevisionCauses.EXPIRED),
         new CommandContext(state.stampMillis(), seed, revision));
-    int swept = new ExpirySweep(keyspace).run(SWEEP_ITEMS);
+    int swept = new ExpirySweep(keyspace).run(items);
     keyspace.commit();
     return swept;
   }
@@ -101,11 +133,15 @@ public final class Sweeper {
     return state.isInitialized()
         && (hasDead()
             || hasUnusedAuthors()
-            || (!state.keyspace().importMode().isOn()
-                && state.reading().databases().nextExpiry() <= now)
+            || hasExpired(now)
             || Jobs.hasAbandoned(state.store().read(), now)
             || OnceTokens.hasExpired(state.store().read(), now)
             || retention.wantsEntry(now));
+  }
+
+  private boolean hasExpired(long millis) {
+    return !state.keyspace().importMode().isOn()
+        && state.reading().databases().nextExpiry() <= millis;
   }
 
   private boolean hasDead() {

@@ -4,10 +4,14 @@ import static heartwood.server.replication.Replica.entry;
 import static heartwood.server.replication.Replica.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
 import heartwood.server.keyspace.statistics.KeyspaceSizes;
+import heartwood.server.version.ClusterVersion;
 import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Sweeps remove what has expired and what is forgotten, alike on every node. */
@@ -212,6 +216,77 @@ class SweepTest {
 
     assertThat(replica.state.sweeper().isSweepUnfinished()).isFalse();
     assertThat(replica.state.statistics().sizes()).isEmpty();
+  }
+
+  @Test
+  void expiryKeepsUpWithWritesThatLeaveNoRoomForSweepEntries() {
+    Replica follower = new Replica();
+
+    for (int round = 0; round < 3; round++) {
+      EntryProposal entry = sessions(ClusterVersion.LATEST, round, 1200);
+      replica.lead(entry);
+      follower.follow(entry);
+      replica.store.checkpoint();
+      follower.store.checkpoint();
+      follower = follower.restarted();
+    }
+
+    assertThat(replica.counters.expiredKeys.sum()).isEqualTo(2 * 1200);
+    assertThat(follower.state.revision()).isEqualTo(replica.state.revision());
+    assertThat(follower.state.digest()).isEqualTo(replica.state.digest());
+  }
+
+  @Test
+  void anEntryRemovesAtMostTwiceAsManyKeysAsItStores() {
+    replica.lead(sessions(ClusterVersion.LATEST, 0, 100));
+
+    replica.lead(sessions(ClusterVersion.LATEST, 1, 10));
+
+    assertThat(replica.counters.expiredKeys.sum()).isEqualTo(20);
+  }
+
+  @Test
+  void writesOfVersion3RemoveNoExpiredKeys() {
+    replica.lead(sessions(3, 0, 100));
+
+    replica.lead(sessions(3, 1, 100));
+
+    assertThat(replica.counters.expiredKeys.sum()).isZero();
+  }
+
+  @Test
+  void aRestoreToTheLastCommandOfAnEntryRemovesNoExpiredKeys() {
+    replica.lead(sessions(ClusterVersion.LATEST, 0, 100));
+    byte[] payload = sessions(ClusterVersion.LATEST, 1, 10).payload();
+
+    replica.state.applyUpTo(
+        new LogEntry(2, 1, EntryKind.COMMANDS, payload), replica.state.revision() + 10);
+
+    assertThat(replica.counters.expiredKeys.sum()).isZero();
+  }
+
+  @Test
+  void removalOfDeletedValuesKeepsUpWithWrites() {
+    replica.write(NOON, "a TIMELINE SET history-retention 0");
+
+    for (int round = 0; round < 5; round++) {
+      replica.lead(entryOf(ClusterVersion.LATEST, NOON + round, "a DEL h", hashOf(1000)));
+      replica.store.checkpoint();
+    }
+
+    assertThat(rowCount(replica)).isBetween(1000, 2100);
+  }
+
+  /** Stores new keys, which expire before the next round. */
+  private EntryProposal sessions(int version, int round, int count) {
+    String[] writes = new String[count];
+    Arrays.setAll(writes, i -> "a SET " + round + ":" + i + " 1 PX 100");
+    return entryOf(version, NOON + 100L * round, writes);
+  }
+
+  private EntryProposal entryOf(int version, long stampMillis, String... writes) {
+    return new EntryProposal(
+        List.of(replica.batch(writes)), 0, version, stampMillis, 42, outcome -> {});
   }
 
   private static String hashOf(int fieldCount) {

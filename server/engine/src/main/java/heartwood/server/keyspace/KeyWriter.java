@@ -52,6 +52,7 @@ public final class KeyWriter {
 
   private long writeCount;
   private long writtenBytes;
+  private final StoredCounter storedItems = new StoredCounter(0);
   private final StoredCounter expiredKeys = new StoredCounter(0);
   private final StoredCounter expiredFields = new StoredCounter(0);
 
@@ -113,6 +114,7 @@ public final class KeyWriter {
 
   /** Called after a commit. */
   void keep() {
+    storedItems.keep();
     expiredKeys.keep();
     expiredFields.keep();
   }
@@ -122,6 +124,7 @@ public final class KeyWriter {
     pending = null;
     grown.clear();
     journals.reload();
+    storedItems.discard();
     expiredKeys.discard();
     expiredFields.discard();
   }
@@ -145,6 +148,11 @@ public final class KeyWriter {
   /** Counts a write that was made without this writer. */
   public void onWrite() {
     writeCount++;
+  }
+
+  /** How often committed revisions have stored a key or an element. Deletions do not count. */
+  public long storedItemCount() {
+    return storedItems.kept();
   }
 
   /** The number of expired keys that committed revisions have deleted or overwritten. */
@@ -279,6 +287,7 @@ public final class KeyWriter {
     boolean isFormerKept = exclusion == null || entry.storedVersion < exclusion.fromRevision();
     if (row != null) {
       txn.put(entry.rawKey, row, isFormerKept);
+      storedItems.add(1);
     } else if (entry.isStored) {
       txn.delete(entry.rawKey, isFormerKept);
     }
@@ -412,6 +421,7 @@ public final class KeyWriter {
     writeCount++;
     writtenBytes += value.length;
     keyspace.writes().put(rawKey, value, isElementKept(entry, rawKey));
+    storedItems.add(1);
     journals.onWrite(rawKey);
     count(entry, rawKey.length + value.length);
     requireRoom();

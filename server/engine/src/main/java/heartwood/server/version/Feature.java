@@ -114,6 +114,9 @@ public enum Feature {
   /** The reply to a forwarded command says whether the command ran. */
   REPLY_KINDS(4),
 
+  /** An entry that stores many keys or elements also removes more expired and deleted ones. */
+  PROPORTIONAL_SWEEP(4),
+
   /** A pin has an owner. */
   PIN_OWNERS(4),
 
