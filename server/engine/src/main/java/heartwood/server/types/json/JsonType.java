@@ -69,16 +69,16 @@ public enum JsonType implements DataType {
 
   @Override
   public void dump(Keyspace keyspace, KeyEntry entry, Dump out) {
-    throw new UnsupportedOperationException();
+    JsonPayloads.dump(keyspace, entry, out.writer());
   }
 
   @Override
   public ValueVisitor check(Keyspace keyspace, PayloadCheck check) {
-    throw new UnsupportedOperationException();
+    return JsonPayloads.check(keyspace, check);
   }
 
   @Override
   public ValueVisitor restore(Keyspace keyspace, KeyEntry entry) {
-    throw new UnsupportedOperationException();
+    return JsonPayloads.restore(keyspace, entry);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.rdb.RdbFormat;
 import heartwood.rdb.RdbWriter;
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.Payloads;
 import heartwood.server.command.TreeSink;
 import heartwood.storage.version.VersionedStore;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +25,7 @@ class DumpCommandsTest extends SteppedServer {
           "RPUSH k a b",
           "SADD k a b",
           "ZADD k 1 a 2 b",
+          "JSON.SET k $ [1,2.5,null,{}]",
           "HSET k f v g w",
           "HSET k f v g w; HPEXPIREAT k 4000000000000 FIELDS 1 f",
           "XADD k 1-0 f v; XADD k 2-0 g w; XGROUP CREATE k g 0; XREADGROUP GROUP g c STREAMS k >");
@@ -98,7 +100,7 @@ class DumpCommandsTest extends SteppedServer {
     // A set with one member: 300 KB of LZF that stand for 26 MB.
     int runs = 100_000;
     String head = "0201 c3 80%08x 80%08x 0061".formatted(2 + 3 * runs, 1 + 264 * runs);
-    byte[] payload = withFooter(hex(head + "e0ff00".repeat(runs) + "0a00"));
+    byte[] payload = Payloads.withChecksum(hex(head + "e0ff00".repeat(runs) + "0a00"));
     server.setBudget(1 << 20);
 
     assertThat(restore(payload)).endsWith("nothing was written");
@@ -118,7 +120,7 @@ class DumpCommandsTest extends SteppedServer {
         body[at] = (byte) (random.nextBoolean() ? random.nextInt() : body[at] + 1);
         String before = call("DUMP k");
 
-        if (restore(withFooter(body)).equals("OK")) {
+        if (restore(Payloads.withChecksum(body)).equals("OK")) {
           String after = call("DUMP k");
           if (!after.equals("nil")) {
             run("RESTORE copy 0 " + after + " REPLACE");
@@ -140,17 +142,5 @@ class DumpCommandsTest extends SteppedServer {
 
   private static byte[] hex(String text) {
     return HexFormat.of().parseHex(text.replace(" ", ""));
-  }
-
-  /** Appends Redis' CRC-64 to a value and its version. */
-  private static byte[] withFooter(byte[] bytes) {
-    long crc = 0;
-    for (byte each : bytes) {
-      crc ^= each & 0xff;
-      for (int bit = 0; bit < 8; bit++) {
-        crc = (crc >>> 1) ^ ((crc & 1) == 0 ? 0 : 0x95ac9329ac4bc9b5L);
-      }
-    }
-    return ByteBuffer.allocate(bytes.length + 8).put(bytes).putLong(Long.reverseBytes(crc)).array();
   }
 }

@@ -1,0 +1,62 @@
+package heartwood.server.types.json;
+
+import heartwood.rdb.RdbWriter;
+import heartwood.rdb.ValueVisitor;
+import heartwood.server.command.data.PayloadCheck;
+import heartwood.server.keyspace.KeyEntry;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.types.json.text.JsonParser;
+import heartwood.server.types.json.text.JsonPrinter;
+import heartwood.server.types.json.text.Utf8;
+import heartwood.server.types.json.value.JsonBuilder;
+import heartwood.server.types.json.value.JsonDocument;
+import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.types.json.value.JsonValue;
+
+/** Documents in RDB files and payloads, where they are text. Stateless. */
+final class JsonPayloads {
+  private JsonPayloads() {}
+
+  /** The length precedes the text. So it prints twice, and never holds the whole text. */
+  static void dump(Keyspace keyspace, KeyEntry entry, RdbWriter writer) {
+    long mark = keyspace.meter().collectedBytes();
+    JsonValue root = JsonType.JSON.open(keyspace, entry).root();
+    long[] textBytes = {0};
+    JsonPrinter.stream(root, JsonMeter.of(keyspace), part -> textBytes[0] += part.remaining());
+    long heldBytes = keyspace.meter().collectedBytes() - mark;
+
+    writer.beginDocument(textBytes[0]);
+    JsonPrinter.stream(root, JsonMeter.NONE, writer::stringPart);
+    writer.endDocument();
+    keyspace.meter().collect(-heldBytes); // An export goes on with the next key.
+  }
+
+  static ValueVisitor check(Keyspace keyspace, PayloadCheck check) {
+    return new ValueVisitor() {
+      @Override
+      public void document(byte[] text) {
+        PayloadCheck.require(Utf8.isValid(text, 0, text.length));
+        parse(text, keyspace);
+        check.onElement();
+      }
+    };
+  }
+
+  static ValueVisitor restore(Keyspace keyspace, KeyEntry entry) {
+    return new ValueVisitor() {
+      @Override
+      public void document(byte[] text) {
+        JsonDocument document = JsonType.JSON.open(keyspace, entry);
+        document.set(parse(text, keyspace));
+        document.save();
+      }
+    };
+  }
+
+  private static JsonValue parse(byte[] text, Keyspace keyspace) {
+    JsonMeter meter = JsonMeter.of(keyspace);
+    JsonBuilder builder = new JsonBuilder(meter);
+    JsonParser.parse(text, 0, text.length, builder, meter, PayloadCheck.BAD_FORMAT + ": ");
+    return builder.build();
+  }
+}
