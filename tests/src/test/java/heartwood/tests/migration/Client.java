@@ -94,6 +94,7 @@ final class Client implements AutoCloseable {
       case "set" -> members(key);
       case "hash" -> fields(key);
       case "zset" -> scores(key);
+      case "ReJSON-RL" -> Replied.text(call("JSON.GET", key));
       default -> stream(key);
     };
   }

@@ -193,15 +193,15 @@ class FileImportTest extends MigrationRig {
     assertRefused(file(commands + "*1\r\n:3\r\n"), "no valid command at offset 54");
     assertRefused(file(commands + "*1\r\n$x\r\n"), "no valid command at offset 54");
     assertRefused(log("SET a 1", "MULTI", "SET b 2"), "inside the transaction at offset 27");
-    assertRefused(log("SET a 1", "JSON.SET j . 1"), "the command \"JSON.SET\"");
+    assertRefused(log("SET a 1", "BF.ADD b 1"), "the command \"BF.ADD\"");
     assertRefused(directory.resolve("absent"), "does not exist");
   }
 
   @Test
   void checkWritesNothingAndUnsupportedCommandsCanBeSkipped() throws IOException {
-    Path file = log("SET a 1", "JSON.SET j . 1");
+    Path file = log("SET a 1", "BF.ADD b 1");
 
-    assertThat(importing(file, "--check").expect(1)).contains("JSON.SET", "--skip-unsupported");
+    assertThat(importing(file, "--check").expect(1)).contains("BF.ADD", "--skip-unsupported");
     assertThat(importing(file, "--check", "--skip-unsupported").expect(0)).contains("2 commands");
     assertThat(heartwood.contents()).isEmpty();
 

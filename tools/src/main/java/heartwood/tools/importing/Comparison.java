@@ -88,7 +88,7 @@ final class Comparison implements FileVisitor {
       flush();
       database = keyDatabase;
     }
-    ValueDigest digest = new ValueDigest(expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
+    ValueDigest digest = new ValueDigest(key, expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
     keys.add(key);
     keyBytes += key.length;
     expected.put(key, digest);
@@ -113,7 +113,7 @@ final class Comparison implements FileVisitor {
           @Override
           public ValueVisitor key(int keyDatabase, byte[] key, long expiry) {
             long ignoredUntil = requireNonNull(expected.get(key)).ignoredUntilMillis();
-            ValueDigest digest = new ValueDigest(expiry, ignoredUntil);
+            ValueDigest digest = new ValueDigest(key, expiry, ignoredUntil);
             actual.put(key, digest);
             return digest;
           }
@@ -124,7 +124,7 @@ final class Comparison implements FileVisitor {
           }
         });
     boolean knowsChanges = false;
-    ValueDigest absent = new ValueDigest(ValueVisitor.NO_EXPIRY, 0);
+    ValueDigest absent = new ValueDigest(new byte[0], ValueVisitor.NO_EXPIRY, 0);
     for (byte[] key : keys) {
       ValueDigest wanted = requireNonNull(expected.get(key));
       ValueDigest found = actual.getOrDefault(key, absent);

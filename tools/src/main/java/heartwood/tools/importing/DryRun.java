@@ -42,7 +42,9 @@ final class DryRun {
   private static final Set<String> SCRIPTS = Set.of("eval", "evalsha", "fcall");
 
   private static final Pattern NEEDS_DATA =
-      Pattern.compile("ERR no such key|NOGROUP |requires the key to exist");
+      Pattern.compile(
+          "ERR no such key|NOGROUP |requires the key to exist|on a key that doesn't exist"
+              + "|must be created at the root");
 
   private final VersionedStore store;
   private final CommandExecutor executor;

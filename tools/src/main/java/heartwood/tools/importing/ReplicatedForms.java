@@ -100,6 +100,11 @@ final class ReplicatedForms {
     if (isSkipped || isIgnored(name)) {
       return List.of();
     }
+    if (name.startsWith("json.")) {
+      return ReplicatedJson.commands(command, hasSkipped).stream()
+          .map(each -> new Step(database, each))
+          .toList();
+    }
     if (hasSkipped && name.equals("copy") && command.size() > 2) {
       Step delete = new Step(targetOfCopy(database, command), Words.of("DEL", command.get(2)));
       return List.of(delete, new Step(database, command));

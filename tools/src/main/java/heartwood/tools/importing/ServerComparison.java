@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerComparison {
   private static final int KEYS_AT_ONCE = 1000;
   private static final Set<String> TYPES =
-      Set.of("string", "list", "set", "zset", "hash", "stream");
+      Set.of("string", "list", "set", "zset", "hash", "stream", ValuePages.JSON_TYPE);
 
   private final List<RetryingClient> servers;
   private final List<ChangedKeys> changes;

@@ -7,8 +7,13 @@ import heartwood.rdb.FileVisitor;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueVisitor;
 import heartwood.resp.Reply;
+import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.types.json.text.JsonParser;
+import heartwood.server.types.json.value.JsonDocument;
+import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.version.Feature;
 import heartwood.tools.client.RetryingClient;
 import heartwood.tools.client.Words;
 import heartwood.tools.console.Failure;
@@ -16,6 +21,7 @@ import heartwood.tools.console.Progress;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +33,7 @@ final class SourceCheck implements FileVisitor {
   private final Settings settings;
   private final RetryingClient cluster;
   private final long maxElementBytes;
+  private final boolean hasDocuments;
   private final DryRun dryRun = new DryRun();
   private final Set<ByteBuffer> libraries = new HashSet<>();
   private NamedCount problems = NamedCount.NONE;
@@ -39,7 +46,10 @@ final class SourceCheck implements FileVisitor {
   SourceCheck(Settings settings, RetryingClient cluster) {
     this.settings = settings;
     this.cluster = cluster;
-    long budgetBytes = Long.parseLong(cluster.info("all").getOrDefault("raft_command_budget", "0"));
+    Map<String, String> info = cluster.info("all");
+    hasDocuments =
+        Feature.JSON_PAYLOADS.isIn(Integer.parseInt(info.getOrDefault("raft_cluster_version", "0")));
+    long budgetBytes = Long.parseLong(info.getOrDefault("raft_command_budget", "0"));
     long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
   }
@@ -95,6 +105,11 @@ final class SourceCheck implements FileVisitor {
       }
 
       @Override
+      public void document(byte[] text) {
+        checkDocument(key, text);
+      }
+
+      @Override
       public void entry(EntryId id, List<byte[]> parts) {
         check(byteCount(parts));
       }
@@ -112,6 +127,19 @@ final class SourceCheck implements FileVisitor {
         }
       }
     };
+  }
+
+  private void checkDocument(byte[] key, byte[] text) {
+    String problem = hasDocuments ? null : "a JSON document, which needs cluster version 4";
+    try {
+      long bytes = JsonDocument.estimatedBytes(JsonParser.literal(text, JsonMeter.NONE));
+      problem = bytes > maxElementBytes ? tooLarge("a JSON document", bytes) : problem;
+    } catch (CommandException e) {
+      problem = "a JSON document: " + e.getMessage();
+    }
+    if (problem != null) {
+      onProblem(Unsupported.describe(problem, key), false);
+    }
   }
 
   @Override

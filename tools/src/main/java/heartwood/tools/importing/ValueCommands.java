@@ -1,5 +1,7 @@
 package heartwood.tools.importing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.rdb.EntryId;
 import heartwood.rdb.KeyText;
 import heartwood.rdb.ValueType;
@@ -85,6 +87,33 @@ final class ValueCommands implements ValueVisitor {
     if (fieldExpiry != NO_EXPIRY) {
       command("HPEXPIREAT", key, fieldExpiry, "FIELDS", 1, field);
     }
+  }
+
+  @Override
+  public void document(byte[] text) {
+    DocumentParts.divide(
+        key,
+        text,
+        new DocumentParts.Edits() {
+          private String openPath = "";
+
+          @Override
+          public void set(String path, byte[] value) {
+            maybeWritePart();
+            open = null;
+            command("JSON.SET", key, path.getBytes(UTF_8), value);
+          }
+
+          @Override
+          public void append(String path, byte[] value) {
+            maybeWritePart();
+            if (open == null || !path.equals(openPath)) {
+              open = command("JSON.ARRAPPEND", key, path.getBytes(UTF_8));
+              openPath = path;
+            }
+            ValueCommands.this.append(open, value);
+          }
+        });
   }
 
   @Override

@@ -5,6 +5,10 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import heartwood.rdb.EntryId;
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
+import heartwood.server.types.json.text.JsonPrinter;
+import heartwood.server.types.json.value.JsonKind;
+import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.types.json.value.JsonValue;
 import heartwood.server.types.string.hyperloglog.HyperLogLogCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * A hash of one value that does not depend on its encoding. Confined to one thread.
  *
  * <p>It leaves out what Redis does not replicate: the encoding and the cached count of a
- * HyperLogLog, and the counters, times and idle consumers of a stream.
+ * HyperLogLog, and the counters, times and idle consumers of a stream. Servers also differ in the
+ * order of a document's members, and in how they spell its numbers.
  */
 final class ValueDigest implements ValueVisitor {
   private static final Hasher64 HASHER = Hashing.komihash5_0();
   private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
+  private final byte[] key;
   private final long expiry;
   private final long ignoredUntilMillis;
   private @Nullable ValueType type;
@@ -31,7 +37,8 @@ final class ValueDigest implements ValueVisitor {
    * @param ignoredUntilMillis fields that expire by then are left out, because they may expire
    *     between two reads
    */
-  ValueDigest(long expiry, long ignoredUntilMillis) {
+  ValueDigest(byte[] key, long expiry, long ignoredUntilMillis) {
+    this.key = key;
     this.expiry = expiry;
     this.ignoredUntilMillis = ignoredUntilMillis;
   }
@@ -87,6 +94,11 @@ final class ValueDigest implements ValueVisitor {
   }
 
   @Override
+  public void document(byte[] text) {
+    add(of(DocumentParts.parse(key, text)));
+  }
+
+  @Override
   public void entry(EntryId id, List<byte[]> parts) {
     addInOrder(of(id));
     parts.forEach(part -> addInOrder(of(part)));
@@ -131,6 +143,18 @@ final class ValueDigest implements ValueVisitor {
 
   private static long of(byte[] bytes) {
     return HASHER.hashBytesToLong(bytes);
+  }
+
+  private static long of(JsonValue value) {
+    if (!value.kind().isContainer()) {
+      return of(JsonPrinter.compact(value, JsonMeter.NONE));
+    }
+    long sum = 0;
+    for (JsonValue child : value.children()) {
+      byte[] name = child.name();
+      sum += of(name == null ? child.index() : of(name), of(child));
+    }
+    return of(sum, value.kind() == JsonKind.ARRAY ? 1 : 0);
   }
 
   private static long of(EntryId id) {

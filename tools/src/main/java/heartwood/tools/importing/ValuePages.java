@@ -88,7 +88,7 @@ final class ValuePages {
     }
   }
 
-  /** The legacy root path gives the same reply on all servers, and is the default. */
+  /** A document is one page. Without a path, all servers give the same reply. */
   private void readDocument(ValueVisitor visitor) {
     Reply text = call("JSON.GET", key);
     if (!(text instanceof Reply.Null)) {
