@@ -15,7 +15,9 @@ public enum RealServer {
   REDIS_8_8("redis/bin/redis-server"),
   VALKEY_9_1("valkey/bin/valkey-server"),
   KVROCKS("kvrocks/bin/kvrocks"),
-  SEAWEEDFS("seaweedfs/bin/weed");
+  SEAWEEDFS("seaweedfs/bin/weed"),
+  /** Not a server: a Python whose redis-py has RESP3. */
+  REDIS_PY("redis-py/bin/python");
 
   private static final String VARIABLE = "HEARTWOOD_TEST_SERVERS";
 

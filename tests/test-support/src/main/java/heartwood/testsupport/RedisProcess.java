@@ -23,9 +23,13 @@ public final class RedisProcess implements AutoCloseable {
   private final Path log = directory.path().resolve("log");
   private final Process process;
 
-  private RedisProcess(String program, String... flags) throws IOException {
-    List<String> command = new ArrayList<>(List.of(program, "--port", "0", "--bind", "127.0.0.1"));
-    command.addAll(List.of("--unixsocket", socket().toString(), "--save", ""));
+  private RedisProcess(RealServer server, String... flags) throws IOException {
+    List<String> command = new ArrayList<>(List.of(server.program()));
+    command.addAll(List.of("--unixsocket", socket().toString()));
+    command.addAll(
+        server == RealServer.KVROCKS // With a socket and no address, it opens no port.
+            ? List.of("--dir", directory.path().toString())
+            : List.of("--port", "0", "--bind", "127.0.0.1", "--save", ""));
     command.addAll(List.of(flags));
     process =
         new ProcessBuilder(command)
@@ -44,10 +48,11 @@ public final class RedisProcess implements AutoCloseable {
     return start(RealServer.INSTALLED, flags);
   }
 
-  /** The same for another release of Redis or Valkey. */
+  /** The same for another release of Redis or Valkey, or for Kvrocks. */
   public static RedisProcess start(RealServer server, String... flags) {
+    server.program(); // It may skip the test, so it precedes the directory.
     try {
-      RedisProcess redis = new RedisProcess(server.program(), flags);
+      RedisProcess redis = new RedisProcess(server, flags);
       redis.awaitStart();
       return redis;
     } catch (IOException e) {
