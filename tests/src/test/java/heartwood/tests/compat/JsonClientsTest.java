@@ -60,7 +60,8 @@ class JsonClientsTest {
       assertThat(jedis.jsonArrIndexWithEscape(key, tags, "c")).containsExactly(2L);
       assertThat(jedis.jsonArrPop(key, tags)).containsExactly("d");
       assertThat(jedis.jsonArrTrim(key, tags, 0, 1)).containsExactly(2L);
-      assertThat(jedis.jsonArrLen(key, Path2.of("$.*"))).containsExactly(null, null, null, 2L, null);
+      assertThat(jedis.jsonArrLen(key, Path2.of("$.*")))
+          .containsExactly(null, null, null, 2L, null);
       assertThat(jedis.jsonMerge(key, Path2.of("address"), "{\"zip\":null,\"city\":\"Oslo\"}"))
           .isEqualTo("OK");
       assertThat(jedis.jsonObjKeys(key, Path2.of("address"))).containsExactly(List.of("city"));

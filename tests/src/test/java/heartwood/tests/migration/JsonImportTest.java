@@ -53,7 +53,8 @@ class JsonImportTest extends MigrationRig {
 
     assertThat(text("a")).isEqualTo("[1.5,2]");
     assertThat(text("b")).isEqualTo("{\"z\":1,\"a\":[0.3]}");
-    assertThat(heartwood.call("PEXPIRETIME", "a")).isEqualTo(new Reply.IntegerReply(4102444800000L));
+    assertThat(heartwood.call("PEXPIRETIME", "a"))
+        .isEqualTo(new Reply.IntegerReply(4102444800000L));
   }
 
   @Test
@@ -62,7 +63,8 @@ class JsonImportTest extends MigrationRig {
         IntStream.range(0, 1200)
             .mapToObj(i -> "{\"n\":" + i + ",\"pad\":\"" + "x".repeat(300) + "\"}")
             .collect(Collectors.joining(",", "[", "]"));
-    String large = "{\"z\":null,\"é \\\"'\\\\\\n\":[1,%s,{\"\":%<s},2],\"$\":-0.0}".formatted(items);
+    String large =
+        "{\"z\":null,\"é \\\"'\\\\\\n\":[1,%s,{\"\":%<s},2],\"$\":-0.0}".formatted(items);
     heartwood.run("SET k old");
 
     String report = importing(fileWith(large), "--replace", "--batch-bytes", 100_000).expect(0);

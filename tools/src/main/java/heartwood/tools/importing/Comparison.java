@@ -88,7 +88,8 @@ final class Comparison implements FileVisitor {
       flush();
       database = keyDatabase;
     }
-    ValueDigest digest = new ValueDigest(key, expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
+    ValueDigest digest =
+        new ValueDigest(key, expiry, System.currentTimeMillis() + FIELD_MARGIN_MILLIS);
     keys.add(key);
     keyBytes += key.length;
     expected.put(key, digest);

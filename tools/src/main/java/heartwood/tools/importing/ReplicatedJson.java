@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of {@link ReplicatedForms} for JSON commands, which their modules replicate as the client
- * sent them. Stateless.
+ * The part of {@link ReplicatedForms} for JSON commands, which their modules replicate as the
+ * client sent them. Stateless.
  */
 final class ReplicatedJson {
   private ReplicatedJson() {}

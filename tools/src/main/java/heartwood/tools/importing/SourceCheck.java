@@ -48,7 +48,8 @@ final class SourceCheck implements FileVisitor {
     this.cluster = cluster;
     Map<String, String> info = cluster.info("all");
     hasDocuments =
-        Feature.JSON_PAYLOADS.isIn(Integer.parseInt(info.getOrDefault("raft_cluster_version", "0")));
+        Feature.JSON_PAYLOADS.isIn(
+            Integer.parseInt(info.getOrDefault("raft_cluster_version", "0")));
     long budgetBytes = Long.parseLong(info.getOrDefault("raft_command_budget", "0"));
     long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);

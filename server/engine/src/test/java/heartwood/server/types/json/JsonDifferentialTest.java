@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
  * The same random JSON commands here and in Kvrocks, where that agrees with RedisJSON. {@code
  * -Dseed=…} replays a run, and {@code -Dcommands=…} makes it longer.
  *
- * <p>Kvrocks has its own errors, and no NUMPOWBY, {@code =~} or RESP3 forms of RedisJSON. Its legacy
- * paths reply like JSONPath.
+ * <p>Kvrocks has its own errors, and no NUMPOWBY, {@code =~} or RESP3 forms of RedisJSON. Its
+ * legacy paths reply like JSONPath.
  */
 @Tag("long")
 class JsonDifferentialTest {
