@@ -219,12 +219,12 @@ class RealRedisTest {
   }
 
   @Test
-  void aclCategoriesMatchRedisPlusOneForTimeTravel() throws Exception {
+  void aclCategoriesMatchRedisPlusJsonAndTimeTravel() throws Exception {
     FakeNode node = new FakeNode();
 
     String ours = node.send(node.connect(PortKind.PROXY), "ACL CAT");
 
-    assertThat(ours.replace("*22", "*21").replace("$7\r\nhistory\r\n", ""))
+    assertThat(ours.replace("*23", "*21").replace("$4\r\njson\r\n$7\r\nhistory\r\n", ""))
         .isEqualTo(redis.send("ACL", "CAT"));
   }
 

@@ -22,7 +22,7 @@ class QuotaRefusalsTest {
       zremrangebylex zremrangebyrank zremrangebyscore
       xack xackdel xdel xdelex xtrim xgroup|delconsumer xgroup|destroy
       function|delete function|flush script|flush timeline|unpin timeline|purge
-      timeline|set import|begin import|end
+      timeline|set import|begin import|end json.del json.forget json.clear json.arrpop json.arrtrim
       """;
 
   private final DispatchRig rig = new DispatchRig().lead().upgrade();

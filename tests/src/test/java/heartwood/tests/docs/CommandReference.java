@@ -42,6 +42,9 @@ final class CommandReference {
   }
 
   private static String title(String group) {
+    if (group.equals("json")) {
+      return "JSON";
+    }
     List<String> words = List.of(group.split("-", -1));
     String first = words.get(0);
     return first.substring(0, 1).toUpperCase(Locale.ROOT) + String.join(" ", words).substring(1);

@@ -107,8 +107,11 @@ final class JsonArrayCommands {
           int size = array.size();
           int end = size == 0 ? 0 : JsonCall.clamp(stop, size) + 1;
           int first = size == 0 || start >= size ? end : Math.min(JsonCall.clamp(start, size), end);
-          edits.document.removeRange(array, end, size);
-          edits.document.removeRange(array, 0, first);
+          // A trim that removes nothing must not add a version: max-data-bytes allows deletes.
+          if (end - first < size) {
+            edits.document.removeRange(array, end, size);
+            edits.document.removeRange(array, 0, first);
+          }
           return JsonValue.of((long) end - first);
         });
     edits.reply(reply, NO_ARRAY, length -> reply.integer(length.asLong()));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Requests that ask for too much get an error, and change nothing. */
 class JsonLimitsTest {
   private static final String TOO_MUCH_MEMORY = "-ERR the command needs more than 8 MB of memory";
-  private static final String TOO_MANY_STEPS = "-ERR JSON paths used up their budget of";
+  private static final String TOO_MANY_STEPS = "-ERR JSON commands used up their budget of";
   private static final String TOO_DEEP = "-ERR recursion limit exceeded";
 
   /** 128 levels, with a number at each. */
@@ -77,11 +77,22 @@ class JsonLimitsTest {
 
   @Test
   void commandsOfOneRevisionShareTheirSteps() {
-    String search = "redis.pcall('JSON.TYPE', 'k', '$..*..*..a') ";
+    String search = "redis.pcall('JSON.TYPE', 'k', '$..*..a') ";
 
     assertThat(rig.call("EVAL", search, "0")).isEqualTo("nil");
-    assertThat(rig.call("EVAL", "redis.call('DEL', 'j') " + search.repeat(50), "0"))
+    assertThat(rig.call("EVAL", "redis.call('DEL', 'j') " + search.repeat(200), "0"))
         .startsWith(TOO_MANY_STEPS);
+  }
+
+  @Test
+  void deletesThatRemoveNothingAddNoVersion() {
+    String revision = rig.call("TIMELINE", "REVISION", "k");
+
+    rig.call("JSON.ARRTRIM", "k", "$", "0", "-1");
+    rig.call("JSON.DEL", "k", "$.a");
+    rig.call("JSON.CLEAR", "k", "$.a");
+
+    assertThat(rig.call("TIMELINE", "REVISION", "k")).startsWith("*1 :").isEqualTo(revision);
   }
 
   @Test

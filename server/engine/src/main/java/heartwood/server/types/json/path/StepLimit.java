@@ -7,18 +7,22 @@ import heartwood.server.types.json.value.JsonMeter;
 /**
  * The meter for paths, and for the documents that they walk. A short path can ask for exponential
  * work, which every node would repeat at each replay. So all such meters of one revision or read
- * share a fixed number of steps. Confined to the thread of its keyspace.
+ * share a number of steps. Confined to the thread of its keyspace.
  */
 public record StepLimit(Keyspace keyspace) implements JsonMeter {
-  /** About a second. All nodes must agree on it, so a new value needs a new cluster version. */
-  private static final long MAX_STEPS = 1_000_000_000;
+  /**
+   * The limit grows with the command budget, as the largest document does. All nodes must agree on
+   * it, and on each count of steps, so a change of either needs a new cluster version.
+   */
+  private static final int STEPS_A_BUDGET_BYTE = 8;
 
   @Override
   public void steps(long steps) {
     keyspace.budget().onSteps(steps);
-    if (keyspace.budget().addLimitedSteps(steps) > MAX_STEPS) {
+    long maxSteps = STEPS_A_BUDGET_BYTE * keyspace.meter().budgetBytes();
+    if (keyspace.budget().addLimitedSteps(steps) > maxSteps) {
       throw new DiscardException(
-          "ERR JSON paths used up their budget of " + MAX_STEPS + " steps, nothing was written");
+          "ERR JSON commands used up their budget of " + maxSteps + " steps, nothing was written");
     }
   }
 

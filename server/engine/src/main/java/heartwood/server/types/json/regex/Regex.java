@@ -27,9 +27,10 @@ public final class Regex {
   private static final int MAX_SIZE = 20_000;
   private static final String TOO_LARGE = "ERR the regular expression is too large";
 
-  /** The memory and the time that compiling takes, for each byte and each part of a pattern. */
+  /** The memory that compiling takes, for each byte and each part of a pattern. */
   private static final int BYTES_A_PART = 100;
 
+  private static final int STEPS_A_BYTE = 200;
   private static final int STEPS_A_PART = 50;
   private static final int STEPS_A_STATE = 8;
 
@@ -52,6 +53,7 @@ public final class Regex {
   private final State accepted = new State(null, null, null);
   private final State start;
   private final int patternLength;
+  private final JsonMeter compileMeter;
   private final ArrayDeque<State> pending = new ArrayDeque<>();
 
   /** The states that want to read the next character. */
@@ -60,9 +62,10 @@ public final class Regex {
   private int partCount;
   private long round;
 
-  private Regex(Term term, int patternLength) {
-    this.patternLength = patternLength;
-    start = compile(term, accepted);
+  private Regex(byte[] pattern, JsonMeter meter) {
+    patternLength = pattern.length;
+    compileMeter = meter;
+    start = compile(RegexParser.parse(pattern), accepted);
   }
 
   /**
@@ -72,9 +75,8 @@ public final class Regex {
    */
   public static Regex compile(byte[] pattern, JsonMeter meter) {
     Errors.require(pattern.length <= MAX_SIZE, TOO_LARGE);
-    Regex regex = new Regex(RegexParser.parse(pattern), pattern.length);
-    meter.steps((long) STEPS_A_PART * (pattern.length + regex.partCount));
-    return regex;
+    meter.steps((long) STEPS_A_BYTE * pattern.length);
+    return new Regex(pattern, meter);
   }
 
   /** The memory that a caller must collect if it keeps this expression. At most 4 MB. */
@@ -85,6 +87,7 @@ public final class Regex {
   /** Returns the state that matches a term, and then goes on with {@code next}. */
   private State compile(Term term, State next) {
     Errors.require(++partCount <= MAX_SIZE, TOO_LARGE);
+    compileMeter.steps(STEPS_A_PART);
     if (term instanceof Sequence sequence) {
       State first = next;
       for (int i = sequence.terms().size() - 1; i >= 0; i--) {
