@@ -50,6 +50,7 @@ public final class Coverage {
   /** Additional events that must happen in runs that simulate complete nodes. */
   public static final List<String> RARE_OF_NODES =
       List.of(
+          "merge: document seen",
           "merge: ended halfway",
           "merge: seen",
           "once: first reply repeated",

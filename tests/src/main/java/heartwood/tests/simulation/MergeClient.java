@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client that damages a hash of its own, and undoes that with a merging REWIND while it goes on
  * writing the hash. It sends each request again, to any node, until it gets a result. Each read
- * must show all of its writes, and all of the merge or none. Confined to the simulation.
+ * must show all of its writes, and all of the merge or none. Half of the hashes are JSON documents.
+ * Confined to the simulation.
  */
 final class MergeClient extends SimClient {
   private static final int FIELD_COUNT = 5;
@@ -26,6 +27,9 @@ final class MergeClient extends SimClient {
 
   /** Too long for a packed hash. It is written first and never removed, so the hash stays. */
   private static final String ANCHOR = "a".repeat(65);
+
+  /** Makes a document too long for one row. */
+  private static final String PADDING = ",\"padding\":\"" + "p".repeat(2100) + "\"";
 
   /** Runs numbered writes once, however often and however late they arrive. */
   private static final String ONCE =
@@ -58,6 +62,7 @@ final class MergeClient extends SimClient {
   /** The life of one hash. Each step begins with the reply to the one before. */
   private final class Hash {
     private final String key = "{" + name + "}" + ++hashCount;
+    private final boolean isDocument = random.chance(0.5);
     private final Map<String, String> unmerged = new TreeMap<>();
     private final Map<String, String> merged = new TreeMap<>();
     private boolean isMergeSeen;
@@ -118,20 +123,22 @@ final class MergeClient extends SimClient {
       boolean isLast = isMergeAnswered;
       writer.ask(
           GOOD,
-          List.of("HGETALL", key),
+          List.of(isDocument ? "JSON.GET" : "HGETALL", key),
           reply -> {
             Map<String, String> found = new TreeMap<>();
-            String[] lines = reply.split(" ", -1); // *4 $2 f0 $3 old …
-            for (int i = 2; i < lines.length; i += 4) {
-              found.put(lines[i], lines[i + 2]);
+            // *4 $2 f0 $3 old …, or $12 {"f0":"old",…
+            String[] parts = reply.split(isDocument ? "\"" : " ", -1);
+            for (int i = isDocument ? 1 : 2; i < parts.length; i += 4) {
+              found.put(parts[i], parts[i + 2]);
             }
+            found.remove("padding");
             boolean mustBeMerged = isMergeSeen || (isLast && !isMergeRefused);
             require(
                 found.equals(merged) || (!mustBeMerged && found.equals(unmerged)),
                 () -> key + " is " + found + ", merged " + merged + ", unmerged " + unmerged);
             if (!isMergeSeen && !found.equals(unmerged)) {
               isMergeSeen = true;
-              simulation.coverage().hit("merge: seen");
+              simulation.coverage().hit(isDocument ? "merge: document seen" : "merge: seen");
             }
             reads++;
             if (isLast) {
@@ -148,7 +155,7 @@ final class MergeClient extends SimClient {
     private void write(String client, List<String> words, Runnable next) {
       List<String> script =
           new ArrayList<>(List.of("EVAL", ONCE, "2", key, "{" + name + "}", "" + ++writeCount));
-      script.addAll(words);
+      script.addAll(isDocument ? asPatch(words) : words);
       writer.ask(
           client,
           script,
@@ -165,9 +172,23 @@ final class MergeClient extends SimClient {
     private void now(Consumer<String> next) {
       writer.ask(
           GOOD,
-          List.of("AT", "now", "WITHREV", "HLEN", key),
+          List.of("AT", "now", "WITHREV", "EXISTS", key),
           reply -> next.accept("@" + KeyspaceRequest.revision(reply)));
     }
+  }
+
+  /** The command that does the same to a document. */
+  private static List<String> asPatch(List<String> words) {
+    if (words.get(0).equals("DEL")) {
+      return words;
+    }
+    boolean isRemoval = words.get(0).equals("HDEL");
+    List<String> members = new ArrayList<>();
+    for (int i = 1; i < words.size(); i += isRemoval ? 1 : 2) {
+      members.add('"' + words.get(i) + "\":" + (isRemoval ? "null" : '"' + words.get(i + 1) + '"'));
+    }
+    String padding = words.size() > 2 * FIELD_COUNT ? PADDING : "";
+    return List.of("JSON.MERGE", "$", "{" + String.join(",", members) + padding + "}");
   }
 
   private static void apply(List<String> words, Map<String, String> hash) {

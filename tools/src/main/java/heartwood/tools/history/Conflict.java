@@ -35,7 +35,7 @@ record Conflict(
   private static final int MAX_BYTES = 4096;
 
   /**
-   * @param size a whole key's elements, or the bytes of a string or a part
+   * @param size a whole key's elements, or the bytes of a string, a document or a part
    * @param expiryMillis negative if there is none
    * @param revision at which AT reads the value in full
    * @param content its beginning, or nothing for a whole collection
@@ -94,7 +94,7 @@ record Conflict(
   }
 
   private boolean countsElements(Value value) {
-    return name == null && !value.type.equals("string");
+    return name == null && !value.type.equals("string") && !value.type.equals("ReJSON-RL");
   }
 
   String json(Rewind.Key key) throws JsonProcessingException {

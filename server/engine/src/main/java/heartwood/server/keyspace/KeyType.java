@@ -16,6 +16,11 @@ public interface KeyType {
   /** Opens the value of a key that has this type. */
   Value open(Keyspace keyspace, KeyEntry entry);
 
+  /** Whether a value with an object may equal one without, so that {@link #compare} gets both. */
+  default boolean comparesInlineValues() {
+    return false;
+  }
+
   /** Compares two values of this type that have objects, for a rewind. */
   default ValueComparison.Result compare(ValueComparison values) {
     return values.compareRows();

@@ -62,10 +62,10 @@ public final class ValueComparison {
   public Result compare() {
     if (is.type() != was.type()
         || is.expiry() != was.expiry()
-        || is.hasObject() != was.hasObject()) {
+        || (is.hasObject() != was.hasObject() && !is.requireType().comparesInlineValues())) {
       return Result.DIFFERENT;
     }
-    if (!is.hasObject()) {
+    if (!is.hasObject() && !was.hasObject()) {
       return Result.of(!is.exists() || is.payload().equals(was.payload()));
     }
     if (is.objectId() == was.objectId() && is.version() == was.version()) {

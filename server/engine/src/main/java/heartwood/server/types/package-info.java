@@ -25,7 +25,8 @@
  * </ul>
  *
  * <p>With that, a type can be read at any moment, and has a history, a feed, COPY, expiry and
- * REWIND. A merge takes its value as a whole, unless the type is also a {@code UnitType}.
+ * REWIND. A merge takes its value as a whole, unless the type is also a {@code UnitType} or a
+ * {@code TreeType}.
  */
 @NullMarked
 package heartwood.server.types;

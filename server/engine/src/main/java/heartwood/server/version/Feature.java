@@ -141,6 +141,9 @@ public enum Feature {
   /** The error for an invalid moment suggests the right form. */
   MOMENT_HINTS(4),
 
+  /** HISTORY can follow a path in a document. */
+  PATH_HISTORY(4),
+
   /** REWIND can copy an old value to another key. */
   REWIND_AS(4),
 

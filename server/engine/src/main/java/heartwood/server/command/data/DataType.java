@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
 /**
  * Everything that the engine needs of a type of values. This interface has the commands and the
  * payloads. {@link KeyType} has what the keyspace needs. A type that is also a {@code ScalarType}
- * or a {@code MemberType} shows more than its size in history. One that is a {@code UnitType} is
- * merged part by part. Stateless.
+ * or a {@code MemberType} shows more than its size in history. One that is a {@code UnitType} or a
+ * {@code TreeType} is merged part by part. Stateless.
  */
 public interface DataType extends KeyType {
   /**

@@ -165,7 +165,8 @@ public final class ChangeScan implements AutoCloseable {
       return event;
     }
     Keyspace then = present.at(revision, 0);
-    return event.withValue(scalar.bytesOf(then, then.find(database, key())));
+    byte[] value = scalar.bytesOf(then, then.find(database, key()));
+    return value.length > maxValueBytes ? event : event.withValue(value);
   }
 
   @Override

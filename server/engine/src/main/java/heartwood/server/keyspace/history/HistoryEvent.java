@@ -66,8 +66,8 @@ public record HistoryEvent(
     return new HistoryEvent(laterRevision, type, objectId, size, expiry, goneAt, value, packed);
   }
 
-  /** Returns a copy of this event with the value of a long string. */
-  HistoryEvent withValue(byte[] string) {
+  /** Returns a copy of this event with another value, such as that of a long string. */
+  HistoryEvent withValue(byte @Nullable [] string) {
     return new HistoryEvent(revision, type, objectId, size, expiry, goneAt, string, packed);
   }
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Lists the conflicts of one key in pages, as a rewind would find them now. It only reads. Confined
  * to the thread of its keyspace, for one page.
  *
- * <p>A cursor is empty at both ends. Otherwise it is the code of the key's type and a unit's id.
+ * <p>A cursor is empty at both ends. Otherwise it is the code of the key's type and a unit's id, or
+ * for a {@link TreeType} the number of conflicts on earlier pages.
  */
 public final class KeyConflicts {
   /** Names and contents are cut to these limits, so that a reply is bounded. */
@@ -41,7 +42,7 @@ public final class KeyConflicts {
   /**
    * The value of a key or a unit.
    *
-   * @param size the elements of a key, or the bytes of a string or a unit
+   * @param size the elements of a key, or the bytes of a string, a tree or a unit
    * @param revision at which the key has this value
    */
   public record Value(KeyType type, long size, long expiry, long revision, List<byte[]> content) {}
@@ -65,9 +66,10 @@ public final class KeyConflicts {
 
   /** Whether a cursor can come from {@link #page}. */
   public boolean accepts(byte[] cursor) {
-    UnitType type = cursor.length < 2 ? null : past.unitType(cursor[0]);
+    KeyType merged = cursor.length < 2 ? null : past.mergedType(cursor[0]);
     return cursor.length == 0
-        || (type != null
+        || (merged instanceof TreeType && cursor.length == 1 + Integer.BYTES && cursor[1] >= 0)
+        || (merged instanceof UnitType type
             && cursor.length <= KeyLayout.MAX_WHOLE_BYTES + 2 * KeyLayout.MEMBER_HEAD
             && cursor[1] >= type.firstUnitKind()
             && cursor[1] <= type.lastUnitKind());
@@ -83,11 +85,11 @@ public final class KeyConflicts {
     past.at(past.damage.toRevision()); // Throws if the history was purged.
     try {
       if (cursor.length > 0) {
-        UnitType type = requireNonNull(past.unitType(cursor[0]));
+        KeyType type = requireNonNull(past.mergedType(cursor[0]));
         return addUnits(type, Arrays.copyOfRange(cursor, 1, cursor.length), count);
       }
       KeyTrace trace = trace();
-      UnitType type = trace.mergedType(past);
+      KeyType type = trace.mergedType(past);
       if (type != null) {
         addExpiry(trace.expiry);
         return addUnits(type, Units.FIRST, count);
@@ -146,7 +148,45 @@ public final class KeyConflicts {
     }
   }
 
-  private byte[] addUnits(UnitType type, byte[] from, long count) {
+  private byte[] addUnits(KeyType type, byte[] from, long count) {
+    return type instanceof TreeType trees
+        ? addMembers(trees, from.length == 0 ? 0 : ByteBuffer.wrap(from).getInt(), count)
+        : addRows((UnitType) type, from, count);
+  }
+
+  private byte[] addMembers(TreeType type, int skipped, long count) {
+    long end = skipped + count - found.size();
+    TreeMerge merge = new TreeMerge(past, type);
+    merge.listen(
+        (path, run) -> {
+          if (merge.conflicts() > skipped && merge.conflicts() <= end) {
+            found.add(
+                new Conflict(
+                    "member",
+                    cut(List.of(ByteBuffer.wrap(type.pathOf(path)))).get(0),
+                    valueOf(type, merge, path, run.before()),
+                    valueOf(type, merge, path, run.after()),
+                    valueOf(type, merge, path, top)));
+          }
+        });
+    complete(merge::advance);
+    return merge.conflicts() <= end
+        ? Units.FIRST
+        : cursorAt(type, ByteBuffer.allocate(Integer.BYTES).putInt((int) end).array());
+  }
+
+  private static @Nullable Value valueOf(
+      TreeType type, TreeMerge merge, List<byte[]> path, long revision) {
+    TreeType.Tree tree = merge.at(revision);
+    if (tree.shape(path) == TreeType.Shape.ABSENT) {
+      return null;
+    }
+    byte[] shown = tree.shown(path);
+    return new Value(
+        type, shown.length, KeyEntry.NO_EXPIRY, revision, cut(List.of(ByteBuffer.wrap(shown))));
+  }
+
+  private byte[] addRows(UnitType type, byte[] from, long count) {
     UnitTrace next = UnitTrace.ofAll(past, top, WINDOW_UNITS, from);
     for (int i = 0; next != null && i < MAX_WINDOWS; i++) {
       UnitTrace window = next;
@@ -165,7 +205,7 @@ public final class KeyConflicts {
     return next == null ? Units.FIRST : cursorAt(type, next.from());
   }
 
-  private static byte[] cursorAt(UnitType type, byte[] id) {
+  private static byte[] cursorAt(KeyType type, byte[] id) {
     return ByteBuffer.allocate(1 + id.length).put((byte) type.code()).put(id).array();
   }
 
@@ -201,10 +241,13 @@ public final class KeyConflicts {
     if (type == null) {
       return null;
     }
-    List<byte[]> content = type.excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
+    List<byte[]> content =
+        type instanceof TreeType trees
+            ? List.of(trees.bytesOf(version.keyspace(), entry))
+            : type.excerpt(version.keyspace(), entry, MAX_PARTS, MAX_BYTES);
     return new Value(
         type,
-        entry.size(),
+        type instanceof TreeType ? content.get(0).length : entry.size(),
         entry.expiry(),
         version.keyspace().context().revision(),
         cut(content.stream().map(ByteBuffer::wrap).toList()));

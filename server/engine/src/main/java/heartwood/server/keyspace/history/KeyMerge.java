@@ -7,8 +7,6 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
-import heartwood.server.keyspace.event.DestructiveWrites;
-import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.job.Job;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A dry run only counts, and ends after the first step.
  */
-final class KeyMerge {
+final class KeyMerge implements Merge {
   /** A window has one unit for this many bytes of a slice. */
   private static final int SLICE_BYTES_A_UNIT = 256;
 
@@ -80,12 +78,12 @@ final class KeyMerge {
     }
   }
 
-  /** Goes on with a stored merge. */
-  KeyMerge(KeyPast past, Place place, ByteBuffer in) {
+  /** Goes on with a stored merge, after the code of its type. */
+  KeyMerge(KeyPast past, Place place, UnitType type, ByteBuffer in) {
     this.past = past;
     this.keyspace = past.keyspace;
     this.place = place;
-    type = requireNonNull(past.unitType(in.getLong()));
+    this.type = type;
     top = in.getLong();
     objectId = in.getLong();
     draft = keyspace.writer().draft(keyspace.find(past.key), StateWriter.bytesIn(in));
@@ -96,8 +94,9 @@ final class KeyMerge {
     conflicts = in.getLong();
   }
 
-  /** Stores the progress. From the next revision on, the key's writes go into the journal. */
-  void save(StateWriter out) {
+  /** From the next revision on, the key's writes go into the journal. */
+  @Override
+  public void save(StateWriter out) {
     if (needsJournal() && !isWatching) {
       journals()
           .watch(
@@ -125,21 +124,23 @@ final class KeyMerge {
     return keyspace.writer().journals();
   }
 
-  /** The object that the job owns, or {@link KeyEntry#NO_OBJECT}. */
-  long draftObjectId() {
+  @Override
+  public long draftObjectId() {
     return draft.hasElementRows() ? draft.objectId() : KeyEntry.NO_OBJECT;
   }
 
-  /** Whether it only has to catch up. */
-  boolean isBuilt() {
+  @Override
+  public boolean isBuilt() {
     return isBuilt;
   }
 
-  boolean hasRestored() {
+  @Override
+  public boolean hasRestored() {
     return hasRestored;
   }
 
-  long conflicts() {
+  @Override
+  public long conflicts() {
     return conflicts;
   }
 
@@ -148,7 +149,8 @@ final class KeyMerge {
    *
    * @throws NotMergeableException also if a client has replaced the key's object
    */
-  boolean advance(Slice slice) {
+  @Override
+  public boolean advance(Slice slice) {
     KeyEntry now = keyspace.find(past.key);
     now.detach();
     long nowObjectId = now.hasElementRows() ? now.objectId() : KeyEntry.NO_OBJECT;
@@ -262,34 +264,22 @@ final class KeyMerge {
     slice.takeRows(0, Math.max(0, keyspace.writes().bytes() - bytes));
   }
 
-  /**
-   * Gives the key the merged value and an expiry. {@link #advance} must have just returned true.
-   *
-   * @param before the key before the damage
-   */
-  void switchKey(KeyEntry before, long expiry) {
+  @Override
+  public void switchKey(KeyEntry before) {
     KeyEntry now = keyspace.find(past.key);
     now.detach();
-    if (hasRestored) {
-      type.finishDraft(keyspace, draft, before, now);
-    }
-    if (!hasRestored) {
-      now.setExpiry(expiry);
-      keyspace.writer().save(now);
-    } else if (draft.exists() && !keyspace.clock().isDue(draft.goneAt())) {
-      draft.setExpiry(expiry);
+    type.finishDraft(keyspace, draft, before, now);
+    if (draft.exists() && !keyspace.clock().isDue(draft.goneAt())) {
+      draft.setExpiry(now.expiry());
       keyspace.writer().adopt(draft, draft.objectId(), 0, now);
       draft.setAbsent();
     } else {
       keyspace.writer().remove(now);
     }
-    keyspace.events().ofKey(NotificationClass.GENERIC, now.exists() ? "restore" : "del", now);
-    int database = keyspace.databases().selected();
-    keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
-  /** Frees the draft, unless the key has got it. */
-  void close() {
+  @Override
+  public void close() {
     if (isWatching) {
       journals().unwatch(place.job().id(), place.number());
     }

@@ -153,13 +153,26 @@ final class KeyPast {
   }
 
   /** The type that has a code, if its values are merged unit by unit. */
-  @Nullable UnitType unitType(long code) {
+  @Nullable KeyType mergedType(long code) {
     for (KeyType each : keyspace.types()) {
-      if (each.code() == code && each instanceof UnitType type) {
-        return damage.policy() == Damage.Policy.MERGE ? type : null;
+      if (each.code() == code && (each instanceof UnitType || each instanceof TreeType)) {
+        return damage.policy() == Damage.Policy.MERGE ? each : null;
       }
     }
     return null;
+  }
+
+  /**
+   * @param last the last revision at which the key has its newer value
+   * @throws NotMergeableException if one of two successive values has another type, or has expired
+   */
+  void requireMergeable(KeyType type, HistoryEvent newer, HistoryEvent older, long last) {
+    if ((newer.type() != null && newer.type() != type)
+        || (older.type() != null && older.type() != type)
+        || !newer.isThereAt(keyspace.stampOf(last))
+        || !older.isThereAt(keyspace.stampOf(newer.revision()))) {
+      throw new NotMergeableException();
+    }
   }
 
   /**

@@ -2,7 +2,6 @@ package heartwood.server.keyspace.history;
 
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.ValueComparison;
-import heartwood.server.keyspace.collection.UnitType;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +89,7 @@ final class KeyTrace {
       }
     }
     boolean hasAllRuns = expiry.isComplete() && (hasEarlierRun || !past.damage.hasAuthor());
-    if (key.isComplete() && (hasAllRuns || past.unitType(typeCode) == null)) {
+    if (key.isComplete() && (hasAllRuns || past.mergedType(typeCode) == null)) {
       revision = past.floor();
     }
     return revision > past.floor();
@@ -134,14 +133,14 @@ final class KeyTrace {
    * The type by whose units the key is merged. Null if the key is one unit, or if restoring it as a
    * whole has the same result.
    */
-  @Nullable UnitType mergedType(KeyPast past) {
+  @Nullable KeyType mergedType(KeyPast past) {
     if (!key.exists() || !(key.isWrittenLater() || hasEarlierRun)) {
       return null;
     }
     boolean isOver =
         past.keyspace.clock().isDue(past.before(key).entry().goneAt())
             && !past.at(key.after()).entry().exists();
-    return isOver ? null : past.unitType(typeCode);
+    return isOver ? null : past.mergedType(typeCode);
   }
 
   /** Compares the key before and after its run, from a position on. */

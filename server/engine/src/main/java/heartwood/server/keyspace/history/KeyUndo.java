@@ -8,6 +8,8 @@ import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,7 @@ final class KeyUndo {
   private KeyTrace trace;
   private long failedMerges;
   private byte[] position = ValueComparison.BEGINNING;
-  private @Nullable KeyMerge merge;
+  private @Nullable Merge merge;
 
   /** What the switch needs of the history. It is read before any key is written. */
   private record Facts(
@@ -63,7 +65,13 @@ final class KeyUndo {
     trace = new KeyTrace(in);
     failedMerges = in.getLong();
     position = StateWriter.bytesIn(in);
-    merge = StateWriter.flagIn(in) ? new KeyMerge(past, place, in) : null;
+    if (StateWriter.flagIn(in)) {
+      KeyType type = requireNonNull(past.mergedType(in.getLong()));
+      merge =
+          type instanceof TreeType trees
+              ? new TreeMerge(past, trees, in)
+              : new KeyMerge(past, place, (UnitType) type, in);
+    }
   }
 
   @SuppressWarnings("EnumOrdinal") // The enum says that they are stored.
@@ -135,11 +143,14 @@ final class KeyUndo {
     for (; failedMerges < MAX_MERGES; failedMerges++) {
       try {
         if (merge == null) {
-          UnitType type = trace.mergedType(past);
+          KeyType type = trace.mergedType(past);
           if (type == null) {
             break; // The old value has expired meanwhile.
           }
-          merge = new KeyMerge(past, place, type);
+          merge =
+              type instanceof TreeType trees
+                  ? new TreeMerge(past, trees)
+                  : new KeyMerge(past, place, (UnitType) type);
         }
         return merge.advance(slice) && (!restoresExpiry() || trace.followExpiry(past, slice));
       } catch (NotMergeableException e) {
@@ -223,7 +234,7 @@ final class KeyUndo {
   /** Switches a merged key. Returns null if the author has not written the key. */
   KeyRewinder.@Nullable Result finish() {
     Facts known = facts;
-    KeyMerge merged = merge;
+    Merge merged = merge;
     if (known == null || merged == null) {
       return known == null ? null : result(KeyRewinder.Outcome.UNCHANGED, 0, 0);
     }
@@ -234,10 +245,25 @@ final class KeyUndo {
     } else if (past.keyspace.clock().isDue(known.expiry())) {
       outcome = KeyRewinder.Outcome.EXPIRED;
     } else if (!place.isDryRun()) {
-      merged.switchKey(known.before().entry(), known.expiry());
+      switchKey(merged, known);
     }
     close();
     return result(outcome, conflicts, conflicts);
+  }
+
+  private void switchKey(Merge merged, Facts known) {
+    Keyspace keyspace = past.keyspace;
+    if (merged.hasRestored()) {
+      merged.switchKey(known.before().entry());
+    }
+    KeyEntry now = keyspace.find(past.key);
+    if (now.exists() && now.expiry() != known.expiry()) {
+      now.setExpiry(known.expiry());
+      keyspace.writer().save(now);
+    }
+    keyspace.events().ofKey(NotificationClass.GENERIC, now.exists() ? "restore" : "del", now);
+    int database = keyspace.databases().selected();
+    keyspace.destructiveWrites().add(DestructiveWrites.Kind.REWIND, database, 1);
   }
 
   private KeyRewinder.Result result(KeyRewinder.Outcome outcome, long conflicts, long loss) {

@@ -6,7 +6,8 @@ import heartwood.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type whose history shows the value itself, and not a number of elements. Its size is in bytes.
+ * A type whose history shows the value itself, and not a number of elements. Its size is in bytes,
+ * and about that of what history shows.
  */
 public interface ScalarType extends KeyType {
   /** A copy of the value, if that needs no further row; otherwise null. */

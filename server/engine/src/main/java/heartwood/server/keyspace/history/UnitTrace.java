@@ -163,12 +163,7 @@ final class UnitTrace {
   private boolean take(
       KeyPast past, UnitType type, HistoryEvent newer, HistoryEvent older, Slice slice) {
     long written = newer.revision();
-    if ((newer.type() != null && newer.type() != type)
-        || (older.type() != null && older.type() != type)
-        || !newer.isThereAt(past.keyspace.stampOf(revision))
-        || !older.isThereAt(past.keyspace.stampOf(written))) {
-      throw new NotMergeableException();
-    }
+    past.requireMergeable(type, newer, older, revision);
     if (hasRows(newer) && hasRows(older) && newer.objectId() == older.objectId()) {
       long first = firstOfStretch(past, newer.objectId(), written - 1);
       if (takeRows(past, type, newer.objectId(), first, written, slice)) {

@@ -14,10 +14,18 @@ enum Verdict {
 
   /** Judges a unit by its run, which must exist, and by its three values. */
   static Verdict of(WriteRun run, @Nullable Unit before, @Nullable Unit after, @Nullable Unit now) {
-    if (Unit.isSame(before, after) || Unit.isSame(before, now)) {
+    return of(run, Unit.isSame(before, after) || Unit.isSame(before, now), Unit.isSame(after, now));
+  }
+
+  /**
+   * @param hasOldValue whether the unit had its old value after the run, or has it now
+   * @param isUnchanged whether it has the same value now as after the run
+   */
+  static Verdict of(WriteRun run, boolean hasOldValue, boolean isUnchanged) {
+    if (hasOldValue) {
       return STAYS;
     }
-    return run.isWrittenLater() || !Unit.isSame(after, now) ? CONFLICT : RESTORED;
+    return run.isWrittenLater() || !isUnchanged ? CONFLICT : RESTORED;
   }
 
   /** Judges the expiry of a key. A key that is absent now has none to keep. */
@@ -27,9 +35,6 @@ enum Verdict {
     }
     long before = past.at(run.before()).entry().expiry();
     long after = past.at(run.after()).entry().expiry();
-    if (before == after || before == now.expiry()) {
-      return STAYS;
-    }
-    return run.isWrittenLater() || after != now.expiry() ? CONFLICT : RESTORED;
+    return of(run, before == after || before == now.expiry(), after == now.expiry());
   }
 }

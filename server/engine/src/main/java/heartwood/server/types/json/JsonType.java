@@ -1,5 +1,7 @@
 package heartwood.server.types.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import heartwood.rdb.ValueType;
 import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandTable;
@@ -8,16 +10,22 @@ import heartwood.server.command.data.PayloadCheck;
 import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
+import heartwood.server.keyspace.history.TreeType;
+import heartwood.server.types.json.path.JsonPath;
+import heartwood.server.types.json.path.StepLimit;
+import heartwood.server.types.json.text.JsonPrinter;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The type of JSON documents. */
-public enum JsonType implements DataType {
+public enum JsonType implements DataType, TreeType {
   JSON;
 
-  /** About the size of a page. Logged rewinds depend on this number. */
-  private static final int ROW_BYTES = 2048;
+  /** So many bytes take about as long to compare as a row. Logged rewinds depend on this number. */
+  private static final int ROW_BYTES = 256;
 
   @Override
   public int code() {
@@ -49,6 +57,11 @@ public enum JsonType implements DataType {
     return size / ROW_BYTES;
   }
 
+  @Override
+  public boolean comparesInlineValues() {
+    return true;
+  }
+
   /** Equal documents may have different pages. A document fits into one command. */
   @Override
   public ValueComparison.Result compare(ValueComparison values) {
@@ -60,6 +73,53 @@ public enum JsonType implements DataType {
     boolean isSame = is.isSameInOrder(open(values.then(), values.was()).root());
     values.keyspace().meter().dropCollectedSince(mark);
     return ValueComparison.Result.of(isSame);
+  }
+
+  @Override
+  public byte @Nullable [] inlineBytesOf(KeyEntry entry) {
+    return null; // Most walks through history need no text.
+  }
+
+  @Override
+  public byte[] bytesOf(Keyspace keyspace, KeyEntry entry) {
+    return entry.exists() ? tree(keyspace, entry).shown(List.of()) : new byte[0];
+  }
+
+  @Override
+  public Tree tree(Keyspace keyspace, KeyEntry entry) {
+    return new JsonTree(open(keyspace, entry), JsonMeter.of(keyspace));
+  }
+
+  /** Shows what JSON.GET would: the first match of a legacy path, or an array of all matches. */
+  @Override
+  public Selector selector(Keyspace keyspace, byte[] text) {
+    JsonMeter meter = new StepLimit(keyspace);
+    JsonPath path = JsonPath.parse(text, meter);
+    return (then, entry) -> {
+      List<JsonValue> matches = path.find(new JsonDocument(then, entry, this, meter).root(), meter);
+      if (matches.isEmpty()) {
+        return null;
+      } else if (path.isLegacy()) {
+        return JsonPrinter.compact(matches.get(0), meter);
+      }
+      JsonPrinter printer = new JsonPrinter(meter);
+      printer.beginArray();
+      matches.forEach(each -> each.emit(printer));
+      printer.endArray();
+      return printer.toArray();
+    };
+  }
+
+  @Override
+  public byte[] pathOf(List<byte[]> names) {
+    StringBuilder path = new StringBuilder("$");
+    for (byte[] name : names) {
+      String quoted =
+          new String(JsonPrinter.compact(JsonValue.ofString(name), JsonMeter.NONE), UTF_8);
+      boolean isPlain = quoted.matches("\"[A-Za-z_]\\w*\"");
+      path.append(isPlain ? "." + new String(name, UTF_8) : "[" + quoted + "]");
+    }
+    return path.toString().getBytes(UTF_8);
   }
 
   @Override

@@ -19,8 +19,10 @@ import heartwood.server.keyspace.collection.MemberType;
 import heartwood.server.keyspace.history.FieldHistory;
 import heartwood.server.keyspace.history.HistoryEvent;
 import heartwood.server.keyspace.history.KeyHistory;
+import heartwood.server.keyspace.history.PathHistory;
 import heartwood.server.keyspace.history.RevisionAuthors;
 import heartwood.server.keyspace.history.ScalarType;
+import heartwood.server.keyspace.history.TreeType;
 import heartwood.server.version.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,12 +32,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HISTORY: lists the versions of a key or a field. An event is an array of the revision, its time,
- * the command, the new type ("none" after a deletion), the value, and the expiry or -1. For types
- * other than strings, the value is the number of elements; NOVALUES leaves it out. A renamed key
- * has a seventh element, the other name. If a value was written before the oldest readable moment,
- * its command is "earlier", and its time is -1 if it is no longer known. WITHAUTHOR adds the user
- * and the client's name at the end; each is null if it is not known.
+ * HISTORY: lists the versions of a key, a field or a path. An event is an array of the revision,
+ * its time, the command, the new type ("none" after a deletion), the value, and the expiry or -1.
+ * For types other than strings and documents, the value is the number of elements; NOVALUES leaves
+ * it out. A renamed key has a seventh element, the other name. If a value was written before the
+ * oldest readable moment, its command is "earlier", and its time is -1 if it is no longer known.
+ * WITHAUTHOR adds the user and the client's name at the end; each is null if it is not known.
  */
 public final class HistoryCommand {
   private static final int DEFAULT_COUNT = 10;
@@ -60,6 +62,7 @@ public final class HistoryCommand {
 
   private record Options(
       byte @Nullable [] field,
+      byte @Nullable [] path,
       long from,
       long to,
       int count,
@@ -67,12 +70,16 @@ public final class HistoryCommand {
       boolean hasNoValues,
       boolean hasAuthors) {
 
+    boolean isOfKey() {
+      return field == null && path == null;
+    }
+
     /**
-     * Estimates how many events the command visits. To find the oldest events, or those of a field,
+     * Estimates how many events the command visits. To find the oldest events, or those of a part,
      * it may visit all.
      */
     long rows() {
-      boolean mayVisitAll = isOldestFirst || field != null;
+      boolean mayVisitAll = isOldestFirst || !isOfKey();
       return mayVisitAll ? KeyHistory.MAX_VERSIONS : (long) count * ROWS_AN_EVENT;
     }
 
@@ -81,6 +88,7 @@ public final class HistoryCommand {
      */
     static Options parse(Arguments args, Keyspace keyspace, Moments moments, KeyHistory history) {
       byte[] field = null;
+      byte[] path = null;
       long from = history.horizon();
       long to = moments.find(new Moment.Now()).revision();
       int count = DEFAULT_COUNT;
@@ -89,8 +97,13 @@ public final class HistoryCommand {
       boolean hasAuthors = false;
       for (int i = 2; i < args.count(); i++) {
         boolean hasNext = i + 1 < args.count();
-        if (args.is(i, "field") && hasNext) {
+        if (args.is(i, "field") && hasNext && path == null) {
           field = args.bytes(++i);
+        } else if (args.is(i, "path")
+            && hasNext
+            && field == null
+            && keyspace.has(Feature.PATH_HISTORY)) {
+          path = args.bytes(++i);
         } else if (args.is(i, "from") && hasNext) {
           from = moments.findFirst(args, ++i);
         } else if (args.is(i, "to") && hasNext) {
@@ -108,7 +121,7 @@ public final class HistoryCommand {
         }
       }
       history.requireAskable(Math.min(from, to));
-      return new Options(field, from, to, count, isOldestFirst, hasNoValues, hasAuthors);
+      return new Options(field, path, from, to, count, isOldestFirst, hasNoValues, hasAuthors);
     }
   }
 
@@ -120,7 +133,10 @@ public final class HistoryCommand {
     return count;
   }
 
-  /** HISTORY key [FIELD field] [FROM time] [TO time] [COUNT n] [REV] [NOVALUES] [WITHAUTHOR]. */
+  /**
+   * HISTORY key [FIELD field | PATH path] [FROM time] [TO time] [COUNT n] [REV] [NOVALUES]
+   * [WITHAUTHOR].
+   */
   private void history(Arguments args, Keyspace keyspace, ReplySink reply) {
     byte[] key = args.bytes(1);
     Moments moments = new Moments(keyspace);
@@ -139,7 +155,13 @@ public final class HistoryCommand {
     Gathered gathered = new Gathered(options);
     boolean isWhole;
     HistoryEvent base;
-    if (options.field == null) {
+    if (options.path != null) {
+      PathHistory pathHistory =
+          new PathHistory(
+              keyspace, key, treeType(keyspace), options.path, !options.hasNoValues, gathered::add);
+      isWhole = pathHistory.walk(options.from, options.to);
+      base = pathHistory.base();
+    } else if (options.field == null) {
       isWhole = keyHistory.walk(options.from, options.to, gathered::add);
       base = keyHistory.base();
     } else {
@@ -159,6 +181,15 @@ public final class HistoryCommand {
       gathered.add(base);
     }
     return gathered.events();
+  }
+
+  private static TreeType treeType(Keyspace keyspace) {
+    for (KeyType each : keyspace.types()) {
+      if (each instanceof TreeType type) {
+        return type;
+      }
+    }
+    throw Errors.syntax();
   }
 
   /** Collects the events of the reply: either the first or the last ones of the walk. */
@@ -223,7 +254,7 @@ public final class HistoryCommand {
     int operationId = isEarlier ? 0 : new KeyHistory(keyspace, key).operationOf(revision);
     String operation = isEarlier ? "earlier" : RevisionCauses.name(operationId, table);
     byte[] other = null;
-    if (options.field == null && (operation.equals("rename") || operation.equals("renamenx"))) {
+    if (options.isOfKey() && (operation.equals("rename") || operation.equals("renamenx"))) {
       other = new KeyHistory(keyspace, key).otherKeyOf(revision, operationId);
       operation = other == null ? operation : event.type() == null ? "renamed-to" : "renamed-from";
     }

@@ -107,6 +107,11 @@ public final class JsonDocument implements Value {
     return (isNext ? lastEdit : LastEdit.NONE).positions();
   }
 
+  /** The bytes of the rows that it has read. */
+  public long readBytes() {
+    return entry.payloadLength() + pages.readBytes();
+  }
+
   /** Creates the document or replaces it, in time that does not depend on the old one. */
   public void set(JsonValue value) {
     JsonValue literal = literalOf(value, 0);

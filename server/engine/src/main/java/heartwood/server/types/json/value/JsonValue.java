@@ -299,7 +299,7 @@ public final class JsonValue {
   }
 
   /** Whether both are members with one name, or both are no members. */
-  boolean hasNameOf(JsonValue other) {
+  public boolean hasNameOf(JsonValue other) {
     return Arrays.equals(bytes, entryAt, at, other.bytes, other.entryAt, other.at);
   }
 

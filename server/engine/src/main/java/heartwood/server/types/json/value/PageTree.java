@@ -1,6 +1,7 @@
 package heartwood.server.types.json.value;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.LongConsumer;
 
 /**
@@ -27,9 +28,12 @@ record PageTree(Pages pages, byte tag, long root) {
   private static final int CHILD_BYTES = 12;
 
   /** Stores entries, of which there is at least one. */
-  static PageTree create(Pages pages, byte tag, Run entries) {
+  static PageTree create(Pages pages, byte tag, Run entries, int count) {
     PageTree tree = new PageTree(pages, tag, pages.add(new byte[0]));
-    tree.setRoot(LEAF, entries);
+    int length = entries.to() - entries.from();
+    pages.meter.collect(length);
+    tree.setRoot(pageOf(LEAF, count, entries));
+    pages.meter.collect(-length);
     return tree;
   }
 
@@ -51,9 +55,8 @@ record PageTree(Pages pages, byte tag, long root) {
   }
 
   /** Replaces the entries {@code from <= i < to}. At least one entry must be left. */
-  void splice(int from, int to, byte[] entries) {
-    byte[] page = pages.get(root);
-    setRoot(page[0], spliced(page, from, to, entries));
+  void splice(int from, int to, byte[] entries, int entryCount) {
+    setRoot(spliced(pages.get(root), from, to, entries, entryCount));
   }
 
   /** Visits all pages, each after its children. */
@@ -69,103 +72,99 @@ record PageTree(Pages pages, byte tag, long root) {
     visitor.accept(number);
   }
 
-  /** The content of a page after a splice. It may be empty, or too large for one page. */
-  private Run spliced(byte[] page, int from, int to, byte[] entries) {
-    Bytes out = new Bytes(pages.meter, page.length + (page[0] == LEAF ? entries.length : 0));
+  /** A page after a splice. It may be empty, or too large. */
+  private byte[] spliced(byte[] page, int from, int to, byte[] entries, int entryCount) {
+    int begin = HEAD_BYTES;
+    int end;
+    byte[] middle = entries;
     if (page[0] == LEAF) {
-      int begin = Encoding.skipEntries(tag, page, HEAD_BYTES, from);
-      int end = Encoding.skipEntries(tag, page, begin, to - from);
-      out.add(page, HEAD_BYTES, begin).add(entries).add(page, end, page.length);
+      begin = Encoding.skipEntries(tag, page, begin, from);
+      end = Encoding.skipEntries(tag, page, begin, to - from);
     } else {
-      spliceChildren(page, from, to, entries, out);
+      ByteBuffer children = ByteBuffer.wrap(page);
+      int first = 0;
+      while (begin + CHILD_BYTES < page.length && first + children.getInt(begin) <= from) {
+        first += children.getInt(begin);
+        begin += CHILD_BYTES;
+      }
+      Bytes changed = new Bytes(pages.meter, CHILD_BYTES);
+      for (end = begin; end == begin || first < to; end += CHILD_BYTES) {
+        long number = children.getLong(end + Integer.BYTES);
+        int last = Math.min(children.getInt(end), to - first);
+        byte[] child =
+            end == begin
+                ? spliced(pages.get(number), from - first, last, entries, entryCount)
+                : spliced(pages.get(number), 0, last, new byte[0], 0);
+        store(child, number, changed);
+        first += children.getInt(end);
+      }
+      middle = changed.finish();
     }
-    return out.finishAsRun();
+    if (Arrays.equals(page, begin, end, middle, 0, middle.length)) {
+      return page;
+    }
+    pages.meter.steps(50 + (begin + page.length) / 4);
+    Bytes out = new Bytes(pages.meter, page.length - (end - begin) + middle.length);
+    out.next(HEAD_BYTES).put(page[0]).putInt(countOf(page) - (to - from) + entryCount);
+    return out.add(page, HEAD_BYTES, begin).add(middle).add(page, end, page.length).finish();
   }
 
-  private void spliceChildren(byte[] page, int from, int to, byte[] entries, Bytes out) {
-    ByteBuffer children = ByteBuffer.wrap(page);
-    int at = HEAD_BYTES;
-    int first = 0;
-    for (;
-        at + CHILD_BYTES < page.length && first + children.getInt(at) <= from;
-        at += CHILD_BYTES) {
-      first += children.getInt(at);
-    }
-    out.add(page, HEAD_BYTES, at);
-    byte[] inserted = entries;
-    do {
-      int count = children.getInt(at);
-      long number = children.getLong(at + Integer.BYTES);
-      byte[] child = pages.get(number);
-      Run content =
-          spliced(child, Math.max(0, from - first), Math.min(count, to - first), inserted);
-      cut(child[0], content, number, out);
-      inserted = new byte[0];
-      first += count;
-      at += CHILD_BYTES;
-    } while (first < to);
-    out.add(page, at, page.length);
-  }
-
-  /** Adds levels until the content fits into the root. */
-  private void setRoot(byte level, Run content) {
-    if (content.to() - content.from() <= MAX_PAGE_BYTES - HEAD_BYTES
-        || (level == LEAF && skip(level, content.bytes(), content.from()) == content.to())) {
-      pages.set(root, firstPage(level, content, content.to()));
+  /** Adds levels until the page fits into the root. */
+  private void setRoot(byte[] page) {
+    if (fits(page)) {
+      pages.set(root, page);
     } else {
-      Bytes children = new Bytes(pages.meter, 2 * CHILD_BYTES);
-      cut(level, content, pages.add(new byte[0]), children);
-      setRoot(BRANCH, children.finishAsRun());
+      Bytes branch = new Bytes(pages.meter, HEAD_BYTES + 2 * CHILD_BYTES);
+      branch.add(BRANCH).add(page, 1, HEAD_BYTES);
+      store(page, pages.add(new byte[0]), branch);
+      setRoot(branch.finish());
     }
   }
 
-  /** Stores content in a page, and in further ones of about equal size. Lists them as children. */
-  private void cut(byte level, Run content, long firstNumber, Bytes children) {
-    int length = content.to() - content.from();
-    if (length == 0) {
-      pages.delete(firstNumber);
+  /** Stores a page, or splits it into some of about equal size. Lists the result as children. */
+  private void store(byte[] page, long number, Bytes children) {
+    if (countOf(page) == 0) {
+      pages.delete(number);
       return;
     }
-    int pageCount = 1 + (length - 1) / (MAX_PAGE_BYTES - HEAD_BYTES);
-    for (int at = content.from(); at < content.to(); ) {
-      byte[] page =
-          firstPage(level, new Run(content.bytes(), at, content.to()), 1 + length / pageCount);
-      long number = firstNumber;
-      if (at == content.from()) {
-        pages.set(number, page);
-      } else {
-        number = pages.add(page);
-      }
-      children.add(page, 1, HEAD_BYTES).next(Long.BYTES).putLong(number);
-      at += page.length - HEAD_BYTES;
+    int length = page.length - HEAD_BYTES;
+    int wantedBytes = 1 + length / (1 + (length - 1) / (MAX_PAGE_BYTES - HEAD_BYTES));
+    for (int at = HEAD_BYTES; at < page.length; ) {
+      byte[] part = fits(page) ? page : partOf(page, at, wantedBytes);
+      long partNumber = at == HEAD_BYTES ? number : pages.add(new byte[0]);
+      pages.set(partNumber, part);
+      children.add(part, 1, HEAD_BYTES).next(Long.BYTES).putLong(partNumber);
+      at += part.length - HEAD_BYTES;
     }
   }
 
-  /** A page of the first entries or children, until it has the wanted bytes or is full. */
-  private byte[] firstPage(byte level, Run content, int wantedBytes) {
-    ByteBuffer bytes = ByteBuffer.wrap(content.bytes());
-    int maxBytes = Math.min(content.to() - content.from(), MAX_PAGE_BYTES - HEAD_BYTES);
-    int end = content.from();
+  /** A page of the entries or children from a position on, until it has the wanted bytes. */
+  private byte[] partOf(byte[] page, int from, int wantedBytes) {
+    int end = from;
     int count = 0;
-    if (level == LEAF && tag == Encoding.STRING) {
-      count = Math.min(maxBytes, wantedBytes);
-      end += count;
-    }
-    while (count == 0 || end - content.from() < Math.min(maxBytes, wantedBytes)) {
-      int next = skip(level, content.bytes(), end);
-      if (count > 0 && next - content.from() > maxBytes) {
+    while (end < page.length && end - from < wantedBytes) {
+      int next = page[0] == LEAF ? Encoding.skipEntries(tag, page, end, 1) : end + CHILD_BYTES;
+      if (count > 0 && HEAD_BYTES + next - from > MAX_PAGE_BYTES) {
         break;
       }
-      count += level == LEAF ? 1 : bytes.getInt(end);
+      count += page[0] == LEAF ? 1 : ByteBuffer.wrap(page).getInt(end);
       end = next;
     }
-    int length = end - content.from();
-    pages.meter.steps(100 + 2L * length);
+    pages.meter.steps(100 + end - from);
+    return pageOf(page[0], count, new Run(page, from, end));
+  }
+
+  private static byte[] pageOf(byte level, int count, Run content) {
+    int length = content.to() - content.from();
     ByteBuffer page = ByteBuffer.allocate(HEAD_BYTES + length).put(level).putInt(count);
     return page.put(content.bytes(), content.from(), length).array();
   }
 
-  private int skip(byte level, byte[] bytes, int at) {
-    return level == LEAF ? Encoding.skipEntries(tag, bytes, at, 1) : at + CHILD_BYTES;
+  private static boolean fits(byte[] page) {
+    return page.length <= MAX_PAGE_BYTES || countOf(page) == 1;
+  }
+
+  private static int countOf(byte[] page) {
+    return ByteBuffer.wrap(page).getInt(1);
   }
 }

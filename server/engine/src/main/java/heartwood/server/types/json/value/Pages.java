@@ -43,6 +43,7 @@ final class Pages {
 
   private long count;
   private long bytes;
+  private long readBytes;
 
   /**
    * @param count how many pages were ever allocated
@@ -65,6 +66,10 @@ final class Pages {
     return bytes;
   }
 
+  long readBytes() {
+    return readBytes;
+  }
+
   /** A hash that clients cannot predict. */
   int hash(byte[] name) {
     meter.steps(30 + name.length);
@@ -82,6 +87,7 @@ final class Pages {
       meter.collect(PAGE_BYTES + row.value().remaining());
       content = KeyLayout.bytes(row.value());
       known.put(page, content);
+      readBytes += content.length;
     }
     return content;
   }

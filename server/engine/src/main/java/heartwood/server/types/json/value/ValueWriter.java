@@ -44,7 +44,7 @@ record ValueWriter(Pages pages) {
   byte[] splice(JsonValue value, int from, int to, byte[] entries, int entryCount) {
     int size = value.size() - (to - from) + entryCount;
     if (value.isPaged() && size > 0) {
-      value.tree().splice(from, to, entries);
+      value.tree().splice(from, to, entries, entryCount);
       return reference(value.tag, size, value.tree().root());
     }
     Bytes out = new Bytes(pages.meter, value.end - value.at + entries.length);
@@ -91,7 +91,7 @@ record ValueWriter(Pages pages) {
       }
       return out.add(entries.bytes(), entries.from(), entries.to()).finish();
     }
-    byte[] reference = reference(tag, size, PageTree.create(pages, tag, entries).root());
+    byte[] reference = reference(tag, size, PageTree.create(pages, tag, entries, size).root());
     if (tag == Encoding.OBJECT) {
       JsonValue object = JsonValue.stored(pages, reference);
       object.names().create(object.children());

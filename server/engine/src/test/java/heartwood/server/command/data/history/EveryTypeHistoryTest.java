@@ -18,6 +18,9 @@ class EveryTypeHistoryTest extends SteppedServer {
     "set, SADD k secret other, srem k secret, SMEMBERS k",
     "zset, ZADD k 1 secret 2 other, zpopmin k, ZRANGE k 0 -1",
     "zset, GEOADD k 1 1 secret 2 2 other, zrem k secret, GEOPOS k secret",
+    "ReJSON-RL, JSON.SET k $ {\"a\":\"secret\"}, json.set k $.a 1, JSON.GET k",
+    "ReJSON-RL, JSON.SET k $ {\"a\":\"secretLONG\"};JSON.SET k $.b [\"LONG\"], json.del k $.a,"
+        + " JSON.GET k",
     "stream, XADD k 1 f secret, xdel k 1, XRANGE k - +",
     "stream, XADD k 1 f v;XGROUP CREATE k g 0;XREADGROUP GROUP g secret STREAMS k >,"
         + " xgroup DELCONSUMER k g secret, XPENDING k g"
@@ -25,7 +28,7 @@ class EveryTypeHistoryTest extends SteppedServer {
   void everyTypeSupportsHistoryReadDiffCopyRewindAndPurge(
       String type, String writes, String change, String read) {
     store.takeRules(VersionedStore.LAST_RULES);
-    run(writes.split(";", -1));
+    run(writes.replace("LONG", "x".repeat(3000)).split(";", -1));
     long then = server.revision;
     String old = call(read);
     run("COPY k copy", change);

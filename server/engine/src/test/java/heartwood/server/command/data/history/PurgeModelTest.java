@@ -88,7 +88,9 @@ class PurgeModelTest {
   private void write() {
     String key = key();
     String value = "v" + random.nextInt(1000);
-    switch (random.nextInt(31)) {
+    switch (random.nextInt(33)) {
+      case 31 -> ask("JSON.SET " + key + " $ {\"a\":\"" + value + LONG.repeat(3) + "\"}");
+      case 32 -> ask("JSON.MERGE " + key + " $ {\"b\":\"" + value + "\"}");
       case 26 -> ask("SADD " + key + " " + value + (random.nextBoolean() ? TOO_LONG_TO_PACK : ""));
       case 27 ->
           ask("ZADD " + key + " 1 " + value + (random.nextBoolean() ? TOO_LONG_TO_PACK : ""));
@@ -168,7 +170,8 @@ class PurgeModelTest {
   private void check() {
     String key = key();
     long revision = revision();
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(9)) {
+      case 8 -> ask("HISTORY " + key + " PATH $.a FROM @" + revision);
       case 0 -> ask("HISTORY " + key);
       case 1 -> ask("HISTORY " + key + " FIELD f" + random.nextInt(4) + " FROM @" + revision);
       case 2 -> ask("HISTORY " + key + " REV NOVALUES FROM @" + revision);

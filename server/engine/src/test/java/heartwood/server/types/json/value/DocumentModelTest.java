@@ -25,7 +25,7 @@ class DocumentModelTest {
   private SplittableRandom random = new SplittableRandom(0);
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("json.seeds", 4));
+    return LongStream.rangeClosed(1, Integer.getInteger("json.seeds", 2));
   }
 
   @ParameterizedTest

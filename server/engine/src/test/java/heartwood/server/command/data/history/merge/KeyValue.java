@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
   static final String WHOLE = "key nil";
   static final String EXPIRY = "expiry nil";
+  static final String JSON = "ReJSON-RL";
+
+  /** An object of a document. Its members are units of their own. */
+  static final Unit OBJECT = new Unit(List.of(), KeyValue.NEVER);
+
   static final long NEVER = -1;
   static final KeyValue ABSENT = new KeyValue("none", new TreeMap<>(), "");
 
@@ -67,6 +72,10 @@ record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
       }
       case "hash" -> rest = readHash(key, server, units);
       case "stream" -> rest = readStream(key, server, units);
+      case JSON -> {
+        rest = server.apply("JSON.GET " + key).toString();
+        readMember(key, "$", server, units);
+      }
       default -> assertThat(type).isEqualTo("none");
     }
     long expiry = number(server.apply("PEXPIRETIME " + key));
@@ -74,6 +83,23 @@ record KeyValue(String type, SortedMap<String, Unit> units, String rest) {
       units.put(EXPIRY, new Unit(List.of(), expiry));
     }
     return new KeyValue(type, units, rest);
+  }
+
+  private static void readMember(
+      String key, String path, Function<String, Object> server, Map<String, Unit> units) {
+    String arguments = key + " " + (path.equals("$") ? "." : path.substring(1));
+    boolean isObject = unquoted(server.apply("JSON.TYPE " + arguments)).equals("object");
+    units.put(
+        "member \"" + path + "\"", isObject ? OBJECT : unit(server.apply("JSON.GET " + arguments)));
+    for (Object name : isObject ? list(server.apply("JSON.OBJKEYS " + arguments)) : List.of()) {
+      readMember(key, path + "." + unquoted(name), server, units);
+    }
+  }
+
+  /** The object of a document that has a unit; null if there is none. */
+  static @Nullable String parentOf(String unit) {
+    int dot = unit.lastIndexOf('.');
+    return dot < 0 ? null : unit.substring(0, dot) + "\"";
   }
 
   private static String readHash(

@@ -25,7 +25,8 @@ class MergeModelTest {
     "hash, merged, field",
     "set, merged, member",
     "zset, merged, member",
-    "stream, merged, entry"
+    "stream, merged, entry",
+    "json, merged, member"
   })
   void undoEqualsAPlainThreeWayMerge(String type, String result, String unit) {
     Set<String> seen = run(type, 1, QUICK_SEEDS);
@@ -36,7 +37,7 @@ class MergeModelTest {
   /** These seeds also have large values. */
   @Tag("long")
   @ParameterizedTest
-  @ValueSource(strings = {"string", "list", "hash", "set", "zset", "stream"})
+  @ValueSource(strings = {"string", "list", "hash", "set", "zset", "stream", "json"})
   void undoEqualsAPlainThreeWayMergeWithMoreSeeds(String type) {
     assertThat(run(type, FIRST_SEED, SEEDS)).contains("write during a job");
   }

@@ -157,6 +157,7 @@ final class MergeRun {
           case "RENAME" -> words.get(2).equals(key);
           case "COPY" -> words.size() == 4 && words.get(2).equals(key) && reply.equals("1");
           case "XREADGROUP", "XCLAIM" -> true; // They note when the consumer was seen.
+          case "JSON.SET", "JSON.MERGE" -> words.get(1).equals(key) && reply.equals("OK");
           case "SWAPDB" -> model(key).now().exists();
           default -> false;
         };
@@ -333,7 +334,9 @@ final class MergeRun {
     long expiry = isWhole || unit == null ? value.expiry() : unit.expiry();
     assertThat(number(parts.get(2))).as(what).isEqualTo(expiry);
     assertThat(model(key).at(number(parts.get(3))).get(name)).as(what).isEqualTo(unit);
-    if (unit != null && !(isWhole && unit.content().toString().length() > 400)) {
+    boolean showsMore =
+        value.type().equals(KeyValue.JSON) && unit != null && unit.content().isEmpty();
+    if (unit != null && !showsMore && !(isWhole && unit.content().toString().length() > 400)) {
       assertThat(parts.get(4)).as(what).isEqualTo(unit.content());
     }
   }

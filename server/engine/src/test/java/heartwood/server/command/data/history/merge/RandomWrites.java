@@ -52,6 +52,13 @@ final class RandomWrites {
       case "list" -> List.of("RPUSH " + key + many(count, i -> value()));
       case "stream" ->
           IntStream.range(0, count).mapToObj(i -> "XADD " + key + " 1-* f " + value()).toList();
+      case "json" ->
+          List.of(
+              "JSON.SET "
+                  + key
+                  + " $ {"
+                  + many(count, i -> "\"n" + i + "\":" + document(2) + ",").replace(" ", "")
+                  + "\"z\":0}");
       default -> List.of("SET " + key + " " + value());
     };
   }
@@ -81,6 +88,7 @@ final class RandomWrites {
       case "stream" -> "XTRIM " + key + " MAXLEN " + random.nextInt(4);
       case "list" -> "LTRIM " + key + " 0 1";
       case "set" -> "SUNIONSTORE " + key + " " + key + " " + pick(KEYS);
+      case "json" -> "JSON.SET " + key + " $ " + argument(document(3));
       default -> "UNLINK " + key;
     };
   }
@@ -100,6 +108,7 @@ final class RandomWrites {
           case "zset" -> pick("ZADD K I N", "ZADD K I N I N", "ZREM K N", "ZPOPMIN K 2");
           case "list" -> pick("RPUSH K V", "LPUSH K V V", "LPOP K", "RPOP K 2");
           case "stream" -> random.nextBoolean() ? entryChange() : groupChange();
+          case "json" -> documentChange();
           default -> pick("SET K V", "SET K I KEEPTTL", "INCR K", "APPEND K V");
         };
     return List.of(template.split(" ", -1)).stream()
@@ -113,10 +122,36 @@ final class RandomWrites {
                   case "E" -> "1-" + random.nextInt(NAME_COUNT);
                   case "G" -> "g" + random.nextInt(2);
                   case "C" -> "c" + random.nextInt(2);
+                  case "P" -> "$" + pick(".n0", ".n1", ".n2") + pick("", "", ".a", ".b", ".a.b");
+                  case "D" -> argument(document(2));
                   case "T" -> "" + expiry;
                   default -> word;
                 })
         .collect(Collectors.joining(" "));
+  }
+
+  private String documentChange() {
+    return pick(
+        "JSON.SET K P D",
+        "JSON.SET K P D",
+        "JSON.SET K $ {} NX",
+        "JSON.DEL K P",
+        pick("JSON.MERGE K P D", "JSON.SET K $..[0] I", "JSON.DEL K $..b"),
+        pick("JSON.NUMINCRBY K $..a 1", "JSON.NUMINCRBY K P 1", "JSON.ARRAPPEND K $.* I"));
+  }
+
+  private static String argument(String text) {
+    return '"' + text.replace("\"", "\\\"") + '"';
+  }
+
+  private String document(int levels) {
+    return switch (random.nextInt(levels == 0 ? 3 : 7)) {
+      case 0 -> "" + random.nextInt(3);
+      case 1 -> "\"" + value() + "\"";
+      case 2 -> "[" + random.nextInt(2) + ",\"" + value() + "\"]";
+      case 3 -> "{\"" + pick("a", "b", "n0") + "\":" + document(levels - 1) + "}";
+      default -> "{\"a\":" + document(levels - 1) + ",\"b\":" + document(levels - 1) + "}";
+    };
   }
 
   private String fieldExpiry() {

@@ -2,11 +2,15 @@ package heartwood.server.command.data.history.merge;
 
 import static heartwood.server.command.data.history.merge.KeyValue.ABSENT;
 import static heartwood.server.command.data.history.merge.KeyValue.EXPIRY;
+import static heartwood.server.command.data.history.merge.KeyValue.OBJECT;
 import static heartwood.server.command.data.history.merge.KeyValue.WHOLE;
+import static heartwood.server.command.data.history.merge.KeyValue.parentOf;
 
 import heartwood.server.command.data.history.merge.KeyValue.Unit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -26,7 +30,7 @@ final class ThreeWayMerge {
   private static final String REPLACES_KEY = "|(SET|COPY|RENAME|SUNIONSTORE|SWAPDB) .*";
 
   private static final String AMENDS_UNITS =
-      "(HINCRBY|ZINCRBY|HPEXPIREAT|HPERSIST|XREADGROUP|XACK|XCLAIM|XGROUP DELCONSUMER) .*";
+      "(JSON.NUMINCRBY|HINCRBY|ZINCRBY|HPEXPIREAT|HPERSIST|XREADGROUP|XACK|XCLAIM|XGROUP DELCONSUMER) .*";
 
   enum Policy {
     KEEP,
@@ -56,10 +60,15 @@ final class ThreeWayMerge {
    */
   private record Version(
       long revision, @Nullable Writer writer, KeyValue value, Set<String> written, String line) {
-    boolean amends(String unit) {
+    boolean amends(String unit, KeyValue old) {
       return unit.equals(WHOLE)
           ? value.exists() && !line.matches(REPLACES_KEY)
-          : !unit.equals(EXPIRY) && line.matches(AMENDS_UNITS);
+          : (!unit.equals(EXPIRY) && line.matches(AMENDS_UNITS))
+              || (isArray(old.get(unit)) && isArray(value.get(unit)));
+    }
+
+    private static boolean isArray(@Nullable Unit unit) {
+      return unit != null && unit.content().toString().startsWith("[\"[");
     }
   }
 
@@ -133,7 +142,7 @@ final class ThreeWayMerge {
     Set<String> types = new TreeSet<>();
     relevant.stream().filter(each -> each.value.exists()).forEach(v -> types.add(v.value.type()));
     String type = String.join(" ", types);
-    return Set.of("hash", "set", "zset", "stream").contains(type) ? type : null;
+    return Set.of("hash", "set", "zset", "stream", KeyValue.JSON).contains(type) ? type : null;
   }
 
   private Result undoWhole(Undo undo, long nowMillis) {
@@ -155,6 +164,7 @@ final class ThreeWayMerge {
   private Result merge(Undo undo, String type, long nowMillis) {
     SortedMap<String, Conflict> conflicts = new TreeMap<>();
     SortedMap<String, Unit> units = new TreeMap<>(now().units());
+    SortedMap<String, Conflict> unwantedObjects = new TreeMap<>(Comparator.reverseOrder());
     List<Version> recent = versions.subList(positionOf(undo.to), versions.size());
     for (String unit : unitsOf(recent.stream().map(Version::value))) {
       Damage damage = damage(undo, unit);
@@ -166,12 +176,26 @@ final class ThreeWayMerge {
       if (unit.equals(EXPIRY) && !now().exists()) {
         continue;
       }
-      if (damage.isWrittenSince) {
-        conflicts.put(unit, new Conflict(damage.before, damage.after, now()));
+      if (isBelowLostConflict(unit, units, conflicts)) {
+        continue;
+      }
+      Conflict conflict = new Conflict(damage.before, damage.after, now());
+      if (damage.isWrittenSince || (parentOf(unit) != null && !isObject(units, parentOf(unit)))) {
+        conflicts.put(unit, conflict);
+      } else if (type.equals(KeyValue.JSON) && isObject(units, unit)) {
+        unwantedObjects.put(unit, conflict);
       } else {
         units.compute(unit, (name, current) -> before);
       }
     }
+    unwantedObjects.forEach(
+        (unit, values) -> {
+          if (units.keySet().stream().noneMatch(each -> unit.equals(parentOf(each)))) {
+            units.compute(unit, (name, current) -> values.before.get(unit));
+          } else if (values.before.get(unit) != null) {
+            conflicts.put(unit, values);
+          }
+        });
     Damage whole = damage(undo, WHOLE);
     if (!now().exists() && !units.isEmpty()) {
       Damage expiry = damage(undo, EXPIRY);
@@ -188,6 +212,21 @@ final class ThreeWayMerge {
     return new Result(hasExpired ? now() : merged, conflicts, isRecreated(undo, conflicts));
   }
 
+  /** The conflict of an object that is gone stands for its members. */
+  private static boolean isBelowLostConflict(
+      String unit, Map<String, Unit> units, Map<String, Conflict> conflicts) {
+    for (String above = parentOf(unit); above != null; above = parentOf(above)) {
+      if (conflicts.containsKey(above) && !isObject(units, above)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isObject(Map<String, Unit> units, @Nullable String unit) {
+    return OBJECT.equals(units.get(unit));
+  }
+
   private Damage damage(Undo undo, String unit) {
     int before = positionOf(undo.to);
     int after = positionOf(undo.until);
@@ -202,7 +241,7 @@ final class ThreeWayMerge {
         if (writes(i, unit) && isCulprit.test(versions.get(i))) {
           isAmended |= IntStream.range(i + 1, first).anyMatch(each -> writes(each, unit));
           first = i;
-        } else if (writes(i, unit) && !versions.get(i).amends(unit)) {
+        } else if (writes(i, unit) && !versions.get(i).amends(unit, versions.get(i - 1).value)) {
           break;
         }
       }
@@ -217,6 +256,11 @@ final class ThreeWayMerge {
 
   private boolean writes(int position, String unit) {
     Set<String> written = versions.get(position).written;
+    for (String above = parentOf(unit); above != null; above = parentOf(above)) {
+      if (written.contains(above) && OBJECT.equals(versions.get(position - 1).value.get(above))) {
+        return true; // The loss of an object writes all its members, even absent ones.
+      }
+    }
     return written.contains(unit) || written.contains(EVERY_UNIT);
   }
 

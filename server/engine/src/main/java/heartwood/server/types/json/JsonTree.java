@@ -1,0 +1,174 @@
+package heartwood.server.types.json;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.server.keyspace.history.TreeType;
+import heartwood.server.keyspace.history.TreeType.Changes;
+import heartwood.server.keyspace.history.TreeType.Shape;
+import heartwood.server.keyspace.history.TreeType.Tree;
+import heartwood.server.types.json.text.JsonPrinter;
+import heartwood.server.types.json.value.JsonDocument;
+import heartwood.server.types.json.value.JsonKind;
+import heartwood.server.types.json.value.JsonMeter;
+import heartwood.server.types.json.value.JsonValue;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A document as a merge sees it: objects are the branches of a {@link TreeType}, and all other
+ * values are leaves. Confined to the thread of its keyspace, valid within one command.
+ */
+record JsonTree(JsonDocument document, JsonMeter meter) implements Tree {
+  @Override
+  public Shape shape(List<byte[]> path) {
+    return shapeOf(find(path));
+  }
+
+  @Override
+  public Iterable<byte[]> names(List<byte[]> path) {
+    Iterable<JsonValue> members = get(path).children();
+    return () ->
+        StreamSupport.stream(members.spliterator(), false)
+            .map(each -> requireNonNull(each.name()))
+            .iterator();
+  }
+
+  @Override
+  public boolean isSameLeaf(List<byte[]> path, Tree other) {
+    return get(path).isSameInOrder(((JsonTree) other).get(path));
+  }
+
+  @Override
+  public byte[] shown(List<byte[]> path) {
+    return JsonPrinter.compact(get(path), meter);
+  }
+
+  @Override
+  public long changesSince(Tree older, Changes changes) {
+    JsonDocument oldDocument = ((JsonTree) older).document;
+    int[] positions = document.changedSince(oldDocument);
+    if (positions == null) {
+      return 0;
+    }
+    List<byte[]> path = new ArrayList<>();
+    JsonValue is = find(path);
+    JsonValue was = ((JsonTree) older).find(path);
+    boolean isInArray = false;
+    for (int position : positions) {
+      is = requireNonNull(is).child(position);
+      was = requireNonNull(was).child(position);
+      isInArray |= is.name() == null;
+      if (!isInArray) {
+        path.add(requireNonNull(is.name()));
+      }
+    }
+    if (!isInArray) {
+      compare(is, was, path, changes);
+    } else if (!requireNonNull(is).isSameInOrder(requireNonNull(was))) {
+      changes.onChange(path, Shape.LEAF, true);
+    }
+    return document.readBytes() + oldDocument.readBytes();
+  }
+
+  private static void compare(
+      @Nullable JsonValue is, @Nullable JsonValue was, List<byte[]> path, Changes changes) {
+    if (is != null && is.kind() == JsonKind.OBJECT) {
+      boolean wasObject = shapeOf(was) == Shape.BRANCH;
+      if (!wasObject) {
+        changes.onChange(path, shapeOf(was), false);
+      }
+      compareMembers(is, wasObject ? requireNonNull(was) : JsonValue.emptyObject(), path, changes);
+    } else if (is == null || was == null) {
+      if (is != null || was != null) {
+        changes.onChange(path, shapeOf(was), false);
+      }
+    } else if (!is.isSameInOrder(was)) {
+      // Like a list, an array carries its other elements along when one of them is set.
+      boolean areArrays = is.kind() == JsonKind.ARRAY && was.kind() == JsonKind.ARRAY;
+      changes.onChange(path, shapeOf(was), areArrays);
+    }
+  }
+
+  /** Most members keep their positions, so only the others are looked up. */
+  private static void compareMembers(
+      JsonValue is, JsonValue was, List<byte[]> path, Changes changes) {
+    Iterator<JsonValue> newer = is.children().iterator();
+    Iterator<JsonValue> older = was.children().iterator();
+    while (newer.hasNext() || older.hasNext()) {
+      JsonValue member = newer.hasNext() ? newer.next() : null;
+      JsonValue old = older.hasNext() ? older.next() : null;
+      if (member != null && old != null && member.hasNameOf(old)) {
+        compareAt(member, member, old, path, changes);
+        continue;
+      }
+      if (member != null) {
+        compareAt(member, member, was.member(requireNonNull(member.name())), path, changes);
+      }
+      if (old != null && is.member(requireNonNull(old.name())) == null) {
+        compareAt(old, null, old, path, changes);
+      }
+    }
+  }
+
+  private static void compareAt(
+      JsonValue named,
+      @Nullable JsonValue is,
+      @Nullable JsonValue was,
+      List<byte[]> path,
+      Changes changes) {
+    path.add(requireNonNull(named.name()));
+    compare(is, was, path, changes);
+    path.remove(path.size() - 1);
+  }
+
+  @Override
+  public void copy(List<byte[]> path, Tree source) {
+    JsonValue value = ((JsonTree) source).find(path);
+    if (value == null) {
+      document.remove(get(path));
+    } else {
+      put(path, value);
+    }
+  }
+
+  @Override
+  public void putBranch(List<byte[]> path) {
+    put(path, JsonValue.emptyObject());
+  }
+
+  private void put(List<byte[]> path, JsonValue value) {
+    if (path.isEmpty()) {
+      document.set(value);
+    } else {
+      int last = path.size() - 1;
+      document.put(get(path.subList(0, last)), path.get(last), value);
+    }
+  }
+
+  @Override
+  public void save() {
+    document.save();
+  }
+
+  private JsonValue get(List<byte[]> path) {
+    return requireNonNull(find(path));
+  }
+
+  private @Nullable JsonValue find(List<byte[]> path) {
+    JsonValue value = document.exists() ? document.root() : null;
+    for (int i = 0; value != null && i < path.size(); i++) {
+      value = value.member(path.get(i));
+    }
+    return value;
+  }
+
+  private static Shape shapeOf(@Nullable JsonValue value) {
+    if (value == null) {
+      return Shape.ABSENT;
+    }
+    return value.kind() == JsonKind.OBJECT ? Shape.BRANCH : Shape.LEAF;
+  }
+}

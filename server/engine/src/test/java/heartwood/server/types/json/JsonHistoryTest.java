@@ -1,0 +1,202 @@
+package heartwood.server.types.json;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandLine;
+import heartwood.server.command.DataServer;
+import heartwood.server.command.SlicedRewind;
+import heartwood.server.command.TreeSink;
+import heartwood.server.command.data.SteppedServer;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.job.JobLimits;
+import heartwood.storage.version.VersionedStore;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Documents in history. In this class, a backtick stands for a quote of JSON. */
+class JsonHistoryTest extends SteppedServer {
+  private int sliceCount;
+
+  @BeforeEach
+  void useTheLatestRules() {
+    store.takeRules(VersionedStore.LAST_RULES);
+  }
+
+  @Test
+  void historyOfAKeyShowsItsDocuments() {
+    write("JSON.SET k $ {`a`:1}", "JSON.SET k $.b [2]");
+
+    assertThat(history("k")).containsExactly("json.set {`a`:1,`b`:[2]}", "json.set {`a`:1}");
+  }
+
+  @Test
+  void historyOfAPathListsOnlyItsChanges() {
+    write(
+        "JSON.SET k $ {`n`:0}",
+        "JSON.SET k $.plan `free`",
+        "JSON.NUMINCRBY k $.n 1",
+        "JSON.SET k $ {`plan`:`free`}",
+        "JSON.MERGE k $ {`plan`:`pro`}",
+        "EXPIRE k 100",
+        "JSON.SET k $.n 5",
+        "JSON.DEL k $.plan");
+
+    assertThat(history("k PATH $.plan"))
+        .containsExactly("json.del nil", "json.merge [`pro`]", "json.set [`free`]");
+    assertThat(history("k PATH .plan REV COUNT 1")).containsExactly("json.set `free`");
+    assertThat(history("k PATH $.plan COUNT 2")).hasSize(2);
+    assertThat(history("k PATH $.plan FROM @" + (server.revision - 2))).hasSize(1);
+    assertThat(call("HISTORY k PATH $.plan NOVALUES")).doesNotContain("pro");
+  }
+
+  @Test
+  void historyOfAPathFollowsTheNameThroughOtherTypesAndExpiry() {
+    write("JSON.SET k $ {`a`:1}", "SET k text", "DEL k", "JSON.SET k $ {`a`:1}", "PEXPIRE k 5");
+    server.stampMillis += 10;
+    write("JSON.SET k $ {`a`:1}", "JSON.SET j $ {`a`:2}", "RENAME j k");
+
+    assertThat(history("k PATH a"))
+        .containsExactly("rename 2", "json.set 1", "json.set 1", "set nil", "json.set 1");
+  }
+
+  @Test
+  void valueOfAPathAtTheHorizonIsEarlier() {
+    write("JSON.SET k $ {`a`:1}", "JSON.SET k $.b 1");
+    server.endEntry();
+    store.raiseHorizon(server.revision);
+    write("JSON.SET k $.b 2");
+
+    assertThat(history("k PATH a")).containsExactly("earlier 1");
+  }
+
+  @Test
+  void historyRefusesABadPathEvenWithoutADocument() {
+    assertThat(call("HISTORY k PATH $.[")).startsWith("-");
+    assertThat(call("HISTORY k PATH $.a FIELD a")).startsWith("-ERR syntax");
+  }
+
+  @Test
+  void scanFindsTheTypeInAnyCase() {
+    write("JSON.SET k $ 1", "SET other 1");
+
+    assertThat(call("SCAN 0 TYPE ReJSON-RL")).isEqualTo("[\"0\", [\"k\"]]");
+    assertThat(call("SCAN 0 TYPE rejson-rl")).isEqualTo("[\"0\", [\"k\"]]");
+  }
+
+  @Test
+  void mergeRestoresNestedMembersAndReportsConflictsByPath() {
+    write("JSON.SET k $ {`user`:{`plan`:`pro`,`a.b`:1,`tags`:[1]},`n`:5}");
+    long to = server.revision;
+    write("JSON.SET k $ {`user`:{`a.b`:2,`tags`:[],`bad`:{`x`:1}},`n`:0}");
+    String interval = " @" + to + " @" + server.revision + " ONCONFLICT MERGE";
+    write("JSON.NUMINCRBY k $.n 1", "JSON.SET k $.user[`a.b`] 3", "JSON.SET k $.user.new 1");
+
+    assertThat(rewind("k" + interval.replaceFirst(" (.*?) ", " TO $1 UNTIL "))).contains("merged");
+
+    assertThat(plain(call("JSON.GET k")))
+        .isEqualTo("{`user`:{`a.b`:3,`tags`:[1],`new`:1,`plan`:`pro`},`n`:1}");
+    assertThat(plain(call("TIMELINE CONFLICTS k" + interval)))
+        .containsSubsequence("member, $.n,", "[5]", "[0]", "[1]", "member, $.user[`a.b`],");
+  }
+
+  @Test
+  void goodWriteBetweenTwoBadOnesSurvivesUnlessItCarriesTheDamage() {
+    write("JSON.SET k $ {`plan`:0,`count`:0,`list`:[0,0]}");
+    long to = server.revision;
+    as("bad", "JSON.SET k $ {`plan`:1,`count`:1,`list`:[1,0]}");
+    as("good", "JSON.SET k $.plan 2", "JSON.NUMINCRBY k $.count 1", "JSON.SET k $.list[1] 2");
+    as("bad", "JSON.SET k $ {`plan`:3,`count`:3,`list`:[3,2]}");
+
+    rewind("k TO @" + to + " UNTIL @" + server.revision + " BY bad");
+
+    assertThat(plain(call("JSON.GET k"))).isEqualTo("{`plan`:2,`count`:3,`list`:[3,2]}");
+  }
+
+  @Test
+  void mergeReadsOnlyTheEditedPartOfEachVersion() {
+    write("JSON.SET k $ " + members(20_000));
+    long to = server.revision;
+    as("bad", "JSON.SET k $.m0 `bad`");
+    IntStream.range(1, 101).forEach(i -> as("good", "JSON.NUMINCRBY k $.m" + 99 * i + " 1"));
+
+    rewind("k TO @" + to + " UNTIL @" + server.revision + " BY bad");
+
+    assertThat(plain(call("JSON.GET k m0") + " " + call("JSON.GET k m99"))).isEqualTo("0 100");
+    assertThat(sliceCount).as("with one version a slice it would be 100").isLessThan(15);
+  }
+
+  @Test
+  void documentWithTooManyWrittenMembersIsOneUnit() {
+    write("JSON.SET k $ {`old`:1}");
+    long to = server.revision;
+    write("DEL k");
+    String interval = " TO @" + to + " UNTIL @" + server.revision;
+    write("JSON.SET k $ " + members(33_000));
+
+    assertThat(rewind("k" + interval + " ONCONFLICT MERGE")).contains("skipped");
+  }
+
+  @Test
+  void rewindSeesThatDocumentsInOtherLayoutsAreEqual() {
+    write("JSON.SET k $ [1]");
+    long to = server.revision;
+    write("JSON.ARRAPPEND k $" + " 1".repeat(2000), "JSON.ARRTRIM k $ 0 0");
+
+    assertThat(rewind("k TO @" + to)).contains("unchanged");
+  }
+
+  private static String members(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> "`m" + i + "`:" + i)
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  private void as(String user, String... lines) {
+    server.author = new Author(user, "");
+    write(lines);
+  }
+
+  private void write(String... lines) {
+    for (String line : lines) {
+      run(('"' + line + '"').replace(" ", "\" \"").replace("`", "\\\""));
+      server.endEntry();
+    }
+  }
+
+  /** The command and the value of each event. */
+  private List<String> history(String arguments) {
+    return ((List<?>) server.call(CommandLine.parse("HISTORY " + arguments)))
+        .stream()
+            .map(each -> plain(((List<?>) each).get(2) + " " + ((List<?>) each).get(4)))
+            .toList();
+  }
+
+  private static String plain(String reply) {
+    return reply.replace("\\\"", "`").replace("\"", "");
+  }
+
+  /** Logs the steps that a leader would log. */
+  private String rewind(String arguments) {
+    long job = server.revision + 1;
+    Arguments rewind = Arguments.of(CommandLine.parse("REWIND " + arguments));
+    String reply = step(SlicedRewind.BEGIN, SlicedRewind.begin(rewind, JobLimits.DEFAULT));
+    for (; reply.equals("UNFINISHED"); sliceCount++) {
+      reply = step(SlicedRewind.SLICE, SlicedRewind.slice(job));
+    }
+    return reply;
+  }
+
+  private String step(int id, Arguments args) {
+    TreeSink sink = new TreeSink();
+    var command = requireNonNull(DataServer.TABLE.byId(id)).keyspaceCommand();
+    server.executor.write(
+        command, args, 0, store.write(++server.revision, id), server.context(), sink);
+    server.endEntry();
+    return sink.take().toString();
+  }
+}
