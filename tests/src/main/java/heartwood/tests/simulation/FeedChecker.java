@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +100,12 @@ final class FeedChecker {
   private static boolean fits(Change change, Map<String, String> fields) {
     String row = change.row();
     String value = fields.getOrDefault("value", "");
+    if ("ReJSON-RL".equals(fields.get("type")) && row != null && (row.charAt(1) & 2) == 0) {
+      // The row of a short document has its names and strings.
+      return change.key().equals(fields.get("key"))
+          && value.startsWith("{")
+          && Stream.of(value.split("[{}\":,]+", -1)).allMatch(row::contains);
+    }
     // A short string ends its row. The flag of a value with rows of its own is 2.
     return change.key().equals(fields.get("key"))
         && "set".equals(fields.get("event")) == (row != null)

@@ -71,7 +71,8 @@ final class JsonLayoutBenchmark {
     measure("NUMINCRBY", SMALL_COMMANDS, i -> "JSON.NUMINCRBY" + member.apply(i) + ".n 1");
     measure("NUMINCRBY all", wholeCommands, i -> "JSON.NUMINCRBY k $.list[*].n 1");
     measure("ARRAPPEND", SMALL_COMMANDS, i -> "JSON.ARRAPPEND k $.list " + i);
-    measure("add member", SMALL_COMMANDS, i -> "JSON.SET k $.map.new" + random.nextInt(1 << 30) + " 1");
+    measure(
+        "add member", SMALL_COMMANDS, i -> "JSON.SET k $.map.new" + random.nextInt(1 << 30) + " 1");
   }
 
   /** Prints the medians of the rounds, for one command. */
@@ -114,6 +115,8 @@ final class JsonLayoutBenchmark {
   }
 
   private static byte[][] words(String line) {
-    return Arrays.stream(line.split(" ", -1)).map(each -> each.getBytes(UTF_8)).toArray(byte[][]::new);
+    return Arrays.stream(line.split(" ", -1))
+        .map(each -> each.getBytes(UTF_8))
+        .toArray(byte[][]::new);
   }
 }
