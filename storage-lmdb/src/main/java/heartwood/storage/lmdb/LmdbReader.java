@@ -5,6 +5,7 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Env;
@@ -13,10 +14,13 @@ import org.lmdbjava.Txn;
 
 /** A read transaction. Confined to one thread at a time. */
 final class LmdbReader implements TablesReader {
+  /** The native memory of a reader, which the next one can use again. */
+  record Parts(Txn<ByteBuffer> txn, KeyBuffer keyBuffer) {}
+
   private final Env<ByteBuffer> env;
   private final Txn<ByteBuffer> txn;
-  private final Runnable onClose;
-  private final KeyBuffer keyBuffer = new KeyBuffer();
+  private final Consumer<Parts> onClose;
+  private final KeyBuffer keyBuffer;
 
   /** Created with the reader, so that the first hint does not have to load the C library. */
   private final ReadAhead pages = new ReadAhead();
@@ -30,15 +34,16 @@ final class LmdbReader implements TablesReader {
   private @Nullable Table idleCursorTable;
   private boolean isClosed;
 
-  LmdbReader(Env<ByteBuffer> env, Txn<ByteBuffer> txn, Runnable onClose) {
+  LmdbReader(Env<ByteBuffer> env, Parts parts, Consumer<Parts> onClose) {
     this.env = env;
-    this.txn = txn;
+    this.txn = parts.txn();
+    this.keyBuffer = parts.keyBuffer();
     this.onClose = onClose;
   }
 
   @Override
   public @Nullable ByteBuffer get(Table table, ByteBuffer key) {
-    return get(txn, table, keyBuffer.of(key));
+    return get(txn(), table, keyBuffer.of(key));
   }
 
   /**
@@ -60,7 +65,7 @@ final class LmdbReader implements TablesReader {
     if (cursor != null && idleCursorTable == table) {
       idleCursor = null;
     } else {
-      cursor = ((LmdbTables.LmdbTable) table).dbi().openCursor(txn);
+      cursor = ((LmdbTables.LmdbTable) table).dbi().openCursor(txn());
     }
     return new LmdbCursor(cursor, keyBuffer, returned -> keep(table, returned));
   }
@@ -86,7 +91,7 @@ final class LmdbReader implements TablesReader {
   void readAhead(Table table, List<byte[]> keys, ReadAhead requests) {
     LeafFinder leaves;
     try {
-      leaves = LeafFinder.of(env, txn, (LmdbTables.LmdbTable) table, requests.pageBytes());
+      leaves = LeafFinder.of(env, txn(), (LmdbTables.LmdbTable) table, requests.pageBytes());
     } catch (LmdbException e) {
       throw LmdbEnvironment.translated(e, "read ahead in " + table.name());
     }
@@ -108,7 +113,7 @@ final class LmdbReader implements TablesReader {
   @Override
   public void renew() {
     dropIdleCursor();
-    txn.reset();
+    txn().reset();
     txn.renew();
   }
 
@@ -117,8 +122,15 @@ final class LmdbReader implements TablesReader {
     if (!isClosed) {
       isClosed = true;
       dropIdleCursor();
-      txn.close();
-      onClose.run();
+      onClose.accept(new Parts(txn, keyBuffer));
     }
+  }
+
+  /** The transaction of a closed reader may belong to another one. */
+  private Txn<ByteBuffer> txn() {
+    if (isClosed) {
+      throw new IllegalStateException("the reader is closed");
+    }
+    return txn;
   }
 }

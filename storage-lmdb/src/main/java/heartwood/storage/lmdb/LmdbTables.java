@@ -11,7 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.LmdbException;
@@ -30,6 +32,13 @@ public final class LmdbTables implements Tables {
 
   /** The open tables, by name. Opening a table a second time would wait for the writer. */
   private final Map<String, Table> opened = new ConcurrentHashMap<>();
+
+  /**
+   * The transactions of closed readers. They pin no pages, but keep their reader slots, which bound
+   * their number. Closing them would leak memory: a snapshot is opened and closed on different
+   * threads, and the binding keeps a transaction's buffers in a pool of the closing thread.
+   */
+  private final Queue<LmdbReader.Parts> idleReaders = new ConcurrentLinkedQueue<>();
 
   private LmdbTables(LmdbEnvironment environment) {
     this.environment = environment;
@@ -76,8 +85,7 @@ public final class LmdbTables implements Tables {
   public TablesReader read() {
     environment.enter();
     try {
-      LmdbReader reader =
-          new LmdbReader(environment.env(), environment.readTxn(), openTxns::decrementAndGet);
+      LmdbReader reader = new LmdbReader(environment.env(), beginReading(), this::readerClosed);
       openTxns.incrementAndGet();
       return reader;
     } catch (LmdbException e) {
@@ -85,6 +93,21 @@ public final class LmdbTables implements Tables {
     } finally {
       environment.leave();
     }
+  }
+
+  private LmdbReader.Parts beginReading() {
+    LmdbReader.Parts idle = idleReaders.poll();
+    if (idle == null) {
+      return new LmdbReader.Parts(environment.readTxn(), new KeyBuffer());
+    }
+    idle.txn().renew();
+    return idle;
+  }
+
+  private void readerClosed(LmdbReader.Parts parts) {
+    parts.txn().reset();
+    idleReaders.add(parts);
+    openTxns.decrementAndGet();
   }
 
   @Override
@@ -146,6 +169,6 @@ public final class LmdbTables implements Tables {
     if (openTxns.get() > 0) {
       throw new IllegalStateException(openTxns + " transactions are open (expected: none)");
     }
-    environment.close();
+    environment.closeAfter(() -> idleReaders.forEach(idle -> idle.txn().close()));
   }
 }

@@ -7,9 +7,15 @@ import heartwood.storage.Directories;
 import heartwood.storage.StorageException;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesContract;
+import heartwood.storage.TablesReader;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +55,40 @@ class LmdbTablesTest extends TablesContract {
     put(tables, "c", "3");
     assertThat(rows(tables)).containsExactly("a=1", "c=3");
     tables.close();
+  }
+
+  /** The binding keeps the buffers of a closed transaction in a pool of the closing thread. */
+  @Test
+  void readersThatAnotherThreadClosesLeakNoBuffers() {
+    BufferPoolMXBean direct =
+        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct"))
+            .findFirst()
+            .orElseThrow();
+    ExecutorService closer = Executors.newSingleThreadExecutor();
+    try (LmdbTables tables = tables()) {
+      long before = direct.getCount();
+      for (int i = 0; i < 2000; i++) {
+        CompletableFuture.runAsync(tables.read()::close, closer).join();
+      }
+
+      assertThat(direct.getCount() - before).isLessThan(1000);
+    } finally {
+      closer.shutdown();
+    }
+  }
+
+  @Test
+  void aReusedReaderSeesATableThatWasCreatedSince() {
+    try (LmdbTables tables = tables()) {
+      TablesReader closed = tables.read();
+      closed.close();
+
+      put(tables, "a", "1");
+
+      assertThat(rows(tables)).containsExactly("a=1");
+      assertThatThrownBy(closed::renew).hasMessage("the reader is closed");
+    }
   }
 
   @Test
