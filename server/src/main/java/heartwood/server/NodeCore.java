@@ -127,9 +127,14 @@ final class NodeCore {
     self = data.self(config.current());
     String name = self.id().toString();
     sockets = Sockets.ofThisMachine(NodeSettings.pollTime(config.current()));
+    Sizing sizing = Sizing.of(config.current());
     threads =
         NodeThreads.start(
-            name, sockets::group, Sizing.of(config.current()).clientLoops(), this::onStateFailure);
+            name,
+            sockets::group,
+            sizing.clientLoops(),
+            sizing.batchReaders(),
+            this::onStateFailure);
     Executor loop = threads.raftLoop();
     raftLoop = task -> loop.execute(() -> runOrFail(task));
     contacts = new PeerContacts(self.id(), data.configuration());
@@ -235,7 +240,7 @@ final class NodeCore {
         replies,
         observer,
         nodeClock,
-        new EngineThreads(raftLoop, threads.apply(), threads.readers()),
+        new EngineThreads(raftLoop, threads.applying(), threads.readers(), threads.batchReaders()),
         NodeSettings.dispatch(config, this::leaderWaitMillis),
         new FreeSpace(diskSpace::refusal, quota::refusal, diskSpace::isTight),
         seed,

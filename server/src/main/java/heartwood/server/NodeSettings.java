@@ -10,6 +10,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.replication.ParallelReads.Policy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,8 @@ final class NodeSettings {
   }
 
   static DispatchSettings dispatch(LiveConfig config, LongSupplier leaderWaitMillis) {
+    Policy auto =
+        Sizing.of(config.current()).hasProcessorsForReaders() ? Policy.COLD_OR_LARGE : Policy.COLD;
     return new DispatchSettings(
         () -> config.get(Directives.CLUSTER_ALLOW_CROSS_SLOT),
         () -> config.get(Directives.FOLLOWER_READS).equals(Directives.READ_INDEX),
@@ -52,6 +55,12 @@ final class NodeSettings {
         () -> config.get(Directives.ASOF_MAX_WAIT),
         () -> config.get(Directives.READ_STALENESS_MAX),
         () -> config.get(Directives.LONG_READ_MAX_MS),
+        () ->
+            switch (config.get(Directives.PARALLEL_READS)) {
+              case "always" -> Policy.ALWAYS;
+              case "never" -> Policy.NEVER;
+              default -> auto;
+            },
         () -> config.get(Directives.TRACKING_TABLE_MAX_KEYS),
         () -> config.get(Directives.CLUSTER_VERSION_MAX),
         () -> maxBudgetBytes(config.current()));

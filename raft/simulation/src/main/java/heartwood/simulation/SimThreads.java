@@ -1,5 +1,7 @@
 package heartwood.simulation;
 
+import java.util.concurrent.Executor;
+
 /**
  * The threads of one process, each with its own typical delays. Confined to the simulation.
  *
@@ -9,6 +11,7 @@ package heartwood.simulation;
  * @param apply runs commands
  * @param snapshot stages, receives and compacts
  * @param checkpoint writes the state
+ * @param readers a pool, whose tasks may end in any order
  */
 public record SimThreads(
     SimExecutor loop,
@@ -16,4 +19,5 @@ public record SimThreads(
     SimExecutor log,
     SimExecutor apply,
     SimExecutor snapshot,
-    SimExecutor checkpoint) {}
+    SimExecutor checkpoint,
+    Executor readers) {}

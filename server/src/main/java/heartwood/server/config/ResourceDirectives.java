@@ -1,5 +1,6 @@
 package heartwood.server.config;
 
+import static heartwood.server.config.ValueType.choice;
 import static heartwood.server.config.ValueType.integer;
 import static heartwood.server.config.ValueType.keyEvents;
 import static heartwood.server.config.ValueType.memory;
@@ -41,6 +42,12 @@ public interface ResourceDirectives {
       RESOURCE_GROUP
           .atStart("io-threads", integer(0, 128), "0")
           .help("Number of event loops for clients; 0: depends on the number of CPUs.");
+  Directive<String> PARALLEL_READS =
+      RESOURCE_GROUP
+          .live("parallel-reads", choice("auto", "always", "never"), "auto")
+          .help(
+              "When batches of reads run on reader threads. auto: while reads wait for the disk,"
+                  + " and large batches with four or more CPUs.");
   Directive<Integer> BUSY_POLL_US =
       RESOURCE_GROUP
           .atStart("busy-poll-us", integer(0, 1000), "200")

@@ -31,6 +31,9 @@ public record Sizing(
   public static final String CPU_QUOTA_PROPERTY = "heartwood.cpu.quota";
 
   private static final int SHARED_LOOP_PROCESSORS = 2;
+  private static final int MIN_PARALLEL_PROCESSORS = 4;
+  private static final int MIN_BATCH_READERS = 2;
+  private static final int MAX_BATCH_READERS = 8;
   private static final String DIRECT_FLAG = "-XX:MaxDirectMemorySize=";
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])i?)?b?");
 
@@ -57,6 +60,16 @@ public record Sizing(
 
   private static int clientLoopsFor(int processors) {
     return processors <= SHARED_LOOP_PROCESSORS ? 0 : processors / 2;
+  }
+
+  /** The number of threads for batches of reads. Even one processor can wait for several pages. */
+  public int batchReaders() {
+    return Math.max(MIN_BATCH_READERS, Math.min(MAX_BATCH_READERS, processors / 2));
+  }
+
+  /** Whether processors are left for readers, beside the event loops and the apply thread. */
+  public boolean hasProcessorsForReaders() {
+    return processors >= MIN_PARALLEL_PROCESSORS;
   }
 
   /** Without its flag, the JVM allows as much direct memory as heap. */

@@ -34,6 +34,7 @@ import heartwood.server.local.ClientRegistry;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
 import heartwood.server.replication.LongReads;
+import heartwood.server.replication.ParallelReads;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SliceQueue;
@@ -142,7 +143,9 @@ public final class CommandEngine {
             observer,
             counters,
             this::onTimeWanted,
-            longReads);
+            longReads,
+            new ParallelReads.Readers(
+                threads.batchReaders(), threads.apply(), settings.parallelReads(), onStateFailure));
     logins = new Logins(state.users());
     exchange = new MessageExchange(this::leaderTerm);
     state.attachTo(exchange);

@@ -1,8 +1,10 @@
 package heartwood.server.dispatch;
 
+import heartwood.server.replication.ParallelReads;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The settings that control how commands are dispatched. They may change while the node runs.
@@ -15,6 +17,7 @@ import java.util.function.LongSupplier;
  * @param maxStalenessMillis how old a follower's state may be when it answers after READONLY; 0:
  *     any age
  * @param longReadMaxMillis how long a read of many rows may take
+ * @param parallelReads which batches of reads run on readers
  * @param maxTrackedKeys the most keys that are remembered for CLIENT TRACKING; 0: no limit
  * @param maxClusterVersion the highest cluster version that this node accepts, see {@code
  *     ClusterVersion}
@@ -27,6 +30,7 @@ public record DispatchSettings(
     LongSupplier momentWaitMillis,
     LongSupplier maxStalenessMillis,
     LongSupplier longReadMaxMillis,
+    Supplier<ParallelReads.Policy> parallelReads,
     LongSupplier maxTrackedKeys,
     IntSupplier maxClusterVersion,
     LongSupplier maxBudgetBytes) {}

@@ -8,5 +8,7 @@ import java.util.concurrent.Executor;
  * @param raftLoop where consensus is decided
  * @param apply where entries and reads are run, in order
  * @param readers where reads of many rows run, so that they hold up no other command
+ * @param batchReaders where batches of short reads run
  */
-public record EngineThreads(Executor raftLoop, Executor apply, Executor readers) {}
+public record EngineThreads(
+    Executor raftLoop, Executor apply, Executor readers, Executor batchReaders) {}

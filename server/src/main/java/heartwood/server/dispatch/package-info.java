@@ -26,7 +26,8 @@
  *       WritePath}.
  *   <li>Other reads are answered in the order in which the event loop handed them over. A batch
  *       that fails, or is ready early, waits for its turn ({@code ReadReplyOrder}), also behind
- *       reads that wait for log time ({@code WaitingReads}).
+ *       batches that readers run ({@code ParallelReads}), and reads that wait for log time ({@code
+ *       WaitingReads}).
  *   <li>A read that runs on another thread keeps its place among the replies: {@code
  *       Replies.defer}.
  *   <li>One link at a time answers the commands that a client had forwarded: {@code Forwarder}. If

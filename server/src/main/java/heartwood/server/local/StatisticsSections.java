@@ -196,6 +196,7 @@ final class StatisticsSections {
     lines.put("long_reads_running", longReads.running());
     lines.put("long_reads_waiting", longReads.waiting());
     lines.put("total_long_reads", longReads.begun());
+    lines.put("total_parallel_reads", traffic.parallelReads());
     Listeners listeners = statistics.listeners();
     lines.put("pubsub_channels", listeners.channels());
     lines.put("pubsub_patterns", listeners.patterns());

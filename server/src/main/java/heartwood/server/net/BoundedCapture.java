@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-/** Captures replies in a {@link BoundedReplySink}. Confined to the apply thread. */
+/** Captures replies in a {@link BoundedReplySink}. Confined to one thread. */
 public final class BoundedCapture implements ReplyCapture {
   /** A larger buffer is not kept for the next reply. */
   private static final int MAX_IDLE_BYTES = 64 << 10;

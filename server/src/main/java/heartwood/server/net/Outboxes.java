@@ -7,6 +7,7 @@ import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Replies;
+import heartwood.server.replication.ReplyCapture;
 import heartwood.server.report.CommandMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -200,6 +201,11 @@ public final class Outboxes implements Replies {
     if (deferred.isEmpty()) {
       receiver.deferred = null;
     }
+  }
+
+  @Override
+  public ReplyCapture newCapture() {
+    return new BoundedCapture();
   }
 
   @Override

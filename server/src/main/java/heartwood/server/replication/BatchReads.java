@@ -8,13 +8,12 @@ import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Moment;
 import heartwood.server.command.Timeline;
+import heartwood.server.keyspace.CommandClock;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.Rights;
 import heartwood.server.keyspace.limit.LongReadException;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
-import heartwood.server.types.DataTypes;
-import heartwood.storage.version.StoreSnapshot;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +84,30 @@ final class BatchReads {
     pastReader.forget();
   }
 
+  /** Takes a snapshot, on which a reader can run the batch. */
+  PreparedReads prepare(CommandBatch batch, boolean isStale) {
+    CommandContext context =
+        new CommandContext(
+            state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis(isStale));
+    return new PreparedReads(batch, state, context, isStale ? 0 : clockMillis.getAsLong());
+  }
+
+  /**
+   * Answers a read with the reply that a reader has prepared. Returns false if it must run here.
+   */
+  boolean tryAnswer(CommandBatch batch, int operation, @Nullable PreparedReads prepared) {
+    PreparedReads.Result result = prepared == null ? null : prepared.resultOf(operation);
+    if (result == null || isLate(batch, operation)) {
+      return false;
+    }
+    byte[] bytes = batch.sideBytes();
+    arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, batch.commandOffset(operation)));
+    counters.onRead(result.foundCount(), result.missedCount());
+    counters.parallelReads.increment();
+    replies.end(batch, operation, arguments, result);
+    return true;
+  }
+
   /**
    * Runs a read. Returns false, without a reply, if the answer depends on a time that the log has
    * not reached.
@@ -126,10 +149,14 @@ final class BatchReads {
    * read's arrival is always late enough, however long the read has waited.
    */
   private boolean dependsOnLaterTime(long sinceMillis) {
-    boolean isOld = sinceMillis - state.stampMillis() >= MAX_TOLD_AGE_MILLIS;
-    return state.stampMillis() < sinceMillis
-        && (state.keyspace().clock().soonestExpiryMet() <= sinceMillis
-            || (state.keyspace().clock().hasToldTime() && isOld));
+    return dependsOnLaterTime(state.keyspace().clock(), state.stampMillis(), sinceMillis);
+  }
+
+  /** The same for the last read of any keyspace, with this clock and stamp. */
+  static boolean dependsOnLaterTime(CommandClock clock, long stampMillis, long sinceMillis) {
+    boolean isOld = sinceMillis - stampMillis >= MAX_TOLD_AGE_MILLIS;
+    return stampMillis < sinceMillis
+        && (clock.soonestExpiryMet() <= sinceMillis || (clock.hasToldTime() && isOld));
   }
 
   /**
@@ -237,15 +264,11 @@ final class BatchReads {
     }
     Moment.Resolved at = batch.isPastRead(operation) ? resolve(batch, operation) : null;
     ReadLimit limit = longReads.limit(batch.client(operation));
-    StoreSnapshot snapshot = state.store().snapshot(limit);
-    Keyspace present = new Keyspace(DataTypes.ALL);
-    present.loadSnapshot(state.keyspace(), snapshot, snapshot.past());
     longReads.add(
         new LongRead(
             batch,
             operation,
-            present,
-            snapshot,
+            new ReaderSnapshot(state, state.store().snapshot(limit)),
             new CommandContext(
                 state.stampMillis(),
                 readSeeds.nextLong(),
@@ -278,6 +301,7 @@ final class BatchReads {
   private boolean read(CommandBatch batch, int operation, long toldFromMillis, ReplySink reply) {
     byte[] bytes = batch.sideBytes();
     int offset = batch.commandOffset(operation);
+    batch.client(operation).lastReadIndex(state.appliedIndex());
     arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, offset));
     if (!state.isInitialized()) {
       reply.error(LOADING);

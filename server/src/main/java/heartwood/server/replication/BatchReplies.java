@@ -82,6 +82,14 @@ final class BatchReplies {
     replies.end(reply);
   }
 
+  /** Counts a read that a reader has run, and sends its reply. */
+  void end(CommandBatch batch, int operation, Arguments arguments, PreparedReads.Result result) {
+    byte[] reply = result.reply();
+    calls.begin(batch.spec(operation), batch.client(operation));
+    report(calls, batch, operation, arguments, result.nanos(), null, reply.length);
+    replies.ready(batch.client(operation), reply, 0, reply.length);
+  }
+
   /** Ends the reply to a blocking command that a retry has served. */
   void endWaiting(CommandBatch batch, long beginNanos) {
     calls.cancel(); // The retry's only call is the client's command itself.

@@ -21,6 +21,11 @@ public interface Client extends Caller {
   /** Whether the next command gets no reply (CLIENT REPLY OFF and SKIP). */
   boolean isSilent();
 
+  /** The applied index at which the apply thread last ran a read of this client. Apply thread. */
+  long lastReadIndex();
+
+  void lastReadIndex(long index);
+
   /** The ticket with which another node has forwarded the next command. */
   default Ticket ticket() {
     return Ticket.NONE;

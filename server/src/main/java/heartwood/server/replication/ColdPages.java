@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.TablesReader;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Requests the pages for the commands of a batch or an entry together, while commands find their
  * pages on disk and not in memory. Otherwise each major page fault would stop the apply thread
- * until the disk answers. This is only a hint, and changes no reply. Confined to the apply thread.
+ * until the disk answers. This is only a hint, and changes no reply. The same counts tell {@link
+ * ParallelReads} when reads wait for the disk. Confined to the apply thread, except {@link #hint}.
  */
 final class ColdPages {
   /** Counting takes two system calls. So while pages are warm, most work is not counted. */
@@ -18,12 +20,15 @@ final class ColdPages {
   /** So many lookups must have been warm before the counting pauses. */
   private static final int SAMPLE_LOOKUPS = 64;
 
+  /** Reads stay with the readers until so many lookups in a row have not waited for the disk. */
+  static final int WARM_LOOKUPS = 1000;
+
   private final CurrentState state;
   private final CommandTable table;
-  private boolean isCold;
+  private final Sample ofApply = new Sample();
+  private final Sample ofReaders = new Sample();
   private long bytesUntilSample;
-  private long sampledLookups;
-  private long sampledDiskReads;
+  private long missingWarmLookups;
 
   ColdPages(CurrentState state, CommandTable table) {
     this.state = state;
@@ -32,7 +37,27 @@ final class ColdPages {
 
   /** Runs the reads of a batch. */
   void read(CommandBatch batch, Runnable reads) {
-    run(batch.count(), batch.bytes(), rows -> rows.addReads(batch), reads);
+    run(batch.count(), batch.bytes(), rows -> rows.addReads(batch), reads, true);
+  }
+
+  /** Whether a recent read has waited for the disk. */
+  boolean haveReadsWaited() {
+    return missingWarmLookups > 0;
+  }
+
+  /** Whether readers should request their pages ahead. */
+  boolean areReadersCold() {
+    return ofReaders.isCold;
+  }
+
+  /** A reader has run a batch. */
+  void onReader(int lookups, long diskReads) {
+    ofReaders.add(lookups, diskReads);
+    onReads(lookups, diskReads);
+  }
+
+  private void onReads(int lookups, long diskReads) {
+    missingWarmLookups = diskReads > 0 ? WARM_LOOKUPS : Math.max(0, missingWarmLookups - lookups);
   }
 
   /**
@@ -56,42 +81,60 @@ final class ColdPages {
           rows.addWrites(payload, table);
           batches.forEach(rows::addReads);
         },
-        entry);
+        entry,
+        false);
   }
 
-  private void run(int commands, long bytes, Consumer<MetadataRowKeys> keys, Runnable work) {
+  private void run(
+      int commands, long bytes, Consumer<MetadataRowKeys> keys, Runnable work, boolean isRead) {
     bytesUntilSample -= bytes;
     if (bytesUntilSample > 0 || commands == 0 || !state.isInitialized()) {
       work.run();
       return;
     }
     long before = state.store().diskReads();
-    int keyCount = isCold ? hint(keys) : 0;
+    int keyCount = ofApply.isCold ? hint(state.reading(), keys, state.store()::readAhead) : 0;
     work.run();
-    sample(Math.max(commands, keyCount), state.store().diskReads() - before);
+    int lookups = Math.max(commands, keyCount);
+    long diskReads = state.store().diskReads() - before;
+    if (ofApply.add(lookups, diskReads)) {
+      bytesUntilSample = ofApply.isCold ? 0 : BYTES_BETWEEN_SAMPLES;
+    }
+    if (isRead) {
+      onReads(lookups, diskReads);
+    }
   }
 
-  /** Returns the number of keys. */
-  private int hint(Consumer<MetadataRowKeys> keys) {
-    MetadataRowKeys rows = new MetadataRowKeys(state.reading());
+  /** Requests the pages of some keys, on the thread of the keyspace. Returns the number of keys. */
+  static int hint(
+      Keyspace keyspace, Consumer<MetadataRowKeys> keys, Consumer<List<byte[]>> readAhead) {
+    MetadataRowKeys rows = new MetadataRowKeys(keyspace);
     keys.accept(rows);
     if (rows.list().size() > 1) { // A single read has nothing to overlap with.
-      state.store().readAhead(rows.list());
+      readAhead.accept(rows.list());
     }
     return rows.list().size();
   }
 
-  private void sample(int lookups, long diskReads) {
-    sampledLookups += lookups;
-    sampledDiskReads += diskReads;
-    boolean isWorthwhile =
-        TablesReader.isReadAheadWorthwhile(
-            Math.max(sampledLookups, SAMPLE_LOOKUPS), sampledDiskReads);
-    if (isWorthwhile || sampledLookups >= SAMPLE_LOOKUPS) {
+  /** Decides from the latest lookups whether hints are worthwhile. */
+  private static final class Sample {
+    boolean isCold;
+    private long lookups;
+    private long diskReads;
+
+    /** Returns true if this completes a sample. */
+    boolean add(int moreLookups, long moreDiskReads) {
+      lookups += moreLookups;
+      diskReads += moreDiskReads;
+      boolean isWorthwhile =
+          TablesReader.isReadAheadWorthwhile(Math.max(lookups, SAMPLE_LOOKUPS), diskReads);
+      if (!isWorthwhile && lookups < SAMPLE_LOOKUPS) {
+        return false;
+      }
       isCold = isWorthwhile;
-      bytesUntilSample = isCold ? 0 : BYTES_BETWEEN_SAMPLES;
-      sampledLookups = 0;
-      sampledDiskReads = 0;
+      lookups = 0;
+      diskReads = 0;
+      return true;
     }
   }
 }

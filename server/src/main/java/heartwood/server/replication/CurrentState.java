@@ -86,6 +86,10 @@ final class CurrentState {
     return isInitialized;
   }
 
+  long appliedIndex() {
+    return store.applied().index();
+  }
+
   /** The last revision. */
   long revision() {
     return revision;

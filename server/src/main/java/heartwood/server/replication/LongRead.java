@@ -10,9 +10,6 @@ import heartwood.server.keyspace.statistics.KeyspaceCounters;
 import heartwood.server.report.CallRecorder;
 import heartwood.server.types.DataTypes;
 import heartwood.storage.ReadTxn;
-import heartwood.storage.version.StoreSnapshot;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +23,12 @@ final class LongRead {
 
   private final CommandBatch batch;
   private final int operation;
-  private final Keyspace present;
-  private final StoreSnapshot snapshot;
+  private final ReaderSnapshot snapshot;
   private final CommandContext context;
   private final Moment.@Nullable Resolved at;
   private final ReadLimit limit;
   private final DeferredReply reply;
   private final CallRecorder calls;
-
-  /**
-   * The thread that sets this must close the snapshot. That is the reader thread, or the apply
-   * thread if it ends the read first.
-   */
-  private final AtomicBoolean isBegun = new AtomicBoolean();
-
-  private final CountDownLatch letGo = new CountDownLatch(1);
 
   /**
    * @param context the context of the present, also for reads of the past
@@ -50,8 +38,7 @@ final class LongRead {
   LongRead(
       CommandBatch batch,
       int operation,
-      Keyspace present,
-      StoreSnapshot snapshot,
+      ReaderSnapshot snapshot,
       CommandContext context,
       Moment.@Nullable Resolved at,
       ReadLimit limit,
@@ -59,14 +46,13 @@ final class LongRead {
       CallRecorder calls) {
     this.batch = batch;
     this.operation = operation;
-    this.present = present;
     this.snapshot = snapshot;
     this.context = context;
     this.at = at;
     this.limit = limit;
     this.reply = reply;
     this.calls = calls;
-    present.calls(calls);
+    snapshot.keyspace().calls(calls);
   }
 
   DeferredReply reply() {
@@ -83,7 +69,7 @@ final class LongRead {
 
   /** Returns true to only one caller, which must then run the read or answer it with an error. */
   boolean tryBegin() {
-    return isBegun.compareAndSet(false, true);
+    return snapshot.tryTake();
   }
 
   /**
@@ -92,7 +78,7 @@ final class LongRead {
    * @param isFull whether there is no memory for another reply
    */
   void run(KeyspaceCounters counters, BooleanSupplier isFull) {
-    try {
+    try (snapshot) {
       long begin = System.nanoTime();
       Arguments arguments = batch.arguments(operation);
       int database = batch.database(operation);
@@ -101,8 +87,6 @@ final class LongRead {
       counters.onRead(read.foundCount(), read.missedCount());
       long nanos = System.nanoTime() - begin;
       BatchReplies.report(calls, batch, operation, arguments, nanos, reply.error(), reply.length());
-    } finally {
-      letGo();
     }
   }
 
@@ -114,13 +98,13 @@ final class LongRead {
       sink.integer(moment.revision());
       sink.integer(moment.millis());
     }
-    Keyspace read = present;
-    ReadTxn view = snapshot;
+    Keyspace read = snapshot.keyspace();
+    ReadTxn view = snapshot.rows();
     CommandContext then = context;
     if (moment != null && !(batch.moment(operation) instanceof Moment.Now)) {
       read = new Keyspace(DataTypes.ALL);
-      view = snapshot.past().at(moment.revision());
-      read.loadPast(present, view, moment.revision());
+      view = snapshot.rows().past().at(moment.revision());
+      read.loadPast(snapshot.keyspace(), view, moment.revision());
       then =
           new CommandContext(moment.millis(), context.seed(), moment.revision())
               .as(context.rights().inHistory());
@@ -155,7 +139,7 @@ final class LongRead {
   void refuse(String error) {
     reply.clear();
     reply.sink().error(error);
-    letGo();
+    snapshot.close();
   }
 
   /** Makes a running read end soon. */
@@ -163,16 +147,8 @@ final class LongRead {
     limit.end();
   }
 
-  private void letGo() {
-    try {
-      snapshot.close();
-    } finally {
-      letGo.countDown();
-    }
-  }
-
   /** Blocks until the read has closed its snapshot. */
-  void awaitLetGo() throws InterruptedException {
-    letGo.await();
+  void awaitLetGo() {
+    snapshot.awaitClosed();
   }
 }

@@ -153,14 +153,7 @@ public final class LongReads {
         runningStill.add(read);
       }
     }
-    try {
-      for (LongRead read : runningStill) {
-        read.awaitLetGo(); // This thread answers it later.
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for long reads to end", e);
-    }
+    runningStill.forEach(LongRead::awaitLetGo); // This thread answers them later.
   }
 
   /** The number of reads that are running. Any thread. */

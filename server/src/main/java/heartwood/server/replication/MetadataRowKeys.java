@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Collects the raw keys of the metadata rows that commands will look up. It skips what it cannot
- * understand, because the command itself reports that. Confined to the apply thread.
+ * understand, because the command itself reports that. Confined to the thread of its keyspace.
  */
 final class MetadataRowKeys {
   /** Bounds the memory of the list, and of the pages that are requested at once. */

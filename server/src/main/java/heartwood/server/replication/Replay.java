@@ -30,7 +30,8 @@ public final class Replay {
             observer,
             counters,
             millis -> {},
-            longReads);
+            longReads,
+            ParallelReads.Readers.NONE);
   }
 
   /**
@@ -85,6 +86,11 @@ public final class Replay {
 
     @Override
     public DeferredReply defer(Client client, RespVersion version) {
+      throw unexpected();
+    }
+
+    @Override
+    public ReplyCapture newCapture() {
       throw unexpected();
     }
 

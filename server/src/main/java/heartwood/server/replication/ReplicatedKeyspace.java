@@ -65,6 +65,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final BatchReads reads;
   private final WaitingReads waitingReads;
   private final ColdPages coldPages;
+  private final ParallelReads parallelReads;
   private final Sweeper sweeper;
   private final KeyspaceStatistics statistics;
   private final BlockedExecution blocking;
@@ -99,6 +100,7 @@ public final class ReplicatedKeyspace implements StateMachine {
    * @param timeIsWanted requests an entry with this stamp or a later one; called on the apply
    *     thread
    * @param longReads runs the reads of very many rows
+   * @param readers run batches of short reads
    */
   public ReplicatedKeyspace(
       VersionedStore store,
@@ -108,7 +110,8 @@ public final class ReplicatedKeyspace implements StateMachine {
       CommandObserver observer,
       KeyspaceCounters counters,
       LongConsumer timeIsWanted,
-      LongReads longReads) {
+      LongReads longReads,
+      ParallelReads.Readers readers) {
     this.table = table;
     this.retry = new BlockedRetry(table);
     this.replies = new BatchReplies(replies, observer, table);
@@ -119,6 +122,9 @@ public final class ReplicatedKeyspace implements StateMachine {
     this.forwardOutcomes = new ForwardOutcomes(state, reads);
     this.waitingReads = new WaitingReads(state, reads, this.replies, clockMillis, timeIsWanted);
     this.coldPages = new ColdPages(state, table);
+    this.parallelReads =
+        new ParallelReads(
+            readers, state, reads, replies::newCapture, coldPages, waitingReads::count);
     this.sweeper = new Sweeper(state, clockMillis);
     this.statistics = new KeyspaceStatistics(state, clockMillis);
     this.blocking = new BlockedExecution(state, reads, this.replies);
@@ -159,6 +165,7 @@ public final class ReplicatedKeyspace implements StateMachine {
   /** Ends the reads on other threads, before the store is closed. */
   public void endLongReads() {
     longReads.endAll();
+    parallelReads.endAll();
     views.forEach(StateView::end);
   }
 
@@ -175,7 +182,7 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   @Override
   public long appliedIndex() {
-    return state.store().applied().index();
+    return state.appliedIndex();
   }
 
   @Override
@@ -509,33 +516,53 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   /** Runs a batch of reads at a moment that is known to be linearizable. */
   public void executeReads(CommandBatch batch) {
-    coldPages.read(batch, () -> waitingReads.execute(batch, false));
-    replies.flush();
+    read(batch, false, prepared -> waitingReads.execute(batch, false, prepared));
   }
 
   /** Like {@link #executeReads}, but on a follower. */
   public void executeReadsAtFollower(CommandBatch batch) {
-    coldPages.read(batch, () -> waitingReads.execute(batch, true));
-    replies.flush();
+    read(batch, false, prepared -> waitingReads.execute(batch, true, prepared));
   }
 
   /** Answers a batch of reads without running it, after the reads that were already waiting. */
   public void refuseReads(CommandBatch batch, Runnable refusal) {
-    waitingReads.refuse(batch, refusal);
+    refuseStale(() -> waitingReads.refuse(batch, refusal));
+  }
+
+  /** Like {@link #refuseReads}, for a batch that would not have waited for the log's time. */
+  public void refuseStale(Runnable refusal) {
+    parallelReads.addRefusal(
+        () -> {
+          refusal.run();
+          replies.flush();
+        });
   }
 
   /** Runs a batch of reads on this node's state, even if that is out of date. */
   public void executeStale(CommandBatch batch) {
-    coldPages.read(batch, () -> readStale(batch));
-    replies.flush();
+    read(batch, true, prepared -> readStale(batch, prepared));
   }
 
-  private void readStale(CommandBatch batch) {
+  private void read(CommandBatch batch, boolean isStale, ParallelReads.Answer answer) {
+    parallelReads.add(
+        batch,
+        isStale,
+        prepared -> {
+          if (prepared == null) {
+            coldPages.read(batch, () -> answer.run(null));
+          } else {
+            answer.run(prepared);
+          }
+          replies.flush();
+        });
+  }
+
+  private void readStale(CommandBatch batch, @Nullable PreparedReads prepared) {
     for (int i = 0; i < batch.count(); i++) {
-      if (batch.isRead(i)) {
-        reads.read(batch, i, true);
-      } else {
+      if (!batch.isRead(i)) {
         replies.ready(batch, i);
+      } else if (!reads.tryAnswer(batch, i, prepared)) {
+        reads.read(batch, i, true);
       }
     }
   }

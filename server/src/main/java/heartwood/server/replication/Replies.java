@@ -44,6 +44,9 @@ public interface Replies {
   /** Completes a deferred reply, which may be empty, and sends it at once. */
   void end(DeferredReply reply);
 
+  /** Makes a place for replies that are passed to {@link #ready} later. Any thread. */
+  ReplyCapture newCapture();
+
   /**
    * Whether there is memory for another reply to the client. If not, its reads wait until {@link
    * #onRoom} reports that clients have received replies.

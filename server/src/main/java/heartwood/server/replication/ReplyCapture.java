@@ -3,7 +3,7 @@ package heartwood.server.replication;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 
-/** Turns one reply at a time into bytes. Confined to the apply thread. */
+/** Turns one reply at a time into bytes. Confined to one thread. */
 public interface ReplyCapture {
   /** Begins a reply, and drops one that was not ended. */
   ReplySink begin(RespVersion version, long maxBytes);

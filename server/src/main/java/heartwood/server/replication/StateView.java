@@ -3,9 +3,6 @@ package heartwood.server.replication;
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
-import heartwood.server.types.DataTypes;
-import heartwood.storage.version.StoreSnapshot;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
@@ -17,10 +14,8 @@ public final class StateView implements AutoCloseable {
 
   private final Runnable check;
   private final Consumer<StateView> onClosed;
-  private final StoreSnapshot snapshot;
+  private final ReaderSnapshot snapshot;
   private final CommandContext context;
-  private final Keyspace keyspace = new Keyspace(DataTypes.ALL);
-  private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean isEnded;
   private int rows;
 
@@ -30,15 +25,14 @@ public final class StateView implements AutoCloseable {
   StateView(CurrentState state, Runnable check, Consumer<StateView> onClosed) {
     this.check = check;
     this.onClosed = onClosed;
-    snapshot = state.store().snapshot(this::onRow);
-    keyspace.loadSnapshot(state.keyspace(), snapshot, snapshot.past());
+    snapshot = new ReaderSnapshot(state, state.store().snapshot(this::onRow));
     context = new CommandContext(state.stampMillis(), 0, state.revision());
   }
 
   /** Begins to read. A read throws a {@link CommandException} if the store must be closed. */
   public Keyspace begin() {
-    keyspace.begin(snapshot, context);
-    return keyspace;
+    snapshot.keyspace().begin(snapshot.rows(), context);
+    return snapshot.keyspace();
   }
 
   private void onRow() {
@@ -53,12 +47,7 @@ public final class StateView implements AutoCloseable {
   /** Makes the reader stop, and blocks until it has closed this view. Apply thread. */
   void end() {
     isEnded = true;
-    try {
-      closed.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for a view to close", e);
-    }
+    snapshot.awaitClosed();
   }
 
   @Override
@@ -67,7 +56,6 @@ public final class StateView implements AutoCloseable {
       snapshot.close();
     } finally {
       onClosed.accept(this);
-      closed.countDown();
     }
   }
 }

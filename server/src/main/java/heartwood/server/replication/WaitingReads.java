@@ -40,10 +40,15 @@ final class WaitingReads {
    *
    * @param isAtFollower whether this node is a follower; then any newer stamp from the leader is
    *     late enough
+   * @param prepared the replies that a reader has computed; null if there are none
    * @param refusal answers the batch instead of running it; null to run it
    */
   private record Waiting(
-      CommandBatch batch, long sinceMillis, boolean isAtFollower, @Nullable Runnable refusal) {}
+      CommandBatch batch,
+      long sinceMillis,
+      boolean isAtFollower,
+      @Nullable PreparedReads prepared,
+      @Nullable Runnable refusal) {}
 
   private int firstWaitingOperation;
 
@@ -78,18 +83,23 @@ final class WaitingReads {
     return wantedMillis != NOT_WANTED;
   }
 
+  /** The number of batches that wait. */
+  int count() {
+    return waiting.size();
+  }
+
   /**
    * Runs a batch of reads at a moment that is known to be linearizable.
    *
    * @param isAtFollower whether this node is a follower
    */
-  void execute(CommandBatch batch, boolean isAtFollower) {
-    add(new Waiting(batch, clockMillis.getAsLong(), isAtFollower, null));
+  void execute(CommandBatch batch, boolean isAtFollower, @Nullable PreparedReads prepared) {
+    add(new Waiting(batch, clockMillis.getAsLong(), isAtFollower, prepared, null));
   }
 
   /** Answers a batch without running it, after all batches before it. */
   void refuse(CommandBatch batch, Runnable refusal) {
-    add(new Waiting(batch, 0, false, refusal));
+    add(new Waiting(batch, 0, false, null, refusal));
   }
 
   private void add(Waiting last) {
@@ -118,7 +128,8 @@ final class WaitingReads {
           firstWaitingOperation = i;
           wantTime(orNow(((Moment.Time) batch.moment(i)).millis() + 1));
           return;
-        } else if (!reads.tryRead(batch, i, sinceMillis(first))) {
+        } else if (!reads.tryAnswer(batch, i, first.prepared())
+            && !reads.tryRead(batch, i, sinceMillis(first))) {
           firstWaitingOperation = i;
           wantTime(first.isAtFollower() ? state.stampMillis() + 1 : orNow(first.sinceMillis()));
           return;

@@ -1,7 +1,8 @@
 /**
  * Connects Raft with the commands: the format of log entries, and how a node applies them.
  *
- * <p>Everything runs on the apply thread, except reads of very many rows. {@link
+ * <p>Everything runs on the apply thread, except reads of very many rows, and the batches that
+ * {@link heartwood.server.replication.ParallelReads} passes to readers. {@link
  * heartwood.server.replication.AppliedView} shows other threads how far the node has applied the
  * log. Begin with {@link heartwood.server.replication.EntryFormat}, then {@link
  * heartwood.server.replication.ReplicatedKeyspace}, which applies entries. Reads wait for their

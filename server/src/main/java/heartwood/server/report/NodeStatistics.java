@@ -77,6 +77,7 @@ public interface NodeStatistics {
       double netOutputKilobytesPerSecond,
       long keyspaceHits,
       long keyspaceMisses,
+      long parallelReads,
       long expiredKeys,
       long expiredFields,
       int blockedClients) {}

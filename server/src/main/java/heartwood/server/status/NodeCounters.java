@@ -127,6 +127,7 @@ public final class NodeCounters implements NodeStatistics {
         present.writtenKilobytes(),
         keyspace.hits.sum(),
         keyspace.misses.sum(),
+        keyspace.parallelReads.sum(),
         keyspace.expiredKeys.sum(),
         keyspace.expiredFields.sum(),
         engine.waitingCount());

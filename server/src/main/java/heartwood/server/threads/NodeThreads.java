@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  * @param snapshot reads and writes snapshot files
  * @param logReads reads old entries for followers that are behind
  * @param readers run reads that would block the apply thread for too long
+ * @param batchReaders run batches of short reads
  */
 public record NodeThreads(
     EventLoopGroup raft,
@@ -32,7 +33,8 @@ public record NodeThreads(
     ExecutorService apply,
     ExecutorService snapshot,
     ExecutorService logReads,
-    ExecutorService readers)
+    ExecutorService readers,
+    ExecutorService batchReaders)
     implements AutoCloseable {
   private static final int STOP_SECONDS = 10;
 
@@ -45,12 +47,14 @@ public record NodeThreads(
   /**
    * @param loops makes a named group of so many event loops
    * @param clientLoops the number of event loops for clients; with 0, the raft loop serves them
+   * @param batchReaders the number of threads for batches of reads; each starts when it is needed
    * @param onApplyFailure called with a failure of the apply thread, which must stop the node
    */
   public static NodeThreads start(
       String name,
       BiFunction<String, Integer, EventLoopGroup> loops,
       int clientLoops,
+      int batchReaders,
       Consumer<Throwable> onApplyFailure) {
     EventLoopGroup raft = loops.apply(name + "-raft", 1);
     return new NodeThreads(
@@ -60,7 +64,8 @@ public record NodeThreads(
         new FailStopThread(task -> forScripts(task, name + "-apply"), onApplyFailure),
         single(name + "-snapshot"),
         single(name + "-log-reads"),
-        Executors.newFixedThreadPool(READERS, task -> forScripts(task, name + "-reader")));
+        Executors.newFixedThreadPool(READERS, task -> forScripts(task, name + "-reader")),
+        Executors.newFixedThreadPool(batchReaders, task -> forScripts(task, name + "-batch")));
   }
 
   private static ExecutorService single(String name) {
@@ -122,7 +127,9 @@ public record NodeThreads(
   /** Stops the readers. */
   public void closeReaders() {
     readers.shutdown();
+    batchReaders.shutdown();
     awaitEnd(readers);
+    awaitEnd(batchReaders);
   }
 
   private static void awaitEnd(ExecutorService executor) {

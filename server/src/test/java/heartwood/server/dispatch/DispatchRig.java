@@ -38,6 +38,7 @@ import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
 import heartwood.server.replication.Origin;
+import heartwood.server.replication.ParallelReads.Policy;
 import heartwood.server.replication.RecordedReplies;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
@@ -79,6 +80,7 @@ final class DispatchRig implements NodeListener {
   final PendingBytes backlog;
   private final ArrayDeque<Runnable> snapshotWork = new ArrayDeque<>();
   private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
+  final ArrayDeque<Runnable> batchReaders = new ArrayDeque<>();
   private final List<Member> members = new ArrayList<>();
   private final List<Message> sent = new ArrayList<>();
 
@@ -100,6 +102,7 @@ final class DispatchRig implements NodeListener {
   boolean isDiskStuck;
   boolean isApplyStuck;
   boolean areReadersStuck;
+  boolean areBatchReadersStuck;
 
   /** What commands hear that may add data, if they must not. */
   @Nullable String refusalOfData;
@@ -117,6 +120,7 @@ final class DispatchRig implements NodeListener {
   long momentWaitMillis;
   long longReadMaxMillis = Long.MAX_VALUE;
   long maxTrackedKeys;
+  Policy parallelReads = Policy.valueOf(System.getProperty("rig.readers", "COLD"));
 
   /** The command budget that this node accepts, and that {@link #upgrade} reports for its peers. */
   long budgetBytes = MemoryBounds.AFFORDABLE_BUDGET_BYTES;
@@ -192,7 +196,8 @@ final class DispatchRig implements NodeListener {
             replies,
             observer,
             clock,
-            new EngineThreads(raftLoop::addLast, apply::addLast, readers::addLast),
+            new EngineThreads(
+                raftLoop::addLast, apply::addLast, readers::addLast, batchReaders::addLast),
             new DispatchSettings(
                 () -> allowsCrossSlot,
                 () -> readsAtFollower,
@@ -200,6 +205,7 @@ final class DispatchRig implements NodeListener {
                 () -> momentWaitMillis,
                 () -> maxStalenessMillis,
                 () -> longReadMaxMillis,
+                () -> parallelReads,
                 () -> maxTrackedKeys,
                 () -> ClusterVersion.LATEST,
                 () -> budgetBytes),
@@ -308,6 +314,7 @@ final class DispatchRig implements NodeListener {
       ran |= !isDiskStuck && runAll(logWork);
       ran |= !isApplyStuck && runAll(apply);
       ran |= !areReadersStuck && runAll(readers);
+      ran |= !areBatchReadersStuck && runAll(batchReaders);
     }
   }
 

@@ -9,6 +9,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.storage.StorageException;
 import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -28,6 +29,7 @@ class ColdPagesTest {
   private final List<ByteBuffer> hinted = new ArrayList<>();
   private final List<ByteBuffer> lookedUp = new ArrayList<>();
   private boolean isCold;
+  private boolean isBroken;
   private long diskReads;
   private int samples;
   private final Replica replica = replica();
@@ -192,6 +194,54 @@ class ColdPagesTest {
     turnCold();
   }
 
+  @Test
+  void readsGoToReadersWhileTheyWaitForTheDisk() {
+    replica.policy = ParallelReads.Policy.COLD;
+    read("c GET a");
+    assertThat(replica.readers).isEmpty();
+    isCold = true;
+    for (int i = 0; i < 10_000 && replica.readers.isEmpty(); i++) {
+      read("c GET a");
+    }
+    assertThat(replica.readers).hasSize(1);
+    assertThat(lookedUp).isEmpty();
+
+    isCold = false;
+    int handedOver = 0;
+    for (; !replica.readers.isEmpty() && handedOver < 10_000; handedOver++) {
+      replica.readers.remove(0).run();
+      replica.write(1000, "c SET other 5");
+      read("c GET a");
+    }
+    assertThat(handedOver).isEqualTo(ColdPages.WARM_LOOKUPS);
+  }
+
+  @Test
+  void aColdReaderAnnouncesItsRows() {
+    replica.policy = ParallelReads.Policy.ALWAYS;
+    isCold = true;
+    for (int i = 0; i < 2; i++) {
+      read(READS);
+      replica.readers.remove(0).run();
+    }
+
+    assertThat(hinted).hasSize(READS.length).isEqualTo(lookedUp);
+  }
+
+  @Test
+  void aReaderThatFailsStopsTheNodeAndClosesItsSnapshot() {
+    replica.policy = ParallelReads.Policy.ALWAYS;
+    read("c GET a");
+    isBroken = true;
+
+    replica.readers.remove(0).run();
+
+    assertThat(replica.failures).singleElement().isInstanceOf(StorageException.class);
+    assertThat(replica.takeAnswers()).isEmpty();
+    replica.state.endLongReads();
+    replica.store.close(); // Throws if a reader is open.
+  }
+
   /** Reads cold pages until the hints begin. */
   private void turnCold() {
     isCold = true;
@@ -241,6 +291,9 @@ class ColdPagesTest {
 
   private void onGet(Table table, ByteBuffer key) {
     if (table.name().equals("current")) {
+      if (isBroken) {
+        throw new StorageException("as planned");
+      }
       lookedUp.add(key.duplicate());
       diskReads += isCold ? 1 : 0;
     }

@@ -59,7 +59,8 @@ final class PastReadBenchmark {
               new NoReplies(),
               new KeyspaceCounters(),
               () -> Long.MAX_VALUE,
-              failure -> {}));
+              failure -> {}),
+          ParallelReads.Readers.NONE);
   private final TestClient client = new TestClient("a");
   private final Random random = new Random(1);
   private long index;
@@ -161,6 +162,11 @@ final class PastReadBenchmark {
 
     @Override
     public void ready(Client to, byte[] bytes, int offset, int length) {}
+
+    @Override
+    public ReplyCapture newCapture() {
+      throw new UnsupportedOperationException();
+    }
 
     @Override
     public void flush() {}

@@ -3,6 +3,7 @@ package heartwood.server.replication;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
+import heartwood.server.net.BoundedCapture;
 import heartwood.server.report.CommandMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -174,6 +175,11 @@ public final class RecordedReplies implements Replies {
   @Override
   public void ready(Client client, byte[] reply, int offset, int length) {
     answer(client, text(reply, offset, length));
+  }
+
+  @Override
+  public ReplyCapture newCapture() {
+    return new BoundedCapture();
   }
 
   @Override

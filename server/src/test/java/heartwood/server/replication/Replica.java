@@ -44,6 +44,9 @@ final class Replica {
   final KeyspaceCounters counters = new KeyspaceCounters();
   private final CommandTable table;
   private final Map<String, TestClient> clients = new HashMap<>();
+  final List<Runnable> readers = new ArrayList<>();
+  final List<Throwable> failures = new ArrayList<>();
+  ParallelReads.Policy policy = ParallelReads.Policy.NEVER;
   long clockMillis;
   int timeRequests;
   private long index;
@@ -86,7 +89,8 @@ final class Replica {
                 () -> Long.MAX_VALUE,
                 failure -> {
                   throw new AssertionError(failure);
-                }));
+                }),
+            new ParallelReads.Readers(readers::add, Runnable::run, () -> policy, failures::add));
     index = state.appliedIndex();
   }
 

@@ -8,6 +8,7 @@ public final class TestClient implements Client {
   int database;
   RespVersion version = RespVersion.RESP2;
   boolean isSilent;
+  private long lastReadIndex;
 
   public TestClient(String name) {
     this.name = name;
@@ -31,6 +32,16 @@ public final class TestClient implements Client {
   @Override
   public boolean isSilent() {
     return isSilent;
+  }
+
+  @Override
+  public long lastReadIndex() {
+    return lastReadIndex;
+  }
+
+  @Override
+  public void lastReadIndex(long index) {
+    lastReadIndex = index;
   }
 
   @Override

@@ -238,6 +238,12 @@ final class Layers {
     return sealed;
   }
 
+  /** Lets a new snapshot find rows in the written overlay too. Returns that overlay, or null. */
+  @Nullable Overlay shareWrittenWith(Layers snapshot) {
+    snapshot.written = written;
+    return written;
+  }
+
   TablesReader reader() {
     return reader;
   }

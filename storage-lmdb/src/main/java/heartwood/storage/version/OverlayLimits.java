@@ -28,8 +28,16 @@ record OverlayLimits(long bytes, long replayNanos) {
   private static final double FIRST_FREE_SHARE = 0.25;
   private static final double LAST_FREE_SHARE = 0.9;
 
+  /** From this share of the way to its seal on, an overlay will be sealed soon. */
+  private static final double NEAR_SEAL_SHARE = 0.9;
+
   boolean isSealDue(Overlay active) {
     return active.bytes() >= bytes / 2 || active.replayNanos() >= SEALED_REPLAY_SHARE * replayNanos;
+  }
+
+  boolean isSealNear(Overlay active) {
+    return active.bytes() >= NEAR_SEAL_SHARE * bytes / 2
+        || active.replayNanos() >= NEAR_SEAL_SHARE * SEALED_REPLAY_SHARE * replayNanos;
   }
 
   /**

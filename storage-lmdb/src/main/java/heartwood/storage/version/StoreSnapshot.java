@@ -4,12 +4,12 @@ import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state at one revision, with its history, for long reads that run beside the apply thread.
- * While it is open, memory and pages of the tables cannot be reused, and the store must not be
- * closed.
+ * The state at one revision, with its history, for reads that run beside the apply thread. While it
+ * is open, memory and pages of the tables cannot be reused, and the store must not be closed.
  *
  * <p>Confined to one thread at a time.
  */
@@ -34,6 +34,16 @@ public final class StoreSnapshot implements ReadTxn, AutoCloseable {
   /** The history as it was when the snapshot was taken. */
   public Past past() {
     return past;
+  }
+
+  /** Hints that these rows will be read soon. */
+  public void readAhead(List<byte[]> keys) {
+    layers.readAhead(keys);
+  }
+
+  /** About how many pages the calling thread has read from a disk so far. */
+  public long diskReads() {
+    return layers.reader().diskReads();
   }
 
   /** See {@link VersionedStore#scanSteps}. */

@@ -404,6 +404,19 @@ public final class VersionedStore implements Store {
    *     gets the exception: this stops reads that take too long
    */
   public StoreSnapshot snapshot(Runnable onVisit) {
+    return snapshot(onVisit, false);
+  }
+
+  /**
+   * A stable view for a few milliseconds. Its lookups are as fast as those of {@link #read},
+   * because it also uses the overlay of the last checkpoint. It does not just before a seal, which
+   * reuses that overlay unless a view has it open.
+   */
+  public StoreSnapshot briefSnapshot() {
+    return snapshot(null, !limits.isSealNear(view.active));
+  }
+
+  private StoreSnapshot snapshot(@Nullable Runnable onVisit, boolean usesWritten) {
     if (isWriting) {
       throw new IllegalStateException("a write transaction is open");
     }
@@ -423,9 +436,21 @@ public final class VersionedStore implements Store {
             now.active.log().frozen(),
             onVisit);
     StorePast.End end = new SnapshotEnd(horizon, applied.stamp(), writtenBytes);
+    Overlay written = usesWritten ? layers.shareWrittenWith(below) : null;
     now.open();
+    if (written != null) {
+      written.openView();
+    }
     return new StoreSnapshot(
-        revision, below, new StorePast(end, below, changeList, stampList, kinds), now::close);
+        revision,
+        below,
+        new StorePast(end, below, changeList, stampList, kinds),
+        () -> {
+          now.close();
+          if (written != null) {
+            written.closeView();
+          }
+        });
   }
 
   private record SnapshotEnd(long horizon, long stampMillis, long writtenBytes)

@@ -1,6 +1,7 @@
 package heartwood.storage.version;
 
 import static heartwood.storage.version.RowText.applied;
+import static heartwood.storage.version.RowText.bytes;
 import static heartwood.storage.version.RowText.put;
 import static heartwood.storage.version.RowText.rows;
 import static heartwood.storage.version.SampleRows.asOf;
@@ -9,10 +10,13 @@ import static heartwood.storage.version.SampleRows.versions;
 import static heartwood.storage.version.SampleRows.writeNewRows;
 import static heartwood.storage.version.SampleRows.writeOldRows;
 import static heartwood.storage.version.SampleRows.writeRows;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Applied;
 import heartwood.storage.Past;
+import heartwood.storage.Row;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +47,25 @@ abstract class SnapshotContract extends StoreContract {
       assertThat(snapshot.revision()).isEqualTo(2);
     }
     assertThat(rows(store.read())).containsExactly("a=4@4", "b=3@3", "bb=3@3", "c=2@2");
+  }
+
+  @Test
+  void aBriefSnapshotKeepsTheOverlayOfTheLastCheckpointFromBeingReused() {
+    VersionedStore store = store();
+    put(store, 1, "a", "1");
+    applied(store, 1);
+    store.checkpoint();
+    try (StoreSnapshot snapshot = store.briefSnapshot()) {
+      Row row = requireNonNull(snapshot.get(RowText.key("a")));
+      for (int i = 2; i <= 4; i++) {
+        put(store, i, "a", "" + i);
+        applied(store, i);
+        store.checkpoint();
+      }
+
+      assertThat(row.value().isDirect()).as("is in the tables").isFalse();
+      assertThat(row.value()).isEqualTo(ByteBuffer.wrap(bytes("1")));
+    }
   }
 
   /** During a checkpoint, readers see everything that is committed, and nothing twice. */

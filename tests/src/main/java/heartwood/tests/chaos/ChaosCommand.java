@@ -68,7 +68,8 @@ public final class ChaosCommand implements Subcommand {
   @Option(
       names = "--io-threads",
       paramLabel = "N",
-      description = "Event loops for clients on each node; 0: depends on the CPUs.")
+      description =
+          "Event loops for clients on each node, whose reads then always run on readers; 0: both depend on the CPUs.")
   private int ioThreads;
 
   @Option(

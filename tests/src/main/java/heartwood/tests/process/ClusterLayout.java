@@ -220,6 +220,10 @@ public final class ClusterLayout {
     if (ioThreads != null && !flags.contains("--io-threads")) {
       flags.addAll(List.of("--io-threads", ioThreads));
     }
+    // Batches in tests are seldom large enough for the readers of a node with many processors.
+    if (flags.contains("--io-threads") && !flags.contains("--parallel-reads")) {
+      flags.addAll(List.of("--parallel-reads", "always"));
+    }
     return flags;
   }
 

@@ -8,7 +8,6 @@ import heartwood.server.keyspace.history.ChangeId;
 import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;
 import heartwood.simulation.Simulation;
-import heartwood.simulation.Workload;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -33,40 +32,11 @@ final class FeedClient extends SimClient implements SimPeer {
   /** What was committed when the read was sent. An empty reply must not hide any of it. */
   private ChangeId endWhenSent = cursor;
 
-  private FeedClient(Simulation simulation, KeyspaceWorkload workload, FeedChecker checker) {
+  FeedClient(Simulation simulation, KeyspaceWorkload workload, FeedChecker checker) {
     super(simulation);
     this.workload = workload;
     this.checker = checker;
     this.prefix = PREFIXES.get(random.below(PREFIXES.size()));
-  }
-
-  /** Returns a user that runs a reader of the feed beside another client. */
-  static Workload.User beside(
-      Workload.User other, Simulation simulation, KeyspaceWorkload workload, FeedChecker checker) {
-    FeedClient reader = new FeedClient(simulation, workload, checker);
-    return new Workload.User() {
-      @Override
-      public void begin() {
-        other.begin();
-        reader.begin();
-      }
-
-      @Override
-      public void end() {
-        other.end();
-        reader.end();
-      }
-
-      @Override
-      public long writes() {
-        return other.writes();
-      }
-
-      @Override
-      public long reads() {
-        return other.reads();
-      }
-    };
   }
 
   @Override

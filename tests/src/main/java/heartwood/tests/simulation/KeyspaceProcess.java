@@ -21,6 +21,7 @@ import heartwood.server.net.ReplyBuffer;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.Origin;
+import heartwood.server.replication.ParallelReads.Policy;
 import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +88,8 @@ final class KeyspaceProcess {
     this.simulation = simulation;
     this.node = node;
     this.clientLoop = threads.clients();
+    // A node's batches go to the readers never, always, or now and then.
+    double readerChance = simulation.random().below(4) / 3.0;
     engine =
         new CommandEngine(
             node.id(),
@@ -98,7 +102,8 @@ final class KeyspaceProcess {
             new EngineThreads(
                 threads.loop(),
                 task -> threads.apply().execute(() -> runOrCrash(task)),
-                threads.snapshot()),
+                threads.snapshot(),
+                threads.readers()),
             new DispatchSettings(
                 () -> true,
                 () -> true,
@@ -106,6 +111,7 @@ final class KeyspaceProcess {
                 () -> 0,
                 () -> 0,
                 () -> Long.MAX_VALUE,
+                () -> simulation.random().chance(readerChance) ? Policy.ALWAYS : Policy.NEVER,
                 () -> 0,
                 () -> maxClusterVersion,
                 () -> maxBudgetBytes),
@@ -187,6 +193,11 @@ final class KeyspaceProcess {
     return connection;
   }
 
+  SimConnection acceptProxied(LongSupplier ids, SimPeer peer) {
+    long id = ids.getAsLong();
+    return id % PROXIED == 0 ? accept(id, peer) : acceptProxied(ids, peer);
+  }
+
   void receive(SimConnection connection, Arguments command) {
     clientLoop.execute(
         () -> {
@@ -249,6 +260,9 @@ final class KeyspaceProcess {
     }
     if (ticks % SAMPLE_TICKS == 0) {
       engine.sample();
+      if (engine.counters().parallelReads.sum() > 0) {
+        simulation.coverage().hit("read answered by a reader");
+      }
     }
   }
 }

@@ -82,6 +82,9 @@ final class KeyspaceWorkload implements Workload {
   /** Whether scripts return the errors of nodes. They do with every fourth seed. */
   private final boolean hasForgeries;
 
+  /** Whether a client caches a counter. One does with every even seed. */
+  private final boolean hasCache;
+
   /** Null unless clients read the change feed. They do with two seeds in five. */
   private final @Nullable FeedChecker feed;
 
@@ -113,6 +116,7 @@ final class KeyspaceWorkload implements Workload {
     this.hasMerges = (simulation.seed() & 3) == 3;
     this.hasOnce = simulation.seed() % 3 == 0;
     this.hasForgeries = (simulation.seed() & 3) == 2;
+    this.hasCache = (simulation.seed() & 1) == 0;
     this.feed = Math.floorMod(simulation.seed(), 5) < 2 ? new FeedChecker() : null;
     this.queueChance = random.chance(0.3) ? 0.9 : 0.3;
   }
@@ -139,9 +143,13 @@ final class KeyspaceWorkload implements Workload {
 
   @Override
   public User any() {
-    return feed != null && ++feedClientCount <= FEED_CLIENTS
-        ? FeedClient.beside(anyWriter(), simulation, this, feed)
-        : anyWriter();
+    User user = anyWriter();
+    if (feed != null && ++feedClientCount <= FEED_CLIENTS) {
+      user = new ClientPair(user, new FeedClient(simulation, this, feed));
+    }
+    return hasCache && userCount == 1
+        ? new ClientPair(user, new CachingClient(simulation, this))
+        : user;
   }
 
   /** A node has applied an entry. */

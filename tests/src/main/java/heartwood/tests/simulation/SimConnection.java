@@ -9,6 +9,7 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.Connection;
 import heartwood.server.command.PortKind;
 import heartwood.server.dispatch.LoopDispatcher;
+import heartwood.server.dispatch.client.HeldPushes;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.net.forward.ReplyReceiver;
 import heartwood.server.tracking.TrackingOptions;
@@ -47,6 +48,9 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
 
   private @Nullable CommandSpec lastCommand;
 
+  /** Null unless the client caches what it reads. */
+  private @Nullable HeldPushes heldPushes;
+
   /**
    * @param isProxied whether the connection uses the proxy port
    */
@@ -83,6 +87,9 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
     LoopDispatcher dispatcher = process.dispatcher();
     while (!unread.isEmpty() && dispatcher.dispatch(this, unread.getFirst()) == Outcome.TAKEN) {
       unread.removeFirst();
+    }
+    if (heldPushes != null) {
+      heldPushes.release();
     }
   }
 
@@ -123,6 +130,14 @@ final class SimConnection extends SimReceiver implements Connection, ReplyReceiv
                 invalidationCount = stale.keys() == null ? ALL_INVALIDATED : invalidationCount + 1);
     List<ByteBuffer> prefixes = List.of(StandardCharsets.UTF_8.encode(prefix));
     TrackingOptions options = new TrackingOptions(Mode.BROADCAST, false, 0, prefixes);
+    process.engine().trackingTable().start(state.tracking(), options);
+  }
+
+  /** Turns tracking on for the keys that the client reads. */
+  void cache(Runnable onInvalidated) {
+    heldPushes = new HeldPushes(this, stale -> onInvalidated.run());
+    state.tracking().receiver(heldPushes::take);
+    TrackingOptions options = new TrackingOptions(Mode.READ, false, 0, List.of());
     process.engine().trackingTable().start(state.tracking(), options);
   }
 

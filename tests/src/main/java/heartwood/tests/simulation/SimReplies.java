@@ -4,10 +4,12 @@ import heartwood.raft.core.SplitMix64;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
+import heartwood.server.net.BoundedCapture;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.DeferredReply;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Replies;
+import heartwood.server.replication.ReplyCapture;
 import heartwood.server.report.CommandMeter;
 import heartwood.simulation.SimulationFailure;
 import io.netty.buffer.ByteBuf;
@@ -137,6 +139,11 @@ final class SimReplies implements Replies {
     } else {
       behind.getLast().later.add(answer);
     }
+  }
+
+  @Override
+  public ReplyCapture newCapture() {
+    return new BoundedCapture();
   }
 
   @Override

@@ -58,6 +58,7 @@ class DeterminismTest {
           "heartwood.server.replication.FeedReaders",
           "heartwood.server.replication.LongRead",
           "heartwood.server.replication.LongReads",
+          "heartwood.server.replication.PreparedReads",
           "heartwood.server.replication.PubSubRequests",
           "heartwood.server.replication.ReadLimit",
           "heartwood.server.replication.ReplicatedKeyspace",

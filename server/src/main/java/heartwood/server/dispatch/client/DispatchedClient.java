@@ -34,6 +34,19 @@ public abstract class DispatchedClient implements Client {
 
   private boolean hasGivenUp;
 
+  /** Belongs to the apply thread. */
+  private long lastReadIndex;
+
+  @Override
+  public final long lastReadIndex() {
+    return lastReadIndex;
+  }
+
+  @Override
+  public final void lastReadIndex(long index) {
+    lastReadIndex = index;
+  }
+
   // ---- What the transport supplies ----
 
   /** Unique on its node. */

@@ -65,7 +65,7 @@ public final class BatchCompletion {
 
   /** The reads were not run: this node's state may be older than their clients accept. */
   void tooStale(CommandBatch batch) {
-    batch.endInTurn(() -> refuseAll(batch, ErrorReplies.TOO_STALE));
+    batch.endInTurn(() -> state.refuseStale(() -> refuseAll(batch, ErrorReplies.TOO_STALE)));
     replies.flush();
   }
 

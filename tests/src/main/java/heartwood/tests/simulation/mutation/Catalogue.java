@@ -10,7 +10,12 @@ import java.util.stream.Stream;
 public final class Catalogue {
   /** The mutants of each mode in turn. */
   public static final List<Mutant> ALL =
-      Stream.of(CoreMutants.all(), NodeMutants.all(), ForwardMutants.all(), FoundingMutants.all())
+      Stream.of(
+              CoreMutants.all(),
+              NodeMutants.all(),
+              ForwardMutants.all(),
+              ReaderMutants.all(),
+              FoundingMutants.all())
           .flatMap(List::stream)
           .toList();
 

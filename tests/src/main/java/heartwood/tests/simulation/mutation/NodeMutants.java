@@ -62,7 +62,7 @@ final class NodeMutants {
         node(
             "a read that fails overtakes one that waits",
             SERVER + "replication/WaitingReads.java",
-            "add(new Waiting(batch, 0, false, refusal));",
+            "add(new Waiting(batch, 0, false, null, refusal));",
             "refusal.run();"),
         node(
             "calls what is unknown not executed",

@@ -44,7 +44,8 @@ public final class ReadBudget {
     requireShort(visitedRows); // A transaction may have many short reads.
   }
 
-  private void requireShort(long rows) {
+  /** Ends a read that would visit too many rows, but counts none. */
+  public void requireShort(long rows) {
     if (rows > maxRows && !isWrite) {
       throw new LongReadException();
     }

@@ -4,12 +4,14 @@ import heartwood.server.keyspace.event.BusiestKeys;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the keys that reads found or missed on this node, the expired keys and fields, the bytes
- * that keys write, and the waits for checkpoints. Thread-safe.
+ * Counts the keys that reads found or missed on this node, the reads that readers have answered,
+ * the expired keys and fields, the bytes that keys write, and the waits for checkpoints.
+ * Thread-safe.
  */
 public final class KeyspaceCounters {
   public final LongAdder hits = new LongAdder();
   public final LongAdder misses = new LongAdder();
+  public final LongAdder parallelReads = new LongAdder();
   public final LongAdder expiredKeys = new LongAdder();
   public final LongAdder expiredFields = new LongAdder();
   public final LongAdder checkpointWaits = new LongAdder();
@@ -41,6 +43,7 @@ public final class KeyspaceCounters {
     busiestKeys.reset();
     hits.reset();
     misses.reset();
+    parallelReads.reset();
     expiredKeys.reset();
     expiredFields.reset();
     checkpointWaits.reset();
