@@ -2,6 +2,7 @@ package heartwood.server.types.json;
 
 import static java.util.Objects.requireNonNull;
 
+import heartwood.rdb.FloatType;
 import heartwood.resp.ReplySink;
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandException;
@@ -11,7 +12,6 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.event.NotificationClass;
 import heartwood.server.types.json.path.JsonPath;
 import heartwood.server.types.json.text.FloatArrays;
-import heartwood.server.types.json.text.FloatType;
 import heartwood.server.types.json.text.JsonParser;
 import heartwood.server.types.json.value.JsonBuilder;
 import heartwood.server.types.json.value.JsonDocument;
@@ -29,7 +29,8 @@ import java.util.function.BooleanSupplier;
 
 /** The commands that store a value at a path: JSON.SET, JSON.MSET and JSON.MERGE. */
 final class JsonSetCommands {
-  private static final int STEPS_AN_EDIT = 100;
+  /** A patch is a literal, which has no meter of its own. */
+  private static final int STEPS_A_MEMBER = 100;
 
   /** The objects that remember one triple of JSON.MSET, besides its value. */
   private static final int BYTES_A_TRIPLE = 400;
@@ -138,11 +139,9 @@ final class JsonSetCommands {
     }
     List<JsonValue> targets = OutermostMatches.of(matches, call.limit());
     return () -> {
-      JsonMeter meter = call.limit();
       boolean isChanged = false;
       for (JsonValue target : targets) {
         isChanged |= document.replace(target, value);
-        meter.steps(STEPS_AN_EDIT);
       }
       return isChanged;
     };
@@ -196,14 +195,14 @@ final class JsonSetCommands {
 
   private static void merge(
       JsonDocument document, JsonValue target, JsonValue patch, JsonMeter meter) {
-    meter.steps(STEPS_AN_EDIT);
+    meter.steps(STEPS_A_MEMBER);
     if (target.kind() != JsonKind.OBJECT || patch.kind() != JsonKind.OBJECT) {
       document.replace(target, withoutNulls(patch, meter));
       return;
     }
     for (JsonValue change : patch.children()) {
       byte[] name = requireNonNull(change.name());
-      meter.steps((long) STEPS_AN_EDIT + name.length);
+      meter.steps((long) STEPS_A_MEMBER + name.length);
       JsonValue member = requireNonNull(document.find(target)).member(name);
       if (change.kind() == JsonKind.NULL) {
         if (member != null) {
@@ -234,7 +233,7 @@ final class JsonSetCommands {
     }
     sink.beginObject();
     for (JsonValue member : patch.children()) {
-      meter.steps(STEPS_AN_EDIT);
+      meter.steps(STEPS_A_MEMBER);
       if (member.kind() != JsonKind.NULL) {
         byte[] name = requireNonNull(member.name());
         sink.name(name, 0, name.length);

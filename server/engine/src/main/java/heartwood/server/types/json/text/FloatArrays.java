@@ -1,5 +1,6 @@
 package heartwood.server.types.json.text;
 
+import heartwood.rdb.FloatType;
 import heartwood.server.command.CommandException;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonSink;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import heartwood.rdb.FloatType;
 import heartwood.resp.DoubleText;
 import heartwood.server.types.json.RandomJsonText;
 import heartwood.server.types.json.text.JsonPrinter.Layout;
