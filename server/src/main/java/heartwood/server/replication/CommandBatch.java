@@ -345,11 +345,14 @@ public final class CommandBatch {
 
   /** Adds the protocol of each write's client to its header. */
   void putProtocols() {
-    if (isPayloadTaken) {
-      writeBytes = writeBytes.clone(); // The earlier entry must not change.
-    }
     for (int i = 0; i < count; i++) {
-      if (isWrite(i) && version(i) == RespVersion.RESP3) {
+      if (isWrite(i)
+          && version(i) == RespVersion.RESP3
+          && CommandHeader.protocol(writeBytes, offsets[i]) != RespVersion.RESP3) {
+        if (isPayloadTaken) { // That entry, from before the upgrade, must not change.
+          writeBytes = writeBytes.clone();
+          isPayloadTaken = false;
+        }
         CommandHeader.putResp3(writeBytes, offsets[i]);
       }
     }
