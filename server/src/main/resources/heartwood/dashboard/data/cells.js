@@ -27,10 +27,22 @@ export function makeRow({ left, right, differs }, types, { format, search }) {
     const name = !cell || types[side].hidesNames ? '' : readable(cell.name);
     const found = search && marks[side].length === 0 ? rangesOf(readable(search), texts[side]) : [];
     return [
-      html('th', { scope: 'row', class: kind }, ...clipped(name, [], 'mark')),
-      html('td', { class: kind }, ...(found.length ? clipped(texts[side], found, 'mark') : clipped(texts[side], marks[side], side === 0 ? 'del' : 'ins')))
+      html('th', { scope: 'row', class: kind }, ...inTree(cell, clipped(name, [], 'mark'))),
+      html('td', { class: cell?.isContainer ? `${kind} quiet` : kind }, ...(found.length ? clipped(texts[side], found, 'mark') : clipped(texts[side], marks[side], side === 0 ? 'del' : 'ins')))
     ];
   }));
+}
+
+/** Indents the name of a part of a document. One that has children is a button that folds them. */
+function inTree(cell, name) {
+  if (cell?.depth === undefined) {
+    return name;
+  }
+  const { fold, depth } = cell;
+  const element = fold ? html('button', { type: 'button', 'data-fold': fold.id, 'aria-expanded': String(!fold.isFolded) }, ...name)
+    : html('span', {}, ...name);
+  element.style.setProperty('--depth', String(depth));
+  return [element];
 }
 
 function textOf(cell, type, format) {

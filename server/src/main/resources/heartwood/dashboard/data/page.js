@@ -1,7 +1,7 @@
 // The data browser. This file holds what the user has chosen, and has each pane show it.
 //
 //   moments.js   two moments ─┬─ tree.js      the keys or the changes, found by scan.js
-//                             ├─ value.js     a value: types.js and strings.js read it, rows.js compares, cells.js draws
+//                             ├─ value.js     a value: types.js, strings.js and documents.js read it, rows.js compares, cells.js draws
 //                             ├─ versions.js  the history of the key
 //                             └─ restore.js   the preview and the run of rewind.js, with writers.js and conflicts.js
 

@@ -9,6 +9,9 @@ import { matchesOf } from './diff.js';
  * @property {bigint} [position] its place in the order of its source, if that is known
  * @property {string} [text] how to show it, if not by its value
  * @property {number[][]} [marks] the ranges of that text that differ
+ * @property {boolean} [isContainer] whether its value only describes an array or object
+ * @property {number} [depth] its level in a tree
+ * @property {{id: string, isFolded: boolean}} [fold] if it has children in a tree
  *
  * @typedef {object} Source reads the elements of one value
  * @property {() => Promise<Cell[]>} read

@@ -114,7 +114,7 @@ export class KeyScan extends Scan {
   /** For each key, its type and the milliseconds that it has left, or -1. */
   async describe(names) {
     const results = await this.#callAll(names.flatMap(name => [['TYPE', name], ['PTTL', name]]));
-    return names.map((_, i) => ({ label: results[2 * i].reply ?? '', ttlMillis: results[2 * i + 1].reply ?? -1 }));
+    return names.map((_, i) => ({ label: results[2 * i].reply?.replace('ReJSON-RL', 'json') ?? '', ttlMillis: results[2 * i + 1].reply ?? -1 }));
   }
 
   /** The number of keys with a prefix, given how many of them were found. */

@@ -2,11 +2,15 @@
 
 import { readable } from '../bytes.js';
 import { PageSize } from '../commands.js';
+import { partsOf } from './documents.js';
 import { byName, counted } from './elements.js';
 import { containing } from './scan.js';
 import { linesOf } from './strings.js';
 
 const PAGE_ELEMENTS = 1000;
+
+/** The type of JSON documents. */
+export const DOCUMENT = 'ReJSON-RL';
 
 /** @typedef {import('./rows.js').Source} Source */
 
@@ -45,8 +49,12 @@ export const TYPES = {
   stream: {
     name: 'Stream', units: ['entry', 'entries'], size: 'XLEN', hasNames: true,
     order: (one, other) => Number(one.position - other.position), source: entriesOf
-  }
+  },
+  [DOCUMENT]: { name: 'JSON', units: ['byte'], rowUnits: ['row'], size: 'JSON.DEBUG MEMORY', hasNames: true, source: partsOf }
 };
+
+/** The command that counts the elements of a key. */
+export const sizeCommand = (type, key) => [...TYPES[type].size.split(' '), key];
 
 /** Such as "3 entries". */
 export const sizeText = (type, size) => counted(size, TYPES[type].units[0], TYPES[type].units[1]);

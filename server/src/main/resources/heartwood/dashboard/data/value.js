@@ -5,12 +5,13 @@ import { call, callAll, replyOf } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { count, duration } from '../words.js';
 import { makeRow } from './cells.js';
+import { documentRows, readPart } from './documents.js';
 import { byId, counted, timeOf } from './elements.js';
 import { at, nameOf } from './moments.js';
 import { NOTHING, aligned, joinedByName, unrelated } from './rows.js';
 import { searchedBytes } from './scan.js';
 import { hexRows, inspect } from './strings.js';
-import { TYPES, sizeText } from './types.js';
+import { DOCUMENT, TYPES, sizeCommand, sizeText } from './types.js';
 
 /** Rows that are shown at a time. */
 const PAGE_ROWS = 200;
@@ -24,6 +25,8 @@ export class ValuePane {
   #key = null;
   /** The format that the user has chosen for this key; null leaves it to the value. */
   #format = null;
+  /** For each part of a document that the user has folded or opened, whether it is folded. */
+  #folds = new Map();
   /** The table that is being filled. Replies for any other are dropped. */
   #table = null;
 
@@ -37,6 +40,7 @@ export class ValuePane {
     byId('value-search').addEventListener('change', () => this.#startTable());
     byId('only-differences').addEventListener('change', () => this.#startTable());
     byId('more-rows').addEventListener('click', () => this.#fill(this.#table));
+    byId('rows').addEventListener('click', ({ target }) => target.dataset.fold && this.#fold(target));
   }
 
   /** @param {import('./moments.js').Moment[]} moments one or two */
@@ -48,6 +52,7 @@ export class ValuePane {
     if (this.#key !== `${database} ${key}`) {
       this.#key = `${database} ${key}`;
       this.#format = null;
+      this.#folds.clear();
       byId('value-search').value = '';
       this.#clear('');
     }
@@ -72,7 +77,19 @@ export class ValuePane {
     say(byId('value-summary'), text);
   }
 
-  #startTable() {
+  /** Draws the table again, and leaves the button in its place. */
+  async #fold(button) {
+    const { rowIndex } = button.closest('tr');
+    const { cellIndex } = button.closest('th');
+    const pane = byId('value-table').parentElement;
+    const { scrollTop } = pane;
+    this.#folds.set(button.dataset.fold, button.getAttribute('aria-expanded') === 'true');
+    await this.#startTable(rowIndex + PAGE_ROWS);
+    pane.scrollTop = scrollTop;
+    byId('value-table').rows[rowIndex]?.cells[cellIndex].querySelector('button')?.focus({ preventScroll: true });
+  }
+
+  async #startTable(rowCount = PAGE_ROWS) {
     const values = this.#values;
     if (values.length === 0) {
       return;
@@ -82,31 +99,34 @@ export class ValuePane {
     const formats = values.map(value => value.format);
     const canBeJson = formats.includes('json') || values.some(value => TYPES[value.type] && value.type !== 'string');
     const format = this.#format ?? (formats.includes('hex') ? 'hex' : canBeJson ? 'json' : 'text');
-    const view = { format, isComparing, search: searchedBytes(byId('value-search').value) };
+    const search = searchedBytes(byId('value-search').value);
+    const showsAll = !isComparing || !byId('only-differences').checked;
+    const view = { format, isComparing, search, isFiltered: search !== '' || !showsAll, folds: this.#folds };
     const isDump = format === 'hex' && values.every(value => value.type === 'string' || value.type === 'none');
     for (const each of byId('formats').children) {
       set(each, { 'aria-pressed': each.value === format });
       each.disabled = each.value === 'json' && !canBeJson;
     }
+    const hasDocument = values.some(value => value.type === DOCUMENT);
+    byId('formats').hidden = hasDocument && values.every(value => value.type === DOCUMENT || value.type === 'none');
     byId('only-differences').parentElement.hidden = !isComparing;
     const names = types.some(type => type?.hasNames) ? 'named' : types.some(type => type && !type.hidesNames) ? 'numbered' : 'unnamed';
-    set(byId('value-table'), { class: `${names} ${values.length === 2 ? 'two' : 'one'}` });
+    set(byId('value-table'), { class: `${names} ${values.length === 2 ? 'two' : 'one'}${hasDocument ? ' document' : ''}` });
     byId('columns').replaceChildren(...values.flatMap(() => [html('col', { class: 'name' }), html('col')]));
     this.#clear('');
     byId('sides').append(...values.map(value => makeHead(value, values)));
     this.#table = {
       view, types, isDump, rows: isDump ? dumpOf(values, view) : rowsOf(values, view),
-      showsAll: !isComparing || !byId('only-differences').checked,
-      waiting: [], readCount: 0, differingCount: 0, foundCount: 0
+      showsAll, waiting: [], readCount: 0, differingCount: 0, foundCount: 0
     };
-    this.#fill(this.#table);
+    await this.#fill(this.#table, rowCount);
   }
 
   /** Adds a page of rows. A search or a filter may have to read much of the value for that. */
-  async #fill(table) {
+  async #fill(table, rowCount = PAGE_ROWS) {
     set(byId('value'), { 'aria-busy': true });
     byId('more-rows').hidden = true;
-    let space = PAGE_ROWS;
+    let space = rowCount;
     try {
       for (;;) {
         const shown = table.waiting.splice(0, space);
@@ -142,14 +162,20 @@ async function valueAt(database, key, moment) {
   };
   value.type = await value.call('TYPE');
   if (TYPES[value.type]) {
-    const commands = [[TYPES[value.type].size, key], ['PEXPIRETIME', key], ['MEMORY', 'USAGE', key]];
+    const commands = [sizeCommand(value.type, key), ['PEXPIRETIME', key], ['MEMORY', 'USAGE', key]];
     const [size, expiry, memory] = await callAll(commands.map(words => at(moment, words)), { database });
     Object.assign(value, { size: replyOf(size), expiry: replyOf(expiry), memoryBytes: memory.reply ?? null });
+  }
+  if (value.type === DOCUMENT) {
+    value.root = await readPart(value);
   }
   return value.type === 'string' ? Object.assign(value, await inspect(value)) : value;
 }
 
 function rowsOf(values, view) {
+  if (view.isComparing && values[0].type === DOCUMENT) {
+    return documentRows(values, view);
+  }
   const [left, right = NOTHING] = values.map(value => TYPES[value.type]?.source(value, view) ?? NOTHING);
   const order = TYPES[values[0].type]?.order;
   return !view.isComparing ? unrelated(left, right) : order ? joinedByName(left, right, order) : aligned(left, right);
@@ -164,7 +190,7 @@ function dumpOf(values, { search }) {
 function take(table, rows) {
   const { search } = table.view;
   const has = (cell, type) => cell !== undefined && ((type.hasNames && cell.name.includes(search))
-    || (cell.fields?.flatMap(({ name, value }) => [name, value]) ?? [cell.value]).some(bytes => bytes.includes(search)));
+    || !cell.isContainer && (cell.fields?.flatMap(({ name, value }) => [name, value]) ?? [cell.value]).some(bytes => bytes.includes(search)));
   for (const row of rows) {
     table.readCount++;
     table.differingCount += Number(row.differs);
@@ -207,7 +233,7 @@ function makeHead({ moment, type, size, expiry, memoryBytes }, values) {
   }
   const ttl = expiry < 0 ? 'no TTL' : `TTL ${duration(Math.max(0, expiry - moment.millis))}`;
   const isChanged = values.some(other => TYPES[other.type] && other.expiry !== expiry);
-  const stored = memoryBytes === null || type === 'string' ? '' : `about ${bytesText(memoryBytes)} · `;
+  const stored = memoryBytes === null || TYPES[type].units[0] === 'byte' ? '' : `about ${bytesText(memoryBytes)} · `;
   return html('th', { colspan: 2, scope: 'colgroup' }, title,
     html('span', {}, `${TYPES[type].name} · ${sizeText(type, size)} · ${stored}`,
       html(!isChanged ? 'span' : moment === values[0].moment ? 'del' : 'ins', { title: expiry < 0 ? null : `Expires at ${timeOf(expiry)}` }, ttl)));

@@ -4,7 +4,7 @@ import { quoted } from '../bytes.js';
 import { call, callAll } from '../commands.js';
 import { html, say, set } from '../svg.js';
 import { button, byId, timeOf } from './elements.js';
-import { TYPES, sizeText } from './types.js';
+import { TYPES, sizeCommand, sizeText } from './types.js';
 import { authorText } from './writers.js';
 
 const PAGE = 50;
@@ -84,7 +84,7 @@ export class Versions {
     const ask = (version, ...words) => ['AT', `@${version.readable}`, ...words];
     const strings = existing.filter(({ type }) => type === 'string');
     const results = await callAll([
-      ...existing.map(version => ask(version, TYPES[version.type].size, key)),
+      ...existing.map(version => ask(version, ...sizeCommand(version.type, key))),
       ...strings.map(version => ask(version, 'GETRANGE', key, 0, SHORT_BYTES))
     ], { database });
     existing.forEach((version, i) => {

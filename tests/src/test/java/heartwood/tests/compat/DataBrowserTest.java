@@ -143,6 +143,47 @@ class DataBrowserTest {
   }
 
   @Test
+  void documentIsATreeWhoseChangedMembersAreMarked() {
+    run(
+        "JSON.SET doc $ {\"id\":9007199254740992,\"__proto__\":{\"a,b\":\"<i>\\\"]\"},\"2\":0,"
+            + "\"tags\":[\"x\",\"y\"],\"gone\":[1]}");
+    String before = now();
+    run(
+        "JSON.NUMINCRBY doc $.id 1",
+        "JSON.ARRINSERT doc $.tags 0 \"w\"",
+        "JSON.SET doc $.new null",
+        "JSON.DEL doc $.gone");
+    load("key=doc&at=" + before);
+
+    page.awaitTexts("#rows th.old", "$|id|__proto__|a,b|2|tags||0|1|gone|0|");
+    page.awaitTexts("#rows td.marked", "9007199254740992|9007199254740993|\"w\"|[ 1 element ]|1|null");
+    browser.awaitText("#rows", "\"<i>\\\"]\"");
+
+    page.click("#rows tr:nth-child(3) [data-fold]");
+    page.click("#rows:not(:has(tr:nth-child(12))) tr:nth-child(5) [data-fold]");
+    page.awaitTexts("#rows th.old", "$|id|__proto__|2|tags|gone|0|");
+    page.awaitTexts("#rows .differs th.new", "id|tags|||new");
+
+    page.click("#only-differences");
+    page.awaitTexts("#rows th.marked", "$.id|$.id|$.tags[0]|$.gone|$.gone[0]|$.new");
+  }
+
+  @Test
+  void documentAboveTheLimitOfAReplyIsComparedInParts() {
+    run("JSON.SET doc $ {\"q\\\"\":[],\"n\":1}");
+    String item = "{\"pad\":\"" + "x".repeat(100_000) + "\",\"n\":0}";
+    fill(45, i -> Stream.of(item), "JSON.ARRAPPEND", "doc", "$[\"q\\\"\"]");
+    String before = now();
+    run("JSON.SET doc $.*[44].n 7");
+    load("key=doc&at=" + before);
+
+    page.click("#only-differences");
+
+    page.awaitTexts(DIFFERING_CELLS, "$[\"q\\\"\"][44].n|0|$[\"q\\\"\"][44].n|7");
+    browser.awaitText("#value-summary", "1 of 138 rows differs.");
+  }
+
+  @Test
   void binaryKeysAndValuesAreComparedAndRestoredExactly() {
     client.select(3);
     // REWIND DB TO would mean a whole database.

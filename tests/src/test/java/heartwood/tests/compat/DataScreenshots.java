@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Takes pictures of the data browser, for a person to look at: versions, writers and conflicts. It
+ * Takes pictures of the data browser, for a person to look at: versions, a document, writers and conflicts. It
  * runs only by name. {@code -Dscreenshots.dir} names the folder.
  */
 class DataScreenshots {
@@ -46,6 +46,19 @@ class DataScreenshots {
       browser.awaitText("#versions", "billing-v2");
       page.click("[data-row='folder price:']");
       saveAll(browser, "versions");
+
+      run(
+          client,
+          "JSON.SET account:7 $ {\"id\":9007199254740993,\"plan\":{\"name\":\"team\",\"seats\":12},"
+              + "\"roles\":[\"admin\",\"dev\"],\"trial\":{\"days\":30},\"logins\":["
+              + "1,".repeat(99)
+              + "1]}");
+      long created = Replied.lastRevision(client);
+      run(client, "JSON.SET account:7 $.plan.name \"free\"", "JSON.DEL account:7 $.trial");
+      run(client, "JSON.ARRINSERT account:7 $.roles 1 \"billing\"");
+      page.load(port, "key=account:7&at=@" + created);
+      browser.awaitText("#value-summary", "differ");
+      saveAll(browser, "document");
 
       page.load(port, "in=0&to=" + before + "&until=" + Replied.lastRevision(client));
       page.click("#writer-rows button");
