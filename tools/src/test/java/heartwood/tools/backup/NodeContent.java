@@ -62,6 +62,7 @@ final class NodeContent {
           case "list" -> node.call("LRANGE", key, "0", "-1");
           case "set" -> words(node.call("SMEMBERS", key)).toString();
           case "zset" -> node.call("ZRANGE", key, "0", "-1", "WITHSCORES");
+          case "ReJSON-RL" -> node.call("JSON.GET", key);
           default -> node.call("XINFO", "STREAM", key, "FULL", "COUNT", "0");
         };
     items.add(new Item(database, key, type + " " + value, gone));

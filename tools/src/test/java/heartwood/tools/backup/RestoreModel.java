@@ -35,13 +35,15 @@ final class RestoreModel {
 
   private static final Pattern FOLDER = Pattern.compile("archiving to (.+) from entry");
 
-  /** K and L become keys, F a field or member, V a value, and T a time to live. */
+  /** K and L become keys, F a field or member, V a value, J a JSON string, and T a time to live. */
   private static final List<String> WRITES =
       """
       SET K V|SET K V PX T|SET K V EX 600|SET K V PX T|APPEND K V|DEL K|PEXPIRE K T|PEXPIRE K T|PERSIST K
       HSET K F V F V|HSET K F V|HDEL K F|HPEXPIRE K T FIELDS 1 F|HSETEX K PX T FIELDS 1 F V
       HPERSIST K FIELDS 1 F|RPUSH K V V|RPUSH K V|LPOP K|SADD K F V|SPOP K|ZADD K T F|ZADD K T V
       XADD K * F V|XGROUP CREATE K g 0 MKSTREAM|XREADGROUP GROUP g F COUNT 1 STREAMS K >
+      JSON.SET K $ {"a":[],"n":9}|JSON.SET K $ {"a":[1]}|JSON.SET K F J|JSON.ARRAPPEND K $.a J
+      JSON.NUMINCRBY K $..n 1|JSON.DEL K F
       RENAME K L|COPY K L REPLACE|MOVE K 1|EVAL redis.call('set',KEYS[1],math.random()) 1 K
       """
           .lines()
@@ -137,6 +139,7 @@ final class RestoreModel {
             case "F" -> "f" + random.nextInt(3);
             // A long value gives its key rows of its own.
             case "V" -> "v".repeat(random.nextInt(6) == 0 ? 5000 : 1) + random.nextInt(1000);
+            case "J" -> '"' + "v".repeat(random.nextInt(3) == 0 ? 5000 : 1) + '"';
             case "T" ->
                 String.valueOf(
                     TICK.toMillis() * random.nextInt(random.nextInt(4) == 0 ? 100 : 8)

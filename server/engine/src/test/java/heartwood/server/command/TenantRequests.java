@@ -33,7 +33,8 @@ public final class TenantRequests {
           new Kind("set", "SADD K V 1", "SREM K V"),
           new Kind("sorted-set geo", "ZADD K V V V 1", "ZREM K V"),
           new Kind("stream", "XADD K 1-V 1 V", "DEL K"),
-          new Kind("hyperloglog", "PFADD K V 1V", "DEL K"));
+          new Kind("hyperloglog", "PFADD K V 1V", "DEL K"),
+          new Kind("json", "JSON.SET K $ [1,V]", "JSON.DEL K $[1]"));
 
   private final Random random;
   private final RandomRequests requests;
@@ -114,6 +115,7 @@ public final class TenantRequests {
       case "name", "library-name", "username" -> NAME;
       case "setting" -> "history-max-versions-per-key";
       case "parameter" -> "history-exclude-pattern";
+      case "path" -> random.nextBoolean() ? "$" : "$..*";
       case "host", "ip" -> "127.0.0.1";
       default -> random.nextInt(6) == 0 ? key : "1";
     };
