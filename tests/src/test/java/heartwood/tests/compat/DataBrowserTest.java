@@ -156,7 +156,8 @@ class DataBrowserTest {
     load("key=doc&at=" + before);
 
     page.awaitTexts("#rows th.old", "$|id|__proto__|a,b|2|tags||0|1|gone|0|");
-    page.awaitTexts("#rows td.marked", "9007199254740992|9007199254740993|\"w\"|[ 1 element ]|1|null");
+    page.awaitTexts(
+        "#rows td.marked", "9007199254740992|9007199254740993|\"w\"|[ 1 element ]|1|null");
     browser.awaitText("#rows", "\"<i>\\\"]\"");
 
     page.click("#rows tr:nth-child(3) [data-fold]");

@@ -11,8 +11,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Takes pictures of the data browser, for a person to look at: versions, a document, writers and conflicts. It
- * runs only by name. {@code -Dscreenshots.dir} names the folder.
+ * Takes pictures of the data browser, for a person to look at: versions, a document, writers and
+ * conflicts. It runs only by name. {@code -Dscreenshots.dir} names the folder.
  */
 class DataScreenshots {
   private final Path folder = Path.of(System.getProperty("screenshots.dir", "target/screenshots"));
