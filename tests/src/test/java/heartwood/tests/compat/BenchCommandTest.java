@@ -151,11 +151,13 @@ class BenchCommandTest {
         "--rounds=1",
         "--config=history-retention=1h",
         "--checkpoint",
-        "--kill");
+        "--kill",
+        "--defrag");
 
     assertThat(table.toString())
         .as("%s", progress)
         .contains("files MB", "bytes/key", "history", "restart s", "top thread %")
+        .containsPattern("heartwood after a defrag: files [1-9]")
         .doesNotContain("errors");
     assertThat(progress.toString()).containsPattern("threads of heartwood: .+ \\d+ %");
     assertThat(data).isEmptyDirectory();
@@ -165,6 +167,7 @@ class BenchCommandTest {
   void invalidOptionsAreRefusedInOneLine() {
     assertThat(run("--loads=get,fly")).isNotZero();
     assertThat(run("--clients=0")).isNotZero();
+    assertThat(run("--defrag")).isNotZero();
     assertThat(run("--size=-1")).isNotZero();
     assertThat(run("--ttl=1500ms")).isNotZero();
   }

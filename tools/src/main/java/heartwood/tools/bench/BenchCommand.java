@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -168,6 +169,11 @@ public final class BenchCommand implements Callable<Integer> {
           "End each load with kill -9, and report the time until the server serves again.")
   private boolean isKilled;
 
+  @Option(
+      names = "--defrag",
+      description = "At the end, defragment each Heartwood and report its files. Needs --nodes 1.")
+  private boolean isDefragmented;
+
   @Option(names = "--markdown", description = "Print the table for a page in Markdown.")
   private boolean isMarkdown;
 
@@ -208,7 +214,25 @@ public final class BenchCommand implements Callable<Integer> {
       if (out != null) {
         ResultFiles.write(out, targets, rows);
       }
+      if (isDefragmented) {
+        targets.forEach(this::maybeDefragment);
+      }
       return hasResults(rows) ? ExitCode.OK : ExitCode.FAILED;
+    }
+  }
+
+  private void maybeDefragment(Target target) {
+    if (target instanceof HeartwoodServer server) {
+      server.defragment();
+      to(false)
+          .printf(
+              Locale.ROOT,
+              "%s after a defrag: files %,.0f MB, state %,.0f MB, history %,.0f MB%n",
+              server.name(),
+              server.fileBytes() / 1e6,
+              server.info("history", "state_bytes") / 1e6,
+              server.info("history", "history_bytes") / 1e6)
+          .flush();
     }
   }
 
@@ -231,6 +255,9 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (port != null && !(restarts().isEmpty() && config.isEmpty())) {
       throw Failure.usage("--checkpoint, --cold, --kill and --config cannot be used with --port");
+    }
+    if (isDefragmented && (port != null || nodes != 1)) {
+      throw Failure.usage("--defrag needs --nodes 1, and cannot be used with --port");
     }
     if (isCold && isCheckpointed) {
       throw Failure.usage("--cold cannot be used with --checkpoint");

@@ -2,7 +2,10 @@ package heartwood.tools.bench;
 
 import heartwood.server.version.ClusterVersion;
 import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.Words;
 import heartwood.tools.cluster.ScratchCluster;
+import heartwood.tools.console.Failure;
+import heartwood.tools.console.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A new cluster of this build, or of another one. */
 final class HeartwoodServer extends StartedServer {
+  private static final int DEFRAG_POLL_MILLIS = 200;
+
   private final ScratchCluster cluster;
   private final Map<String, String> config;
 
@@ -39,6 +44,19 @@ final class HeartwoodServer extends StartedServer {
     // Until a new cluster has raised its version, it lacks commands and writes old layouts.
     await("raise its cluster version", () -> info("raft", "raft_cluster_version") >= minVersion);
     config.forEach((setting, value) -> call("CONFIG", "SET", setting, value));
+  }
+
+  /** Defragments the only node. It counts as idle meanwhile, so it also trims its log. */
+  void defragment() {
+    call("CONFIG", "SET", "checkpoint-idle-seconds", "1");
+    call("RAFT", "DEFRAG");
+    while (info("persistence", "defrag_in_progress") > 0) {
+      Waiting.pause(DEFRAG_POLL_MILLIS);
+    }
+    Map<String, String> fields = Words.infoFields(call("INFO", "persistence"));
+    if (!"ok".equals(fields.get("defrag_last_status"))) {
+      throw Failure.failed(name() + ": " + fields.get("defrag_last_error"));
+    }
   }
 
   @Override

@@ -79,10 +79,18 @@ abstract class StartedServer implements Target, AutoCloseable {
     start();
   }
 
-  /** Sends kill -9 to all nodes, and returns the seconds until the server serves clients again. */
-  final double killAndRestart() {
+  /**
+   * Sends kill -9 to all nodes, and returns the seconds until the server serves clients again.
+   *
+   * @param isCold whether it loses the page cache too, as in a power failure
+   */
+  final double killAndRestart(boolean isCold) {
     long begin = System.nanoTime();
     stop(ProcessHandle::destroyForcibly);
+    if (isCold) {
+      files().forEach(StartedServer::dropFromPageCache);
+      begin = System.nanoTime();
+    }
     start();
     return (System.nanoTime() - begin) / 1e9;
   }

@@ -58,7 +58,7 @@ final class Trial {
     rounds.add(measured);
     // The kill must follow at once. An idle server would checkpoint, and have nothing to replay.
     if (restarts(Restart.KILL) && rounds.size() == settings.rounds()) {
-      restartSeconds = started().killAndRestart();
+      restartSeconds = started().killAndRestart(restarts(Restart.COLD));
     } else {
       usageAfterRound = Usage.of(target.processes());
     }
