@@ -324,6 +324,7 @@ final class NodeCore {
     diskSpace.repeat(quota::look);
     diskSpace.repeat(checkpoints::look);
     diskSpace.repeat(defrag::look);
+    diskSpace.repeat(data.files()::look);
     scrub.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());

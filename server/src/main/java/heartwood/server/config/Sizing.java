@@ -1,6 +1,9 @@
 package heartwood.server.config;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,6 +38,7 @@ public record Sizing(
   private static final int MIN_BATCH_READERS = 2;
   private static final int MAX_BATCH_READERS = 8;
   private static final String DIRECT_FLAG = "-XX:MaxDirectMemorySize=";
+  private static final Pattern AVAILABLE = Pattern.compile("MemAvailable: +(\\d+) kB");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])i?)?b?");
 
   /** The sizing of a node in this JVM. */
@@ -92,6 +96,21 @@ public record Sizing(
     int shift = size.group(2) == null ? 0 : 10 * ("kmgt".indexOf(size.group(2)) + 1);
     long number = Long.parseLong(size.group(1));
     return number > Long.MAX_VALUE >> shift ? -1 : number << shift;
+  }
+
+  /**
+   * How much of this node's files the page cache can hold at present: the node's memory less its
+   * heap, unless other processes use that. 0 without the launcher, and on systems other than Linux.
+   */
+  public long pageCacheBytes() {
+    try {
+      Matcher available = AVAILABLE.matcher(Files.readString(Path.of("/proc/meminfo")));
+      return available.find()
+          ? Math.max(0, Math.min(memoryBytes - heapBytes, Long.parseLong(available.group(1)) << 10))
+          : 0;
+    } catch (IOException e) {
+      return 0;
+    }
   }
 
   /** Writes the line of the start log. */

@@ -12,6 +12,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.config.ListenAddress;
 import heartwood.server.config.MemberAddress;
 import heartwood.server.config.ServerConfig;
+import heartwood.server.config.Sizing;
 import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.limit.MemoryBounds;
@@ -371,7 +372,12 @@ public final class NodeData {
   }
 
   private static StateFiles openFiles(ServerConfig config, Path path, LmdbLogStore log) {
-    return StateFiles.open(path, stateOptions(config), overlaySize(config), log::lastIndex);
+    return StateFiles.open(
+        path,
+        stateOptions(config),
+        overlaySize(config),
+        Sizing.of(config)::pageCacheBytes,
+        log::lastIndex);
   }
 
   private static OverlaySize overlaySize(ServerConfig config) {

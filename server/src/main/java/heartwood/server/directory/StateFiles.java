@@ -3,6 +3,7 @@ package heartwood.server.directory;
 import heartwood.raft.message.NodeId;
 import heartwood.raft.message.SnapshotId;
 import heartwood.server.keyspace.Keyspace;
+import heartwood.server.threads.Daemons;
 import heartwood.storage.Applied;
 import heartwood.storage.DiskFault;
 import heartwood.storage.FileRoom;
@@ -31,6 +32,7 @@ public final class StateFiles implements AutoCloseable {
   private final StateDirectory directory;
   private final OverlaySize overlaySize;
   private final LongSupplier durableLogIndex;
+  private final StatePreload preload;
 
   /** Volatile, so any thread can read the size without waiting for a copy to end. */
   private volatile MovableTables tables;
@@ -47,11 +49,20 @@ public final class StateFiles implements AutoCloseable {
   private @Nullable RowWalk scrub;
 
   private StateFiles(
-      StateDirectory directory, OverlaySize overlaySize, LongSupplier durableLogIndex) {
+      StateDirectory directory,
+      OverlaySize overlaySize,
+      LongSupplier cacheBytes,
+      LongSupplier durableLogIndex) {
     this.directory = directory;
     this.overlaySize = overlaySize;
     this.durableLogIndex = durableLogIndex;
     this.tables = openTables();
+    this.preload =
+        new StatePreload(
+            () -> tables.file(),
+            cacheBytes,
+            task -> Daemons.start("preload", task),
+            System::nanoTime);
     this.store = openStore();
   }
 
@@ -71,7 +82,12 @@ public final class StateFiles implements AutoCloseable {
             "the state is blank: it has no record of an applied index");
       }
       tables.open(VersionedStore.CURRENT_TABLE); // Its size counts for the replay already.
-      return VersionedStore.open(tables, Keyspace.rowKinds(), overlayBytes(), durableLogIndex);
+      preload.look();
+      VersionedStore opened =
+          VersionedStore.open(
+              tables, Keyspace.rowKinds(), overlayBytes(), durableLogIndex, preload);
+      opened.expectReplay(durableLogIndex.getAsLong());
+      return opened;
     } catch (RuntimeException e) {
       if (e instanceof StorageException.Corrupt damage) {
         directory.markDamaged(String.valueOf(damage.getMessage()));
@@ -119,10 +135,14 @@ public final class StateFiles implements AutoCloseable {
   }
 
   static StateFiles open(
-      Path path, LmdbOptions options, OverlaySize overlaySize, LongSupplier durableLogIndex) {
+      Path path,
+      LmdbOptions options,
+      OverlaySize overlaySize,
+      LongSupplier cacheBytes,
+      LongSupplier durableLogIndex) {
     StateDirectory directory = StateDirectory.open(path, options);
     try {
-      return new StateFiles(directory, overlaySize, durableLogIndex);
+      return new StateFiles(directory, overlaySize, cacheBytes, durableLogIndex);
     } catch (RuntimeException e) {
       directory.close();
       throw e;
@@ -161,6 +181,11 @@ public final class StateFiles implements AutoCloseable {
         DiskFault.freeBytes(directory.current()));
   }
 
+  /** Checks whether the state's file fits into memory. Called regularly. */
+  public void look() {
+    preload.look();
+  }
+
   /** The remaining room in the state's file. Never blocks. */
   public FileRoom room() {
     return tables.file().room();
@@ -186,6 +211,7 @@ public final class StateFiles implements AutoCloseable {
       throw new StorageException("the state is closed");
     }
     long before = usedBytes();
+    preload.maybeLoad(); // The copy reads the pages in the order of their keys, which is random.
     directory.defragment(tables, reservedBytes, progress);
     store.requestRenewal();
     return Math.max(0, before - usedBytes());

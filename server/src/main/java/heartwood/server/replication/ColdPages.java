@@ -102,6 +102,8 @@ final class ColdPages {
     }
     if (isRead) {
       onReads(lookups, diskReads);
+    } else if (diskReads > 0) {
+      state.store().preloader().onDiskReads(diskReads);
     }
   }
 

@@ -32,6 +32,7 @@ import heartwood.server.report.CommandObserver;
 import heartwood.storage.Applied;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.version.VersionedStore;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
@@ -259,7 +260,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   @Override
   public void apply(LogEntry entry, @Nullable Proposal proposal) {
     awaitRoom();
-    long began = System.nanoTime();
+    LongSupplier replayClock = replayClock();
+    long began = replayClock.getAsLong();
     if (entry.kind() == EntryKind.COMMANDS) {
       EntryProposal own = (EntryProposal) proposal;
       EntryFormat.requireIntact(entry.payload());
@@ -268,7 +270,7 @@ public final class ReplicatedKeyspace implements StateMachine {
       configuration = entry.payload();
     }
     VersionedStore store = state.store();
-    store.addReplayNanos(System.nanoTime() - began); // It moves only this node's checkpoints.
+    store.addReplayNanos(replayClock.getAsLong() - began); // It moves only this node's checkpoints.
     store.applied(
         new Applied(
             entry.index(),
@@ -290,6 +292,17 @@ public final class ReplicatedKeyspace implements StateMachine {
       ((EntryProposal) proposal).blocked().forEach(each -> each.tried(served.contains(each)));
       ((EntryProposal) proposal).followUps().forEach(Runnable::run);
     }
+  }
+
+  /**
+   * Measures what an entry would take in a replay. That shares the processors with no client, and
+   * waits for few pages if the state can be preloaded. Counting these waits would make checkpoints
+   * small, which writes more pages for each row.
+   */
+  private LongSupplier replayClock() {
+    return state.store().preloader().isPossible()
+        ? ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime
+        : System::nanoTime;
   }
 
   /** Applies an entry of a backup without the commands and expiries that follow a revision. */

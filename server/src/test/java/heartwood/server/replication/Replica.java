@@ -63,11 +63,17 @@ final class Replica {
    * @param decorated what the store uses in place of the tables
    */
   Replica(MemoryTables tables, Tables decorated, CommandTable table) {
+    this(
+        tables,
+        VersionedStore.openStepped(
+            decorated, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE),
+        table);
+  }
+
+  Replica(MemoryTables tables, VersionedStore store, CommandTable table) {
     this.tables = tables;
     this.table = table;
-    store =
-        VersionedStore.openStepped(
-            decorated, Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE);
+    this.store = store;
 
     CommandObserver observer =
         new CommandObserver(

@@ -76,6 +76,16 @@ final class LeafFinder {
         fields.getShort(DEPTH_OFFSET));
   }
 
+  /** The address of the file's first page, or {@link #UNKNOWN}. It is good only for hints. */
+  static long mapAddress(Env<ByteBuffer> env, Txn<ByteBuffer> txn, int systemPageBytes) {
+    int pageBytes = env.stat().pageSize;
+    try (Cursor<ByteBuffer> names = env.openDbi(txn, null, null, false).openCursor(txn)) {
+      return pageBytes <= systemPageBytes && names.first()
+          ? mapAddress(names.key(), pageBytes)
+          : UNKNOWN;
+    }
+  }
+
   private static long mapAddress(ByteBuffer inPage, int pageBytes) {
     long page = ReadAhead.addressOf(inPage) & -pageBytes;
     return page - pageAt(page, pageBytes).getLong(0) * pageBytes;

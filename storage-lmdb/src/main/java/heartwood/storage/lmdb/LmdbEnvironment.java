@@ -5,7 +5,9 @@ import heartwood.storage.DirectoryLock;
 import heartwood.storage.FileRoom;
 import heartwood.storage.PrivateFiles;
 import heartwood.storage.StorageException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,6 +138,36 @@ final class LmdbEnvironment implements AutoCloseable {
       throw translated(e, "copy " + directory);
     } finally {
       leave();
+    }
+  }
+
+  /** See {@link LmdbTables#load}. */
+  boolean load(long offset, int bytes, ReadAhead pages) {
+    if (gate.hasQueuedThreads() || !gate.readLock().tryLock()) {
+      return false; // A series of loads must not keep close() waiting.
+    }
+    try {
+      long end = Math.min(offset + bytes, usedBytes());
+      long mapAddress = offset < end ? mapAddress(pages) : LeafFinder.UNKNOWN;
+      if (mapAddress == LeafFinder.UNKNOWN) {
+        return false;
+      }
+      pages.add(mapAddress + offset, (int) (end - offset));
+      pages.flush();
+      // Wait by reading the file. If the disk fails, a read of the map would end the process.
+      try (FileChannel file = FileChannel.open(directory.resolve(DataFileCheck.FILE_NAME))) {
+        return file.read(ByteBuffer.allocate(1), end - 1) > 0;
+      }
+    } catch (IOException | LmdbException e) {
+      return false; // A lookup that needs these pages reports the fault.
+    } finally {
+      leave();
+    }
+  }
+
+  private long mapAddress(ReadAhead pages) {
+    try (Txn<ByteBuffer> txn = env.txnRead()) {
+      return LeafFinder.mapAddress(env, txn, pages.pageBytes());
     }
   }
 

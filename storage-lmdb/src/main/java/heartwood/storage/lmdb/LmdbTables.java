@@ -143,6 +143,14 @@ public final class LmdbTables implements Tables {
     environment.copyTo(emptyDirectory);
   }
 
+  /**
+   * Loads a part of the file into the page cache, and waits for it. This is only a hint. Returns
+   * false if there is nothing to load: beyond the file's end, after a fault, or once it is closing.
+   */
+  public boolean load(long offset, int bytes) {
+    return environment.load(offset, bytes, new ReadAhead());
+  }
+
   /** An upper limit for the bytes of a copy; 0 once the tables are closing. Never blocks. */
   public long usedBytes() {
     return environment.usedBytes();

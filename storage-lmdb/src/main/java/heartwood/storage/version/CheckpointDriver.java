@@ -90,7 +90,8 @@ final class CheckpointDriver {
       StampList stampList,
       RowKinds kinds,
       boolean isStepped,
-      LongSupplier durableLogIndex) {
+      LongSupplier durableLogIndex,
+      Preloader preloader) {
     this.tables = tables;
     this.durableLogIndex = durableLogIndex;
     this.sliceSize =
@@ -106,8 +107,8 @@ final class CheckpointDriver {
     this.target =
         new CheckpointWriter.Target(
             current, meta, new UndoTable(tables), kinds, history, changeList, stampList);
-    this.readAhead = new SliceReadAhead(tables, current, sliceSize.rows());
-    UnfinishedCheckpoint.rollBack(tables, target, sliceSize);
+    this.readAhead = new SliceReadAhead(tables, current, sliceSize.rows(), preloader);
+    UnfinishedCheckpoint.rollBack(tables, target, sliceSize, preloader);
     try (TablesReader reader = tables.read()) {
       this.durable = MetaRows.applied(reader, meta);
       this.durableHorizon = MetaRows.history(reader, meta).horizon();

@@ -15,14 +15,16 @@ final class SliceReadAhead {
   private final Tables tables;
   private final Table table;
   private final int sliceRows;
+  private final Preloader preloader;
 
   /** The thread's disk reads at the previous call. The first call gives no hint. */
   private long diskReads = Long.MAX_VALUE;
 
-  SliceReadAhead(Tables tables, Table table, int sliceRows) {
+  SliceReadAhead(Tables tables, Table table, int sliceRows, Preloader preloader) {
     this.tables = tables;
     this.table = table;
     this.sliceRows = sliceRows;
+    this.preloader = preloader;
   }
 
   /**
@@ -35,7 +37,9 @@ final class SliceReadAhead {
     try (TablesReader reader = tables.read()) {
       long before = diskReads;
       diskReads = reader.diskReads();
-      if (TablesReader.isReadAheadWorthwhile(sliceRows, Math.max(0, diskReads - before))) {
+      long pages = Math.max(0, diskReads - before);
+      if (TablesReader.isReadAheadWorthwhile(sliceRows, pages)) {
+        preloader.onDiskReads(Math.min(pages, sliceRows)); // The rest is not of these rows.
         reader.readAhead(table, keys.apply(reader));
       }
     }

@@ -33,7 +33,10 @@ final class UnfinishedCheckpoint {
 
   /** Rolls back an interrupted checkpoint, if there is one. Durable on return. */
   static void rollBack(
-      Tables tables, CheckpointWriter.Target target, CheckpointWriter.SliceSize sliceSize) {
+      Tables tables,
+      CheckpointWriter.Target target,
+      CheckpointWriter.SliceSize sliceSize,
+      Preloader preloader) {
     if (!isThere(tables, target)) {
       return;
     }
@@ -45,13 +48,13 @@ final class UnfinishedCheckpoint {
     putBack(
         tables,
         target.current(),
-        rows,
+        new SliceReadAhead(tables, target.current(), rows, preloader),
         (view, from, visitor) ->
             forEachInRun(target.history(), view, revision, from, rows, visitor));
     putBack(
         tables,
         target.current(),
-        rows,
+        new SliceReadAhead(tables, target.current(), rows, preloader),
         (view, from, visitor) -> target.undo().forEach(view, from, rows, visitor));
     try (TablesWriter writer = tables.write()) {
       target.history().forgetUnfinished(writer);
@@ -70,8 +73,8 @@ final class UnfinishedCheckpoint {
   }
 
   /** Restores rows in slices. It reads ahead, because no page is cached after a power failure. */
-  private static void putBack(Tables tables, Table current, int sliceRows, FormerRows former) {
-    SliceReadAhead readAhead = new SliceReadAhead(tables, current, sliceRows);
+  private static void putBack(
+      Tables tables, Table current, SliceReadAhead readAhead, FormerRows former) {
     for (byte[] next = new byte[0]; next != null; ) {
       byte[] from = next;
       readAhead.beforeSlice(view -> keysOf(former, view, from));

@@ -66,6 +66,7 @@ public final class VersionedStore implements Store {
   private final ChangeList changeList;
   private final StampList stampList;
   private final RowKinds kinds;
+  private final Preloader preloader;
   private final CheckpointDriver driver;
   private final @Nullable CheckpointThread checkpointThread;
   private final RedoBuffer redo = new RedoBuffer();
@@ -113,6 +114,9 @@ public final class VersionedStore implements Store {
 
   private volatile OverlayLimits wantedLimits;
 
+  /** See {@link #expectReplay}. */
+  private volatile long lastReplayedIndex;
+
   /**
    * The overlay that receives the writes, and the one below it that is being written to the tables.
    */
@@ -150,10 +154,12 @@ public final class VersionedStore implements Store {
       RowKinds kinds,
       long overlayLimitBytes,
       LongSupplier durableLogIndex,
+      Preloader preloader,
       boolean ownThread) {
     MetaRows.requireChecksums(unchecked);
     this.tables = new CheckedTables(unchecked);
     this.kinds = kinds;
+    this.preloader = preloader;
     this.limits = new OverlayLimits(overlayLimitBytes, OverlayLimits.UNLIMITED);
     this.wantedLimits = limits;
     this.current = tables.open(CURRENT_TABLE);
@@ -164,7 +170,14 @@ public final class VersionedStore implements Store {
     Applied found = readApplied(unchecked);
     this.driver =
         new CheckpointDriver(
-            tables, runTables, changeList, stampList, kinds, !ownThread, durableLogIndex);
+            tables,
+            runTables,
+            changeList,
+            stampList,
+            kinds,
+            !ownThread,
+            durableLogIndex,
+            preloader);
     this.applied = found;
     this.digest = found.digest();
     this.committedRevision = found.revision();
@@ -192,8 +205,18 @@ public final class VersionedStore implements Store {
    */
   public static VersionedStore open(
       Tables tables, RowKinds kinds, long overlayLimitBytes, LongSupplier durableLogIndex) {
+    return open(tables, kinds, overlayLimitBytes, durableLogIndex, Preloader.NONE);
+  }
+
+  /** Opens a state whose file can be loaded into the page cache. */
+  public static VersionedStore open(
+      Tables tables,
+      RowKinds kinds,
+      long overlayLimitBytes,
+      LongSupplier durableLogIndex,
+      Preloader preloader) {
     VersionedStore store =
-        new VersionedStore(tables, kinds, overlayLimitBytes, durableLogIndex, true);
+        new VersionedStore(tables, kinds, overlayLimitBytes, durableLogIndex, preloader, true);
     if (store.checkpointThread != null) {
       store.checkpointThread.start();
     }
@@ -206,7 +229,8 @@ public final class VersionedStore implements Store {
    */
   public static VersionedStore openStepped(
       Tables tables, RowKinds kinds, long overlayLimitBytes, LongSupplier durableLogIndex) {
-    return new VersionedStore(tables, kinds, overlayLimitBytes, durableLogIndex, false);
+    return new VersionedStore(
+        tables, kinds, overlayLimitBytes, durableLogIndex, Preloader.NONE, false);
   }
 
   /**
@@ -357,6 +381,11 @@ public final class VersionedStore implements Store {
   /** See {@link TablesReader#diskReads}. Apply thread. */
   public long diskReads() {
     return layers.reader().diskReads();
+  }
+
+  /** Any thread. */
+  public Preloader preloader() {
+    return preloader;
   }
 
   @Override
@@ -582,6 +611,14 @@ public final class VersionedStore implements Store {
         new OverlayLimits(bytes, replayNanos == 0 ? OverlayLimits.UNLIMITED : replayNanos);
   }
 
+  /**
+   * Exempts the entries up to an index from {@link #writeDelayNanos}. They are in the log already,
+   * and clients wait until all of them are applied. Any thread.
+   */
+  public void expectReplay(long lastIndex) {
+    lastReplayedIndex = lastIndex;
+  }
+
   /** Notes how long the present entry took to apply. Apply thread, before the entry ends. */
   public void addReplayNanos(long nanos) {
     view.active.addReplayNanos(nanos);
@@ -677,7 +714,8 @@ public final class VersionedStore implements Store {
    */
   public long writeDelayNanos() {
     View now = view;
-    return checkpointThread == null || now.checkpoint == null || !isCheckpointPending()
+    boolean isExempt = checkpointThread == null || applied.index() < lastReplayedIndex;
+    return isExempt || now.checkpoint == null || !isCheckpointPending()
         ? 0
         : OverlayLimits.delayNanos(usedShare(now), now.checkpoint.done());
   }

@@ -1,12 +1,18 @@
 package heartwood.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.Txn;
 
 class ReadAheadTest implements ReadAhead.Posix {
   private static final int PAGE = 4096;
@@ -57,6 +63,29 @@ class ReadAheadTest implements ReadAhead.Posix {
     pages.flush();
 
     assertThat(requests).containsExactly("2 from 100", "1 from 7", "32 from 200", "9 from 232");
+  }
+
+  @Test
+  void aLoadRequestsThePagesOfTheFileAndNoOthers(@TempDir Path directory) {
+    assumeThat(new ReadAhead().pageBytes()).isEqualTo(PAGE);
+    ReadAhead pages = new ReadAhead(this);
+    LmdbEnvironment environment = LmdbEnvironment.open(directory, LmdbOptions.forState());
+    environment.table("the only table");
+    long lastPage; // The first commit writes one page, with the names of the tables.
+    try (Txn<ByteBuffer> txn = environment.readTxn();
+        Cursor<ByteBuffer> names =
+            environment.env().openDbi(txn, null, null, false).openCursor(txn)) {
+      names.first();
+      lastPage = ReadAhead.addressOf(names.key()) / PAGE;
+    }
+
+    assertThat(environment.load(0, 2 * PAGE, pages)).isTrue();
+    assertThat(environment.load(2 * PAGE, 2 * PAGE, pages)).isTrue();
+    assertThat(environment.load(4 * PAGE, 2 * PAGE, pages)).isFalse();
+    environment.close();
+    assertThat(environment.load(0, 2 * PAGE, pages)).isFalse();
+
+    assertThat(requests).containsExactly("2 from " + (lastPage - 2), "1 from " + lastPage);
   }
 
   @Test

@@ -69,6 +69,22 @@ class CheckpointPaceTest {
   }
 
   @Test
+  void aReplayIsNotDelayed() {
+    try (VersionedStore store = VersionedStore.open(new MemoryTables(), KINDS, 16 * MIB, () -> 0)) {
+      store.expectReplay(3);
+      put(store, 1, "a", "x".repeat(8 * MIB));
+      applied(store, 1);
+      put(store, 2, "b", "x".repeat(5 * MIB));
+      applied(store, 2);
+      assertThat(store.writeDelayNanos()).isZero();
+
+      applied(store, 3);
+
+      assertThat(store.writeDelayNanos()).isPositive();
+    }
+  }
+
+  @Test
   void theDelayFallsAsTheCheckpointAdvances() {
     assertThat(OverlayLimits.delayNanos(0.6, 0.4))
         .isPositive()
@@ -111,7 +127,8 @@ class CheckpointPaceTest {
             new StampList(tables),
             KINDS,
             true,
-            () -> 0);
+            () -> 0,
+            Preloader.NONE);
     AtomicInteger checks = new AtomicInteger();
 
     new CheckpointThread(driver, done -> false)

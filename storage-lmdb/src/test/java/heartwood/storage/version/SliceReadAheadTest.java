@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +98,25 @@ class SliceReadAheadTest {
     assertThat(waits).isEqualTo(2 * SLICE_ROWS);
   }
 
+  @Test
+  void aColdRollbackAsksForAPreload() {
+    int rows = 2 * CheckpointWriter.SliceSize.USUAL.rows();
+    write(1, rows + 2 * SLICE_ROWS);
+    for (int written = 0; written <= rows; written += SLICE_ROWS) {
+      store.maybeCheckpoint();
+    }
+    store.close();
+    tables = tables.restart();
+    inMemory.clear();
+    AtomicLong reported = new AtomicLong();
+    Preloader preloader =
+        proxy(Preloader.class, (self, method, pages) -> reported.addAndGet((long) pages[0]));
+
+    store = VersionedStore.open(onDisk(), KINDS, 64 << 20, () -> Long.MAX_VALUE, preloader);
+
+    assertThat(reported).hasValue(rows);
+  }
+
   /** Writes the first rows and seals them. */
   private void write(long revision, int rows) {
     try (WriteTxn txn = store.write(revision)) {
@@ -110,16 +130,18 @@ class SliceReadAheadTest {
   }
 
   private VersionedStore open() {
-    Tables onDisk =
-        proxy(
-            Tables.class,
-            (self, method, arguments) ->
-                switch (method.getName()) {
-                  case "read" -> onDisk(tables.read());
-                  case "write" -> onDisk(tables.write());
-                  default -> method.invoke(tables, arguments);
-                });
-    return VersionedStore.openStepped(onDisk, KINDS, 64 << 20, () -> Long.MAX_VALUE);
+    return VersionedStore.openStepped(onDisk(), KINDS, 64 << 20, () -> Long.MAX_VALUE);
+  }
+
+  private Tables onDisk() {
+    return proxy(
+        Tables.class,
+        (self, method, arguments) ->
+            switch (method.getName()) {
+              case "read" -> onDisk(tables.read());
+              case "write" -> onDisk(tables.write());
+              default -> method.invoke(tables, arguments);
+            });
   }
 
   private TablesReader onDisk(TablesReader reader) {

@@ -1,0 +1,117 @@
+package heartwood.server.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.storage.Tables;
+import heartwood.storage.TablesReader;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.Preloader;
+import heartwood.storage.version.VersionedStore;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What waits for the disk add to the estimate of a replay, over a disk that the test plays. */
+class ReplayTimeTest implements Preloader {
+  private static final long DISK_NANOS = 5_000_000;
+
+  private final MemoryTables memory = new MemoryTables();
+  private boolean fitsIntoMemory;
+  private boolean isCold;
+  private long diskReads;
+  private long reportedReads;
+  private long firstWaitNanos;
+  private final VersionedStore store =
+      VersionedStore.open(onDisk(), Keyspace.rowKinds(), 64 << 20, () -> 0, this);
+  private final Replica replica = new Replica(memory, store, Replica.DATA);
+
+  @BeforeEach
+  void initialize() {
+    replica.write(1000, "c SET first 1");
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void waitsCountIfTheStateDoesNotFitIntoMemory() {
+    assertThat(replayNanosOfAColdWrite()).isGreaterThanOrEqualTo(firstWaitNanos);
+    assertThat(firstWaitNanos).isPositive();
+  }
+
+  @Test
+  void onlyCpuTimeCountsIfAReplayCanPreloadTheState() {
+    fitsIntoMemory = true;
+    long cpuBefore = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+
+    long nanos = replayNanosOfAColdWrite();
+
+    long cpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - cpuBefore;
+    assertThat(nanos).isPositive().isLessThanOrEqualTo(cpuNanos);
+  }
+
+  @Test
+  void writesAskForAPreloadButReadsDoNot() {
+    isCold = true;
+    replica.state.executeReads(replica.batch("c MGET a b c d e f g h"));
+    assertThat(reportedReads).isZero();
+    long before = diskReads;
+
+    replica.write(1000, "c SET k 1");
+
+    assertThat(reportedReads).isPositive().isEqualTo(diskReads - before);
+  }
+
+  private long replayNanosOfAColdWrite() {
+    isCold = true;
+    long before = store.replayNanos();
+    replica.write(1000, "c SET k 1");
+    return store.replayNanos() - before;
+  }
+
+  @Override
+  public void onDiskReads(long pages) {
+    reportedReads += pages;
+  }
+
+  @Override
+  public boolean isPossible() {
+    return fitsIntoMemory;
+  }
+
+  private Tables onDisk() {
+    return proxy(
+        Tables.class,
+        (self, method, arguments) ->
+            method.getName().equals("read")
+                ? onDisk(memory.read())
+                : method.invoke(memory, arguments));
+  }
+
+  private TablesReader onDisk(TablesReader reader) {
+    return proxy(
+        TablesReader.class,
+        (self, method, arguments) -> {
+          if (isCold && method.getName().equals("get")) {
+            long began = System.nanoTime();
+            LockSupport.parkNanos(DISK_NANOS);
+            firstWaitNanos = firstWaitNanos > 0 ? firstWaitNanos : System.nanoTime() - began;
+            diskReads++;
+          }
+          return method.getName().equals("diskReads")
+              ? diskReads
+              : method.invoke(reader, arguments);
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
