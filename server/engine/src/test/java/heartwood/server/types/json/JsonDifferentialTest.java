@@ -23,15 +23,15 @@ import org.junit.jupiter.api.Test;
  * The same random JSON commands here and in Kvrocks, where that agrees with RedisJSON. {@code
  * -Dseed=…} replays a run, and {@code -Dcommands=…} makes it longer.
  *
- * <p>Kvrocks has its own errors, and no NUMPOWBY, {@code =~} or RESP3 forms of RedisJSON. Its
- * legacy paths reply like JSONPath.
+ * <p>Kvrocks has its own errors, another syntax for {@code =~}, and no NUMPOWBY, legacy paths or
+ * RESP3 forms. The class names its other differences where it leaves them out.
  */
 @Tag("long")
 class JsonDifferentialTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int COMMANDS = Integer.getInteger("commands", 10_000);
 
-  /** Each line of the pattern begins with what Kvrocks does. */
+  /** Commands that are left out. The comments say what Kvrocks does. */
   private static final Pattern DIFFERENT =
       Pattern.compile(
           """
@@ -44,7 +44,7 @@ class JsonDifferentialTest {
           | JSON.GET (\\s\\S+){3}
           # It edits nested matches in another order.
           | JSON.(?!M?GET|TYPE|RESP|OBJ|...LEN) .* \\.\\. .*
-          # It compares a missing member as null.
+          # Its filters do not test the members of an object, most of which pass this one.
           | .* != .*
           # It finds nothing before the first element.
           | .* \\[-2] .*
