@@ -147,7 +147,7 @@ class BenchCommandTest {
         "--clients=2",
         "--keys=50",
         "--warm-up=1ms",
-        "--for=100ms",
+        "--for=1s",
         "--rounds=1",
         "--config=history-retention=1h",
         "--checkpoint",
