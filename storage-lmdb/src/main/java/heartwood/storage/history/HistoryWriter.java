@@ -117,7 +117,7 @@ public final class HistoryWriter {
 
   /** Whether a crash has left an incomplete checkpoint. */
   public boolean hasUnfinished(TablesView view) {
-    return UnfinishedRun.slot(view, runTables.list()) >= 0;
+    return runTables.hasUnfinished(view);
   }
 
   /** Visits the versions in the run of a checkpoint that a crash interrupted. */

@@ -58,6 +58,11 @@ public final class RunTables {
     return new RunReader(this, view, runs);
   }
 
+  /** Whether a checkpoint has written a part of its run, and is not complete. */
+  public boolean hasUnfinished(TablesView view) {
+    return UnfinishedRun.slot(view, list) >= 0;
+  }
+
   /**
    * Reads every version of every run. Returns how many there are.
    *

@@ -55,7 +55,7 @@ public record StateCheck(
         throw new StorageException.Corrupt("the tables contain no state");
       }
       Applied applied = MetaRows.applied(reader, meta);
-      boolean isWhole = undo.isEmpty(reader);
+      boolean isWhole = undo.isEmpty(reader) && !runs.hasUnfinished(reader);
       return new StateCheck(
           applied,
           rows(reader, current, isWhole ? applied.revision() : Long.MAX_VALUE),

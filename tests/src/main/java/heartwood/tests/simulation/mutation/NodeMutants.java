@@ -81,7 +81,7 @@ final class NodeMutants {
         node(
             "keeps half a checkpoint",
             DRIVER,
-            "UnfinishedCheckpoint.rollBack(tables, target, sliceSize);",
+            "UnfinishedCheckpoint.rollBack(tables, target, sliceSize, preloader);",
             ""),
         node("forgets the revision at a start", PRESENT, "    revision = stored.revision();\n", ""),
         node("forgets the time at a start", PRESENT, "    stampMillis = stored.stamp();\n", ""),
