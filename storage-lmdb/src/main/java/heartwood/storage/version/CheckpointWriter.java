@@ -276,7 +276,9 @@ final class CheckpointWriter implements AutoCloseable {
     isRowBegun = false;
     versionsWritten++;
     if (rows.isDeletion()) {
-      writer.delete(target.current, rows.key());
+      if (!isRowNew) {
+        writer.delete(target.current, rows.key());
+      }
       wrote(key.length);
     } else {
       ByteBuffer value = rows.bornAndValue();
@@ -313,7 +315,8 @@ final class CheckpointWriter implements AutoCloseable {
                   key,
                   CurrentRow.born(before),
                   CurrentRow.value(before.duplicate()));
-      if (isSliced && !isKept) {
+      boolean staysAbsent = isRowNew && rows.isDeletion();
+      if (isSliced && !isKept && !staysAbsent) {
         noteUndo(writer, key, before);
       }
     }
