@@ -9,6 +9,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.ValueComparison;
 import heartwood.server.keyspace.collection.Unit;
 import heartwood.server.keyspace.collection.UnitType;
+import heartwood.server.keyspace.limit.LargeChangeException;
 import heartwood.server.keyspace.limit.Slice;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public final class KeyConflicts {
   private final KeyPast past;
   private final long top;
   private final List<Conflict> found = new ArrayList<>();
+  private long readBytes;
 
   public KeyConflicts(Keyspace keyspace, Damage damage, Damage.Operations operations, byte[] key) {
     this.past = new KeyPast(keyspace, damage, operations, key);
@@ -108,10 +110,20 @@ public final class KeyConflicts {
     return trace;
   }
 
-  /** Repeats a step until it returns true. A long read moves to another thread meanwhile. */
+  /**
+   * Repeats a step until it returns true. A long read moves to another thread meanwhile. Inside a
+   * write it cannot, so there the command budget limits it.
+   */
   private void complete(Predicate<Slice> step) {
-    while (!step.test(Slice.ofRows(SLICE_ROWS))) {
-      past.keyspace.budget().willVisit(SLICE_ROWS);
+    Keyspace keyspace = past.keyspace;
+    for (Slice slice = Slice.ofRows(SLICE_ROWS);
+        !step.test(slice);
+        slice = Slice.ofRows(SLICE_ROWS)) {
+      keyspace.budget().willVisit(SLICE_ROWS);
+      readBytes += slice.takenBytes();
+      if (keyspace.budget().isWrite() && readBytes > keyspace.meter().budgetBytes()) {
+        throw LargeChangeException.overBudget(keyspace.meter().budgetBytes());
+      }
     }
   }
 

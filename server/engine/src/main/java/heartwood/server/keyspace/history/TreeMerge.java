@@ -29,6 +29,7 @@ final class TreeMerge implements Merge {
   private final List<byte[]> path = new ArrayList<>();
   private BiConsumer<List<byte[]>, WriteRun> listener = (names, run) -> {};
   private @Nullable Tree merged;
+  private boolean isJudged;
   private boolean hasRestored;
   private long conflicts;
 
@@ -67,14 +68,21 @@ final class TreeMerge implements Merge {
     if (!trace.advance(slice)) {
       return false;
     }
-    if (merged == null) {
+    if (!isJudged) {
       RevisionMeter meter = past.keyspace.meter();
       if (meter.isOn() && meter.heldBytes() > meter.budgetBytes() / 2) {
         throw new NotMergeableException(); // The other keys of the switch have taken its memory.
       }
-      merged = trace.now();
-      merge(trace.root, merged, true);
+      long mark = meter.collectedBytes();
+      Tree now = trace.now();
+      merge(trace.root, now, true);
       trace.closeVersions();
+      isJudged = true;
+      if (hasRestored) {
+        merged = now;
+      } else {
+        meter.dropCollectedSince(mark);
+      }
     }
     return true;
   }

@@ -52,6 +52,10 @@ public final class Slice {
     takenBytes += ROW_BYTES * count + bytes;
   }
 
+  public long takenBytes() {
+    return takenBytes;
+  }
+
   /** Whether it has refused some work. */
   public boolean isUsedUp() {
     return isUsedUp;

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
+import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.SlicedRewind;
 import heartwood.server.command.TreeSink;
 import heartwood.server.command.data.SteppedServer;
+import heartwood.server.command.transaction.QueuedCommand;
+import heartwood.server.command.transaction.TransactionCommands;
+import heartwood.server.command.transaction.TransactionRequest;
 import heartwood.server.keyspace.author.Author;
 import heartwood.server.keyspace.job.JobLimits;
 import heartwood.storage.version.VersionedStore;
@@ -142,6 +146,38 @@ class JsonHistoryTest extends SteppedServer {
   }
 
   @Test
+  void loggedTransactionCannotReadUnlimitedHistoryForConflicts() {
+    server.setBudget(2 << 20);
+    write("JSON.SET k $ {`n`:0}");
+    String line =
+        "TIMELINE CONFLICTS k @%d @%d ONCONFLICT MERGE"
+            .formatted(server.revision, server.revision + 1);
+    IntStream.range(0, 25).forEach(i -> write("JSON.SET k $ [`" + i + "x".repeat(60_000) + "`]"));
+    Arguments args = Arguments.of(CommandLine.parse(line));
+    var queued = new QueuedCommand(requireNonNull(DataServer.TABLE.lookup(args)), args);
+    CommandSpec exec = TransactionCommands.of(DataServer.TABLE).run();
+
+    assertThat(step(exec, TransactionRequest.of(List.of(), List.of(queued)))).contains("budget");
+    assertThat(call(line)).contains("member");
+  }
+
+  @Test
+  void mergeOfManyLargeDocumentsLeavesTheRestForAnotherRun() {
+    server.setBudget(4 << 20);
+    List<String> keys = IntStream.range(0, 30).mapToObj(i -> "k" + i).toList();
+    keys.forEach(key -> write("JSON.SET " + key + " $ {`a`:`" + "x".repeat(200_000) + "`}"));
+    long to = server.revision;
+    keys.forEach(key -> write("JSON.SET " + key + " $.a 0"));
+    String interval = " TO @" + to + " UNTIL @" + server.revision + " ONCONFLICT MERGE";
+    keys.forEach(key -> write("JSON.SET " + key + " $.b 1"));
+
+    assertThat(rewind(String.join(" ", keys) + interval)).contains("merged", "skipped");
+    IntStream.range(0, 4).forEach(i -> rewind(String.join(" ", keys) + interval));
+
+    keys.forEach(key -> assertThat(call("JSON.STRLEN " + key + " a")).isEqualTo("200000"));
+  }
+
+  @Test
   void rewindSeesThatDocumentsInOtherLayoutsAreEqual() {
     write("JSON.SET k $ [1]");
     long to = server.revision;
@@ -192,10 +228,13 @@ class JsonHistoryTest extends SteppedServer {
   }
 
   private String step(int id, Arguments args) {
+    return step(requireNonNull(DataServer.TABLE.byId(id)), args);
+  }
+
+  private String step(CommandSpec spec, Arguments args) {
     TreeSink sink = new TreeSink();
-    var command = requireNonNull(DataServer.TABLE.byId(id)).keyspaceCommand();
-    server.executor.write(
-        command, args, 0, store.write(++server.revision, id), server.context(), sink);
+    var txn = store.write(++server.revision, spec.id());
+    server.executor.write(spec.keyspaceCommand(), args, 0, txn, server.context(), sink);
     server.endEntry();
     return sink.take().toString();
   }

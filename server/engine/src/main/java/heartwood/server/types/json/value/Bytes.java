@@ -66,6 +66,12 @@ final class Bytes {
     return exact;
   }
 
+  /** The array, which stays metered, however small it is. */
+  byte[] keep() {
+    meter.collect(array.length - collectedBytes);
+    return array;
+  }
+
   /** Like {@link #finish}, without a copy. */
   Run finishAsRun() {
     collect(0);

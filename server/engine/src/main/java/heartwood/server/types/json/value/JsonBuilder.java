@@ -37,7 +37,8 @@ public final class JsonBuilder implements JsonSink {
 
   /** The value, which must be complete. */
   public JsonValue build() {
-    return JsonValue.literal(out.array);
+    meter.collect(JsonValue.BYTES);
+    return JsonValue.literal(out.keep());
   }
 
   @Override

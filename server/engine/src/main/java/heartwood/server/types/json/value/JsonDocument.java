@@ -261,9 +261,11 @@ public final class JsonDocument implements Value {
   private JsonValue literalOf(JsonValue value, int depth) {
     JsonValue literal = value;
     if (!value.isLiteral()) {
+      long mark = keyspace.meter().collectedBytes();
       JsonBuilder copy = new JsonBuilder(meter);
       value.emit(copy);
       literal = copy.build();
+      keyspace.meter().dropCollectedSince(mark); // It is garbage after the edit.
     }
     meter.steps(50 + 2L * (literal.end - literal.at));
     if (depth > 0 && depth + literal.height() > JsonValue.MAX_DEPTH) {

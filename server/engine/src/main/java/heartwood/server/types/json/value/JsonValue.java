@@ -323,8 +323,7 @@ public final class JsonValue {
   }
 
   PageTree tree() {
-    long root = Encoding.varint(bytes, firstEntry()) << Pages.SPACING_BITS;
-    return new PageTree(pages(), tag, root);
+    return new PageTree(pages(), tag, Encoding.varint(bytes, firstEntry()));
   }
 
   NameIndex names() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * time. A lookup reads one bucket. Confined to the thread of its keyspace.
  *
  * <pre>
- *   page root + 1 + bucket   03 │ for each member: hash of its name 4 │ position 4
+ *   page root + 2^43 (bucket + 1)   03 │ for each member: hash of its name 4 │ position 4
  * </pre>
  *
  * @param root the page of the object's {@link PageTree}
@@ -118,7 +118,7 @@ record NameIndex(Pages pages, long root, int size) {
   }
 
   private long page(int bucket) {
-    return root + 1 + bucket;
+    return root + ((bucket + 1L) << Pages.COUNT_BITS);
   }
 
   private static int bucketCount(int members) {

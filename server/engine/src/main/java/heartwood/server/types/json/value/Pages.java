@@ -20,8 +20,8 @@ import java.util.TreeSet;
  * </pre>
  */
 final class Pages {
-  /** The numbers of pages are this far apart. Those between belong to a {@link NameIndex}. */
-  static final int SPACING_BITS = 20;
+  /** The low bits of a page's number count allocations. A {@link NameIndex} uses the others. */
+  static final int COUNT_BITS = 43;
 
   private static final byte KIND = 1;
   private static final byte[] DELETED = {};
@@ -94,9 +94,8 @@ final class Pages {
 
   /** Stores a new page, and returns its number. */
   long add(byte[] content) {
-    long page = ++count << SPACING_BITS;
-    create(page, content);
-    return page;
+    create(++count, content);
+    return count;
   }
 
   /** Stores a page that does not exist. */
@@ -128,7 +127,7 @@ final class Pages {
       meter.collect(-content.length); // The transaction counts it from now on.
       if (content.length > 0) {
         keyspace.writer().putElement(entry, rawKey, content);
-      } else if (page >> SPACING_BITS <= storedCount) {
+      } else if (page % (1L << COUNT_BITS) <= storedCount) {
         keyspace.writer().deleteElement(entry, rawKey);
       }
     }

@@ -99,8 +99,7 @@ record ValueWriter(Pages pages) {
     return reference;
   }
 
-  private byte[] reference(byte tag, int size, long root) {
-    long page = root >> Pages.SPACING_BITS;
+  private byte[] reference(byte tag, int size, long page) {
     return new Bytes(pages.meter, MAX_HEAD_BYTES)
         .add((byte) (tag + Encoding.PAGED))
         .addVarint(Varint.length(size) + Varint.length(page))
