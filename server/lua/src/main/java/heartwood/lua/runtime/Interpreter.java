@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * loop, so the depth of a script's recursion does not depend on Java's stack, and a coroutine is
  * stopped by leaving the loop.
  *
- * <p>{@link #execute} must stay below 8000 bytes of bytecode: HotSpot does not compile larger
- * methods. Rare cases are therefore handled by {@link Operations}.
+ * <p>{@link #execute} has only the simplest instructions. The JIT compiles that loop at least
+ * twice, and its work grows faster than the code that it inlines there. So the other instructions
+ * are in methods that are too long to be inlined. Rare cases are handled by {@link Operations}.
  */
 final class Interpreter {
   private final LuaState state;
@@ -46,61 +47,11 @@ final class Interpreter {
         int op = Opcode.op(instruction);
         switch (op) {
           case Opcode.MOVE -> r[a] = value(b, r, k);
-          case Opcode.LOAD_NIL -> Arrays.fill(r, a, a + b, null);
           case Opcode.NEW_CELL -> r[a] = new Cell(r[a]);
           case Opcode.GET_CELL -> r[a] = cell(r[b]).value;
           case Opcode.SET_CELL -> cell(r[a]).value = value(b, r, k);
           case Opcode.GET_UPVALUE -> r[a] = frame.closure.upvalues[b].value;
           case Opcode.SET_UPVALUE -> frame.closure.upvalues[a].value = value(b, r, k);
-          case Opcode.GET_GLOBAL -> {
-            Object found = state.globals.get((LuaString) constant(b, k));
-            if (found == null) {
-              frame.pc = pc;
-              found = operations.index(state.globals, constant(b, k), -1);
-            }
-            r[a] = found;
-          }
-          case Opcode.SET_GLOBAL -> {
-            frame.pc = pc;
-            operations.setIndex(state.globals, k[a], value(b, r, k), -1);
-          }
-          case Opcode.GET_INDEX -> {
-            Object indexed = value(b, r, k);
-            Object key = value(c, r, k);
-            meter.find(key);
-            Object found = indexed instanceof LuaTable table ? table.get(key) : null;
-            if (found == null) {
-              frame.pc = pc;
-              found = operations.index(indexed, key, b);
-            }
-            r[a] = found;
-          }
-          case Opcode.SET_INDEX -> {
-            Object key = value(b, r, k);
-            meter.find(key);
-            if (r[a] instanceof LuaTable table
-                && table.isPlain()
-                && (key instanceof LuaString
-                    || (key instanceof Double number && !number.isNaN()))) {
-              Object stored = value(c, r, k);
-              meter.onStore(table, key, stored, table.set(key, stored));
-            } else {
-              frame.pc = pc;
-              operations.setIndex(r[a], key, value(c, r, k), a);
-            }
-          }
-          case Opcode.SELF -> {
-            Object self = value(b, r, k);
-            frame.pc = pc;
-            Object method = operations.index(self, value(c, r, k), b);
-            r[a + 1] = self;
-            r[a] = method;
-          }
-          case Opcode.NEW_TABLE -> {
-            meter.allocate(Sizes.TABLE + (long) Sizes.ARRAY_SLOT * b + (long) Sizes.HASH_SLOT * c);
-            r[a] = new LuaTable(b, c);
-          }
-          case Opcode.SET_LIST -> operations.setList(frame, a, b, c);
           case Opcode.ADD,
               Opcode.SUBTRACT,
               Opcode.MULTIPLY,
@@ -111,22 +62,10 @@ final class Interpreter {
               r[a] = Operations.arithmetic(op, x, y);
             } else {
               frame.pc = pc;
-              r[a] = operations.arithmetic(op, value(b, r, k), value(c, r, k), b, c);
+              perform(frame, op, a, b, c);
             }
           }
-          case Opcode.NEGATE -> {
-            frame.pc = pc;
-            r[a] = operations.negate(value(b, r, k), b);
-          }
           case Opcode.NOT -> r[a] = !Conversions.isTrue(value(b, r, k));
-          case Opcode.LENGTH -> {
-            frame.pc = pc;
-            r[a] = operations.length(value(b, r, k), b);
-          }
-          case Opcode.CONCAT -> {
-            frame.pc = pc;
-            r[a] = operations.concat(r, b, c);
-          }
           case Opcode.JUMP -> pc = a;
           case Opcode.JUMP_IF -> {
             if (Conversions.isTrue(value(b, r, k))) {
@@ -138,53 +77,35 @@ final class Interpreter {
               pc = a;
             }
           }
-          case Opcode.JUMP_EQUAL, Opcode.JUMP_NOT_EQUAL -> {
+          case Opcode.JUMP_EQUAL,
+              Opcode.JUMP_NOT_EQUAL,
+              Opcode.JUMP_LESS,
+              Opcode.JUMP_NOT_LESS,
+              Opcode.JUMP_AT_MOST,
+              Opcode.JUMP_NOT_AT_MOST,
+              Opcode.FOR_PREPARE,
+              Opcode.FOR_EACH -> {
             frame.pc = pc;
-            if (operations.isEqual(value(b, r, k), value(c, r, k)) == (op == Opcode.JUMP_EQUAL)) {
+            if (jumps(op, b, c, r, k)) {
               pc = a;
             }
           }
-          case Opcode.JUMP_LESS, Opcode.JUMP_NOT_LESS -> {
+          case Opcode.GET_GLOBAL,
+              Opcode.SET_GLOBAL,
+              Opcode.GET_INDEX,
+              Opcode.SET_INDEX,
+              Opcode.SELF -> {
             frame.pc = pc;
-            if (operations.isLess(value(b, r, k), value(c, r, k)) == (op == Opcode.JUMP_LESS)) {
-              pc = a;
-            }
-          }
-          case Opcode.JUMP_AT_MOST, Opcode.JUMP_NOT_AT_MOST -> {
-            frame.pc = pc;
-            if (operations.isAtMost(value(b, r, k), value(c, r, k))
-                == (op == Opcode.JUMP_AT_MOST)) {
-              pc = a;
-            }
+            access(op, a, b, c, r, k);
           }
           case Opcode.CALL, Opcode.TAIL_CALL -> {
             frame.pc = pc;
-            int count = b == Opcode.OPEN ? frame.top - a - 1 : b;
-            @Nullable Object[] source = r;
-            int from = a + 1;
-            Object callee = r[a];
-            if (!(callee instanceof LuaFunction)) {
-              callee = operations.callMetamethod(callee, a);
-              source = new @Nullable Object[count + 1];
-              System.arraycopy(r, a, source, 0, count + 1);
-              from = 0;
-              count++;
+            Frame next = call(frame, op, a, b, c);
+            if (next == null) {
+              return Coroutine.YIELDED;
             }
-            if (callee instanceof Closure closure) {
-              if (op == Opcode.TAIL_CALL) {
-                state.replaceBy(frame, closure, source, from, count);
-              } else {
-                frame = state.push(closure, source, from, count, false);
-              }
-              isSameFrame = false;
-            } else {
-              Object result = state.callNative(frame, (NativeFunction) callee, source, from, count);
-              if (result == Coroutine.YIELDED) {
-                return result;
-              }
-              state.storeResults(frame, a, c, result);
-              r = frame.registers;
-            }
+            frame = next;
+            isSameFrame = false;
           }
           case Opcode.RETURN -> {
             int count = b == Opcode.OPEN ? frame.top - a : b;
@@ -196,11 +117,6 @@ final class Interpreter {
             frame = caller;
             isSameFrame = false;
           }
-          case Opcode.FOR_PREPARE -> {
-            frame.pc = pc;
-            operations.prepareLoop(r, b);
-            pc = a;
-          }
           case Opcode.FOR_LOOP -> {
             double step = number(r[b + 2]);
             double next = number(r[b]) + step;
@@ -211,23 +127,135 @@ final class Interpreter {
               pc = a;
             }
           }
-          case Opcode.FOR_EACH -> {
+          default -> {
             frame.pc = pc;
-            operations.iterate(r, b, c);
-            if (r[b + 3] != null) {
-              r[b + 2] = r[b + 3];
-              pc = a;
-            }
-          }
-          case Opcode.CLOSURE -> r[a] = newClosure(prototype.functions()[b], frame);
-          case Opcode.VARARG -> {
-            state.store(frame, a, b, frame.varargs, 0, frame.varargs.length);
+            perform(frame, op, a, b, c);
             r = frame.registers;
           }
-          case Opcode.VARARG_TABLE -> r[a] = operations.varargTable(frame.varargs);
-          default -> throw new AssertionError(op);
         }
       }
+    }
+  }
+
+  /** Runs an instruction that may jump, and returns whether it does. */
+  private boolean jumps(int op, int b, int c, @Nullable Object[] r, @Nullable Object[] k) {
+    return switch (op) {
+      case Opcode.JUMP_EQUAL, Opcode.JUMP_NOT_EQUAL ->
+          operations.isEqual(value(b, r, k), value(c, r, k)) == (op == Opcode.JUMP_EQUAL);
+      case Opcode.JUMP_LESS, Opcode.JUMP_NOT_LESS ->
+          operations.isLess(value(b, r, k), value(c, r, k)) == (op == Opcode.JUMP_LESS);
+      case Opcode.JUMP_AT_MOST, Opcode.JUMP_NOT_AT_MOST ->
+          operations.isAtMost(value(b, r, k), value(c, r, k)) == (op == Opcode.JUMP_AT_MOST);
+      case Opcode.FOR_PREPARE -> {
+        operations.prepareLoop(r, b);
+        yield true;
+      }
+      case Opcode.FOR_EACH -> {
+        operations.iterate(r, b, c);
+        if (r[b + 3] != null) {
+          r[b + 2] = r[b + 3];
+        }
+        yield r[b + 3] != null;
+      }
+      default -> throw new AssertionError(op);
+    };
+  }
+
+  /** Runs an instruction that reads or writes a table. */
+  private void access(int op, int a, int b, int c, @Nullable Object[] r, @Nullable Object[] k) {
+    switch (op) {
+      case Opcode.GET_GLOBAL -> {
+        Object found = state.globals.get((LuaString) constant(b, k));
+        if (found == null) {
+          found = operations.index(state.globals, constant(b, k), -1);
+        }
+        r[a] = found;
+      }
+      case Opcode.SET_GLOBAL -> operations.setIndex(state.globals, k[a], value(b, r, k), -1);
+      case Opcode.GET_INDEX -> {
+        Object indexed = value(b, r, k);
+        Object key = value(c, r, k);
+        meter.find(key);
+        Object found = indexed instanceof LuaTable table ? table.get(key) : null;
+        if (found == null) {
+          found = operations.index(indexed, key, b);
+        }
+        r[a] = found;
+      }
+      case Opcode.SET_INDEX -> {
+        Object key = value(b, r, k);
+        meter.find(key);
+        if (r[a] instanceof LuaTable table
+            && table.isPlain()
+            && (key instanceof LuaString || (key instanceof Double number && !number.isNaN()))) {
+          Object stored = value(c, r, k);
+          meter.onStore(table, key, stored, table.set(key, stored));
+        } else {
+          operations.setIndex(r[a], key, value(c, r, k), a);
+        }
+      }
+      case Opcode.SELF -> {
+        Object self = value(b, r, k);
+        Object method = operations.index(self, value(c, r, k), b);
+        r[a + 1] = self;
+        r[a] = method;
+      }
+      default -> throw new AssertionError(op);
+    }
+  }
+
+  /** Runs a call. Returns the frame that runs next, or null if the coroutine has yielded. */
+  private @Nullable Frame call(Frame frame, int op, int a, int b, int c) {
+    int count = b == Opcode.OPEN ? frame.top - a - 1 : b;
+    @Nullable Object[] source = frame.registers;
+    int from = a + 1;
+    Object callee = source[a];
+    if (!(callee instanceof LuaFunction)) {
+      callee = operations.callMetamethod(callee, a);
+      source = Arrays.copyOfRange(source, a, a + count + 1);
+      from = 0;
+      count++;
+    }
+    if (callee instanceof Closure closure) {
+      if (op == Opcode.CALL) {
+        return state.push(closure, source, from, count, false);
+      }
+      state.replaceBy(frame, closure, source, from, count);
+      return frame;
+    }
+    Object result = state.callNative(frame, (NativeFunction) callee, source, from, count);
+    if (result == Coroutine.YIELDED) {
+      return null;
+    }
+    state.storeResults(frame, a, c, result);
+    return frame;
+  }
+
+  /** Runs any other instruction. It may replace the frame's registers. */
+  private void perform(Frame frame, int op, int a, int b, int c) {
+    @Nullable Object[] k = frame.closure.prototype.constants();
+    @Nullable Object[] r = frame.registers;
+    switch (op) {
+      case Opcode.ADD,
+          Opcode.SUBTRACT,
+          Opcode.MULTIPLY,
+          Opcode.DIVIDE,
+          Opcode.MODULO,
+          Opcode.POWER ->
+          r[a] = operations.arithmetic(op, value(b, r, k), value(c, r, k), b, c);
+      case Opcode.LOAD_NIL -> Arrays.fill(r, a, a + b, null);
+      case Opcode.NEW_TABLE -> {
+        meter.allocate(Sizes.TABLE + (long) Sizes.ARRAY_SLOT * b + (long) Sizes.HASH_SLOT * c);
+        r[a] = new LuaTable(b, c);
+      }
+      case Opcode.SET_LIST -> operations.setList(frame, a, b, c);
+      case Opcode.NEGATE -> r[a] = operations.negate(value(b, r, k), b);
+      case Opcode.LENGTH -> r[a] = operations.length(value(b, r, k), b);
+      case Opcode.CONCAT -> r[a] = operations.concat(r, b, c);
+      case Opcode.CLOSURE -> r[a] = newClosure(frame.closure.prototype.functions()[b], frame);
+      case Opcode.VARARG -> state.store(frame, a, b, frame.varargs, 0, frame.varargs.length);
+      case Opcode.VARARG_TABLE -> r[a] = operations.varargTable(frame.varargs);
+      default -> throw new AssertionError(op);
     }
   }
 
