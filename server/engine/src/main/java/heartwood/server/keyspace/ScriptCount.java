@@ -13,6 +13,8 @@ public final class ScriptCount {
   /** The count including the open revision. */
   private long current;
 
+  private Object edition = new Object();
+
   void load(ReadTxn txn) {
     byte[] from = {KeyLayout.SCRIPT, KeyLayout.SCRIPT_BODY};
     current = 0;
@@ -22,14 +24,22 @@ public final class ScriptCount {
       }
     }
     keep();
+    edition = new Object();
   }
 
   public long get() {
     return current;
   }
 
+  /** Stays the same object for as long as no script is added, replaced or removed. */
+  public Object edition() {
+    return edition;
+  }
+
+  /** Called for each change of the scripts, even if their number stays the same. */
   public void add(long scripts) {
     current += scripts;
+    edition = new Object();
   }
 
   void keep() {
@@ -38,5 +48,6 @@ public final class ScriptCount {
 
   void discard() {
     current = kept;
+    edition = new Object();
   }
 }

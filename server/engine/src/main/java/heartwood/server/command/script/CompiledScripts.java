@@ -2,6 +2,7 @@ package heartwood.server.command.script;
 
 import heartwood.server.command.CommandException;
 import heartwood.server.keyspace.KeyLayout;
+import heartwood.server.keyspace.ScriptCount;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.function.Function;
@@ -21,8 +22,13 @@ final class CompiledScripts {
   /** An entry of the map, with its key. */
   private static final int ENTRY_BYTES = 200;
 
+  /**
+   * @param edition a {@link ScriptCount#edition} in which the state has this script, or null
+   */
+  private record Entry(Script script, @Nullable Object edition) {}
+
   /** By a script's SHA-1 or a library's name, the least recently used first. */
-  private final LinkedHashMap<ByteBuffer, Script> scripts = new LinkedHashMap<>(64, 0.75f, true);
+  private final LinkedHashMap<ByteBuffer, Entry> scripts = new LinkedHashMap<>(64, 0.75f, true);
 
   private long bytes;
 
@@ -33,7 +39,7 @@ final class CompiledScripts {
       return found;
     }
     Script script = compiler.apply(copyOf(text));
-    add(key, script);
+    add(key, script, null);
     return script;
   }
 
@@ -55,16 +61,25 @@ final class CompiledScripts {
    *     SHA-1
    */
   synchronized @Nullable Script find(byte[] sha1, ByteBuffer text) {
-    Script script = scripts.get(ByteBuffer.wrap(sha1));
-    return script != null && script.hasText(text) ? script : null;
+    Entry entry = scripts.get(ByteBuffer.wrap(sha1));
+    return entry != null && entry.script.hasText(text) ? entry.script : null;
   }
 
-  synchronized void add(byte[] sha1, Script script) {
-    Script former = scripts.put(ByteBuffer.wrap(sha1), script);
-    bytes += bytesOf(script) - (former == null ? 0 : bytesOf(former));
+  /**
+   * The script that was added with this edition of the state's scripts. That saves reading and
+   * comparing its text, which often has tens of kilobytes.
+   */
+  synchronized @Nullable Script findStored(byte[] sha1, Object edition) {
+    Entry entry = scripts.get(ByteBuffer.wrap(sha1));
+    return entry != null && edition.equals(entry.edition) ? entry.script : null;
+  }
+
+  synchronized void add(byte[] sha1, Script script, @Nullable Object edition) {
+    Entry former = scripts.put(ByteBuffer.wrap(sha1), new Entry(script, edition));
+    bytes += bytesOf(script) - (former == null ? 0 : bytesOf(former.script));
     var oldest = scripts.values().iterator();
     while (bytes > MAX_BYTES && scripts.size() > 1) {
-      bytes -= bytesOf(oldest.next());
+      bytes -= bytesOf(oldest.next().script);
       oldest.remove();
     }
   }

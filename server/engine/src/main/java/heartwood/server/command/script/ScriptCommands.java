@@ -68,12 +68,26 @@ public final class ScriptCommands {
       throw new CommandException(UNKNOWN);
     }
     int keyCount = requireKeyCount(args);
-    ByteBuffer known = new ScriptBodies(keyspace).find(sha1);
-    if (known == null) {
+    ScriptThread.run(
+        () -> run(requireStored(sha1, keyspace), sha1, args, keyCount, keyspace, isRead, reply));
+  }
+
+  private Script requireStored(byte[] sha1, Keyspace keyspace) {
+    // Only a keyspace that writes sees every change of the scripts.
+    Object edition = keyspace.isWriting() ? keyspace.scripts().edition() : null;
+    Script script = edition == null ? null : compiled.findStored(sha1, edition);
+    if (script != null) {
+      return script;
+    }
+    ByteBuffer text = new ScriptBodies(keyspace).find(sha1);
+    if (text == null) {
       throw new CommandException(UNKNOWN);
     }
-    ScriptThread.run(
-        () -> run(compile(sha1, known), sha1, args, keyCount, keyspace, isRead, reply));
+    script = compile(sha1, text);
+    if (edition != null) {
+      compiled.add(sha1, script, edition);
+    }
+    return script;
   }
 
   static int requireKeyCount(Arguments args) {

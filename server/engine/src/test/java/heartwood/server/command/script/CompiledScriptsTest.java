@@ -16,7 +16,7 @@ class CompiledScriptsTest {
     int count = (int) (CompiledScripts.MAX_BYTES / 400); // Each takes more than 400 bytes.
 
     for (int i = 0; i <= count; i++) {
-      cache.add(key(i), script);
+      cache.add(key(i), script, null);
     }
 
     assertThat(cache.find(key(0), ByteBuffer.wrap(text))).isNull();

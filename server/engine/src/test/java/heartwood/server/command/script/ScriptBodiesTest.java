@@ -1,10 +1,14 @@
 package heartwood.server.command.script;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.TreeSink;
 import heartwood.server.keyspace.script.ScriptBodies;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which scripts the cluster knows, and for how long. */
@@ -59,6 +63,41 @@ class ScriptBodiesTest {
     server.reload();
 
     assertThat(call("EVALSHA " + sha1("return KEYS[1]") + " 1 k")).isEqualTo("\"k\"");
+  }
+
+  @Test
+  void aScriptThatRanIsNotReadAgainUntilTheScriptsChange() {
+    String run = "EVALSHA " + sha1("return 1") + " 0";
+    call("SCRIPT LOAD \"return 1\"");
+    long first = readsOf(run);
+
+    assertThat(readsOf(run)).isEqualTo(first - 1);
+
+    call("SCRIPT FLUSH");
+    assertThat(call(run).toString()).startsWith("-NOSCRIPT");
+  }
+
+  private long readsOf(String line) {
+    long before = server.store.reads();
+    assertThat(call(line)).isEqualTo("1");
+    return server.store.reads() - before;
+  }
+
+  @Test
+  void aScriptThatRanInADiscardedRevisionIsUnknown() {
+    String run = "EVALSHA " + sha1("return 1") + " 0";
+    TreeSink replies = new TreeSink();
+    server.executor.begin(server.store.write(++server.revision), server.context());
+    for (String line : List.of("SCRIPT LOAD \"return 1\"", run)) {
+      Arguments args = Arguments.of(CommandLine.parse(line));
+      server.executor.run(
+          requireNonNull(DataServer.TABLE.lookup(args)).keyspaceCommand(), args, 0, replies);
+      assertThat(replies.take().toString()).doesNotStartWith("-");
+    }
+
+    server.executor.discard();
+
+    assertThat(call(run).toString()).startsWith("-NOSCRIPT");
   }
 
   @Test
