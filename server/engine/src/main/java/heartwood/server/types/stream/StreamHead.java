@@ -203,6 +203,16 @@ public final class StreamHead {
     return place - firstPlace - gaps;
   }
 
+  /** Whether a stream of the given size has an entry at each place from its first to its last. */
+  boolean isDense(long size) {
+    return nextPlace - firstPlace == size;
+  }
+
+  /** The number of places from the first entry to the end of its block. */
+  long placesInFirstBlock() {
+    return endOfBlock(firstPlace) - firstPlace;
+  }
+
   /** Allocates a number for the rows of a group. */
   long takeNumber() {
     return nextNumber++;

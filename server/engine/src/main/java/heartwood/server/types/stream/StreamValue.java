@@ -457,14 +457,25 @@ public final class StreamValue implements Value {
   /** The number of entries in the first block. It is counted once and then cached. */
   private long countFirstBlock() {
     if (head.firstBlockCount() == StreamHead.NOT_COUNTED) {
-      List<StreamEntry> all = new ArrayList<>();
-      collect(all, each -> head.isInFirstBlock(each.place()));
-      head.setFirstBlockCount(all.size());
+      head.setFirstBlockCount(findFirstBlockCount());
       if (isChanged) { // Otherwise saving would create a key version with no visible change.
         save(size());
       }
     }
     return head.firstBlockCount();
+  }
+
+  /** An XTRIM that removes nothing cannot cache the count, and job queues send one for each job. */
+  private long findFirstBlockCount() {
+    long places = head.placesInFirstBlock();
+    if (head.isDense(size()) && places < size()) {
+      // A script's steps must be those of the scan, which also visits the entry after the block.
+      keyspace.budget().willVisit(places + 1);
+      return places;
+    }
+    List<StreamEntry> all = new ArrayList<>();
+    collect(all, each -> head.isInFirstBlock(each.place()));
+    return all.size();
   }
 
   /**

@@ -45,6 +45,21 @@ class QueueCostTest {
     assertThat(call("XPENDING s g")).startsWith("[" + ENTRIES + ",");
   }
 
+  /** The visited rows count as a script's steps, so they are those of release 0.2.0. */
+  @Test
+  void trimmingThatRemovesNothingScansOnlyAStreamWithGaps() {
+    IntStream.rangeClosed(1, 350).forEach(i -> call("XADD s " + i + " f v"));
+    assertThat(call("XTRIM s MAXLEN 250")).isEqualTo("100");
+    long readsBefore = server.store.reads();
+
+    assertThat(call("XTRIM s MAXLEN ~ 151")).isEqualTo("0");
+
+    assertThat(server.keyspace.budget().visitedRows()).isEqualTo(101);
+    assertThat(server.store.reads() - readsBefore).isLessThan(5);
+    call("XDEL s 150");
+    assertThat(call("XTRIM s MAXLEN ~ 150")).isEqualTo("99");
+  }
+
   @Test
   void aDestroyedGroupLeavesNoRows() {
     deliverAll();
