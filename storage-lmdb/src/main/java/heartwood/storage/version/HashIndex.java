@@ -29,8 +29,11 @@ final class HashIndex {
     boolean hasKey(int row, byte[] key);
   }
 
+  /**
+   * @param expectedRows at least 1
+   */
   HashIndex(int expectedRows) {
-    slots = new long[Integer.highestOneBit(Math.max(1024, expectedRows)) * 4];
+    slots = new long[Integer.highestOneBit(expectedRows) * 4];
   }
 
   /** The row of a key, or 0. */

@@ -92,7 +92,7 @@ final class Overlay implements HashIndex.KeyCheck, OrderedIndex.KeyOrder {
 
   /** Creates an overlay that will probably hold this many rows. */
   Overlay(int expectedRows) {
-    hashIndex = new HashIndex(expectedRows);
+    hashIndex = new HashIndex(Math.max(1024, expectedRows));
     heads = new long[Math.max(1024, ArrayGrowth.lengthFor(expectedRows))];
     countBytes();
     bytesWhenEmpty = bytes;

@@ -15,6 +15,9 @@ final class RedoBuffer {
   private static final int INDEX_ABOVE_ROWS = 12;
   private static final int KEEP_ROWS = 1024;
 
+  /** The hash index starts small, because each revision that uses it clears all of it. */
+  private static final int INDEXED_ROWS = 64;
+
   /** The memory overhead of a row in addition to its key and value, here and in the overlay. */
   private static final int ROW_BYTES = 128;
 
@@ -43,7 +46,7 @@ final class RedoBuffer {
   private long bytes;
 
   /** Each place plus one. Has every row of a long list, and none of a short one. */
-  private HashIndex hashIndex = new HashIndex(0);
+  private HashIndex hashIndex = new HashIndex(INDEXED_ROWS);
 
   private final HashIndex.KeyCheck hasKey = (row, key) -> Arrays.equals(keys[row - 1], key);
 
@@ -187,7 +190,7 @@ final class RedoBuffer {
       isFormerKept = new boolean[16];
       operations = new int[16];
       index = newIndex();
-      hashIndex = new HashIndex(0);
+      hashIndex = new HashIndex(INDEXED_ROWS);
     } else {
       if (rowCount > INDEX_ABOVE_ROWS) {
         hashIndex.clear();
