@@ -64,11 +64,11 @@ public final class PackedElements {
   // Positions.
 
   public int first() {
-    return afterVarint(offset + 1);
+    return Varint.skip(bytes, offset + 1);
   }
 
   public int next(int position) {
-    return afterVarint(valueEnd(position));
+    return Varint.skip(bytes, valueEnd(position));
   }
 
   /** The position after the last element. */
@@ -137,14 +137,6 @@ public final class PackedElements {
 
   private long varint(int position) {
     return Varint.get(ByteBuffer.wrap(bytes).position(position));
-  }
-
-  private int afterVarint(int position) {
-    int last = position;
-    while (bytes[last] < 0) {
-      last++;
-    }
-    return last + 1;
   }
 
   // Changes.

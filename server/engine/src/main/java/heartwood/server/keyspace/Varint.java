@@ -37,6 +37,15 @@ public final class Varint {
     throw new IllegalStateException("a number in a row has over 10 bytes");
   }
 
+  /** The offset after the number that begins at an offset. */
+  public static int skip(byte[] source, int offset) {
+    int last = offset;
+    while (source[last] < 0) {
+      last++;
+    }
+    return last + 1;
+  }
+
   /** Zigzag-encodes a number, so that small values of either sign become small unsigned values. */
   public static long zigzag(long value) {
     return value << 1 ^ value >> 63;

@@ -55,6 +55,18 @@ record ListPart(long row, long count, int skipped, int filter) {
     }
   }
 
+  /** The offset after a number of parts. */
+  static int skipAll(byte[] source, int offset, int count) {
+    int next = offset;
+    for (int i = 0; i < count; i++) {
+      next = Varint.skip(source, next);
+      boolean hasSkipped = (source[next] & 1) != 0;
+      next = Varint.skip(source, next);
+      next = hasSkipped ? Varint.skip(source, next) : next;
+    }
+    return next;
+  }
+
   /** Reads up to {@code maxParts} parts, stopping at the end of the buffer. */
   static List<ListPart> getAll(ByteBuffer source, long maxParts) {
     List<ListPart> parts = new ArrayList<>();

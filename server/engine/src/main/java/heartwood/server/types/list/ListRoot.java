@@ -1,11 +1,13 @@
 package heartwood.server.types.list;
 
+import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Varint;
 import heartwood.server.keyspace.collection.ElementRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The payload of a list's metadata row: the elements near both ends, and the parts of the list that
@@ -40,15 +42,65 @@ final class ListRoot {
   private static final class End {
     ElementRun elements = ElementRun.NONE;
 
-    /** The parts of each level from 1 on, from left to right. */
-    final List<List<ListPart>> levels = new ArrayList<>();
+    /** From level 1 on. */
+    final List<Level> levels = new ArrayList<>();
+  }
+
+  /**
+   * The parts of one level at one end. A long list has dozens of parts in its root, and a push or a
+   * pop seldom needs more than one level. So the others stay encoded.
+   */
+  private static final class Level {
+    private final byte[] payload;
+    private final int from;
+    private final int to;
+    private final int storedCount;
+    private @Nullable List<ListPart> decoded;
+
+    /** A level without parts. */
+    Level() {
+      this(new byte[0], 0, 0);
+    }
+
+    Level(byte[] payload, int from, int count) {
+      this.payload = payload;
+      this.from = from;
+      this.to = ListPart.skipAll(payload, from, count);
+      this.storedCount = count;
+    }
+
+    int count() {
+      return decoded == null ? storedCount : decoded.size();
+    }
+
+    List<ListPart> parts() {
+      if (decoded == null) {
+        decoded = ListPart.getAll(ByteBuffer.wrap(payload, from, to - from), storedCount);
+      }
+      return decoded;
+    }
+
+    int maxBytes() {
+      return Varint.MAX_BYTES + (decoded == null ? to - from : count() * ListPart.MAX_BYTES);
+    }
+
+    void put(ByteBuffer target) {
+      Varint.put(target, count());
+      if (decoded == null) {
+        target.put(payload, from, to - from);
+      } else {
+        ListPart.putAll(target, decoded);
+      }
+    }
   }
 
   private final End left = new End();
   private final End right = new End();
   private long nextRow = 1;
 
-  static ListRoot decode(ByteBuffer payload) {
+  static ListRoot decode(ByteBuffer stored) {
+    byte[] bytes = KeyLayout.bytes(stored);
+    ByteBuffer payload = ByteBuffer.wrap(bytes);
     int head = payload.get();
     if ((head & 0xf0) != FORMAT) {
       throw new IllegalStateException("format of a list: " + (head >> 4 & 0xf) + " (expected: 1)");
@@ -57,7 +109,10 @@ final class ListRoot {
     root.nextRow = Varint.get(payload);
     for (int level = 1; level <= (head & 0xf); level++) {
       for (ListEnd end : ListEnd.values()) {
-        root.parts(end, level).addAll(ListPart.getAll(payload, Varint.get(payload)));
+        int count = (int) Varint.get(payload);
+        Level parts = new Level(bytes, payload.position(), count);
+        root.at(end).levels.add(parts);
+        payload.position(parts.to);
       }
     }
     int leftBytes = (int) Varint.get(payload);
@@ -72,17 +127,14 @@ final class ListRoot {
     int maxBytes = 1 + 2 * Varint.MAX_BYTES + left.elements.byteCount();
     maxBytes += right.elements.byteCount();
     for (int level = 1; level <= height; level++) {
-      int parts = parts(ListEnd.LEFT, level).size() + parts(ListEnd.RIGHT, level).size();
-      maxBytes += 2 * Varint.MAX_BYTES + parts * ListPart.MAX_BYTES;
+      maxBytes += level(ListEnd.LEFT, level).maxBytes() + level(ListEnd.RIGHT, level).maxBytes();
     }
     ByteBuffer target = ByteBuffer.allocate(maxBytes);
     target.put((byte) (FORMAT | height));
     Varint.put(target, nextRow);
     for (int level = 1; level <= height; level++) {
-      for (ListEnd end : ListEnd.values()) {
-        Varint.put(target, parts(end, level).size());
-        ListPart.putAll(target, parts(end, level));
-      }
+      level(ListEnd.LEFT, level).put(target);
+      level(ListEnd.RIGHT, level).put(target);
     }
     Varint.put(target, left.elements.byteCount());
     target.put(left.elements.bytes());
@@ -94,8 +146,8 @@ final class ListRoot {
   int height() {
     int height = Math.max(left.levels.size(), right.levels.size());
     while (height > 0
-        && parts(ListEnd.LEFT, height).isEmpty()
-        && parts(ListEnd.RIGHT, height).isEmpty()) {
+        && level(ListEnd.LEFT, height).count() == 0
+        && level(ListEnd.RIGHT, height).count() == 0) {
       height--;
     }
     return height;
@@ -115,12 +167,16 @@ final class ListRoot {
 
   /** The parts of a level at an end, from left to right. The caller may change them. */
   List<ListPart> parts(ListEnd end, int level) {
+    return level(end, level).parts();
+  }
+
+  private Level level(ListEnd end, int level) {
     if (level > MAX_LEVELS) {
       throw new IllegalStateException("a list of over " + MAX_LEVELS + " levels");
     }
-    List<List<ListPart>> levels = at(end).levels;
+    List<Level> levels = at(end).levels;
     while (levels.size() < level) {
-      levels.add(new ArrayList<>());
+      levels.add(new Level());
     }
     return levels.get(level - 1);
   }
