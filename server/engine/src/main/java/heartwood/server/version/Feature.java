@@ -117,6 +117,9 @@ public enum Feature {
   /** An entry that stores many keys or elements also removes more expired and deleted ones. */
   PROPORTIONAL_SWEEP(4),
 
+  /** A change of a score writes no counts above the node where its old and new paths part. */
+  SHORT_SCORE_MOVES(4),
+
   /** A pin has an owner. */
   PIN_OWNERS(4),
 

@@ -6,6 +6,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.zset.ScoreNode.Child;
+import heartwood.server.version.Feature;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -285,15 +286,67 @@ final class ScoreTree {
     long id = ROOT;
     ScoreRow row = node(id);
     while (row.isInner()) {
-      id = row.stepBefore(after(from)).child();
-      if (id != row.stepBefore(after(to)).child()) {
-        remove(from);
-        add(to);
+      ScoreRow.Step left = row.stepBefore(after(from));
+      ScoreRow.Step entered = row.stepBefore(after(to));
+      if (left.at() != entered.at()) {
+        if (!keyspace.has(Feature.SHORT_SCORE_MOVES) || !tryMove(id, left, from, entered, to)) {
+          remove(from);
+          add(to);
+        }
         return;
       }
+      id = left.child();
       row = node(id);
     }
     putNode(id, new ScoreRow(ByteBuffer.wrap(row.without(from))).with(to));
+  }
+
+  /**
+   * Moves a member between two children of a node, so the counts above that node stay as they are.
+   * Returns false, without a change, if a leaf would become empty or may have to split.
+   */
+  private boolean tryMove(
+      long id, ScoreRow.Step left, ScoredMember from, ScoreRow.Step entered, ScoredMember to) {
+    Path source = new Path(left.child(), from);
+    Path target = new Path(entered.child(), to);
+    byte[] rest = source.leaf.without(from);
+    byte[] grown = target.leaf.with(to);
+    if (rest.length == 1 || grown.length > MAX_LEAF_BYTES) {
+      return false;
+    }
+    source.write(rest, -1);
+    target.write(grown, 1);
+    ScoreRow counts = new ScoreRow(ByteBuffer.wrap(countsRow(id).withMore(left.at(), -1)));
+    keyspace.writer().putElement(entry, countsKey(id), counts.withMore(entered.at(), 1));
+    return true;
+  }
+
+  /** The way from a node down to the leaf of a member. */
+  private final class Path {
+    private final long top;
+    private final List<ScoreRow.Step> steps = new ArrayList<>();
+    final ScoreRow leaf;
+
+    Path(long top, ScoredMember member) {
+      this.top = top;
+      ScoreRow row = node(top);
+      while (row.isInner()) {
+        ScoreRow.Step step = row.stepBefore(after(member));
+        steps.add(step);
+        row = node(step.child());
+      }
+      leaf = row;
+    }
+
+    /** Replaces the leaf by one that has gained or lost members. */
+    void write(byte[] newLeaf, long members) {
+      long id = top;
+      for (ScoreRow.Step step : steps) {
+        addToCount(id, step.at(), members);
+        id = step.child();
+      }
+      putNode(id, newLeaf);
+    }
   }
 
   private static ScorePoint after(ScoredMember member) {

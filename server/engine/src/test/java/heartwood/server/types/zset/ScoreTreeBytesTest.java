@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.command.DataServer;
+import heartwood.server.version.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -73,6 +75,23 @@ class ScoreTreeBytesTest {
         .filter(write -> isOfTree(write.split(" ", -1)[2]))
         .forEach(write -> checksum.update(bytes(write)));
     assertThat(checksum.getValue()).isEqualTo(writes);
+  }
+
+  @Test
+  void shortMovesLeaveTheSameRows() {
+    server.store.rules = 2; // Later versions would begin with a packed set.
+    while (members.size() < 2500) {
+      add(0, 30, 3000);
+    }
+    assertThat(reference.height()).isEqualTo(3);
+    server.store.rules = Feature.SHORT_SCORE_MOVES.since();
+
+    for (int step = 0; step < 2000; step++) {
+      move(3000);
+      maybeCompare(step, 2000);
+    }
+
+    assertThat(storedRows()).isEqualTo(reference.rows());
   }
 
   private void add(int prefixBytes, int tailBytes, int scores) {
