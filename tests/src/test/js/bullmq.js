@@ -2,10 +2,12 @@
 //
 //   node bullmq.js work PORT COUNT     adds jobs, and a worker completes them
 //   node bullmq.js drain PORT COUNT    adds jobs, and drain() removes them
+//   node bullmq.js flow PORT COUNT     20 producers add jobs while a worker runs 50 at once
 //
 // Prints the queue's own counts. The exit code is 1 after any error or wrong count.
 'use strict';
 const assert = require('node:assert');
+const crypto = require('node:crypto');
 const { Queue, Worker } = require('bullmq');
 
 const JOBS_PER_BULK = 1000;
@@ -45,13 +47,35 @@ async function drain(queue) {
   assert.equal(waiting, 0);
 }
 
+async function flow(queue, count, connection) {
+  const begin = Date.now();
+  let added = 0;
+  let completed = 0;
+  const produce = async () => {
+    while (added++ < count) {
+      await queue.add('job', { text: crypto.randomBytes(150).toString('hex') }, { removeOnComplete: 1000 });
+    }
+  };
+  const worker = new Worker(queue.name, async () => 'done', { connection, concurrency: 50 });
+  const done = new Promise((resolve, reject) => {
+    worker.on('completed', () => ++completed === count && resolve());
+    worker.on('failed', (job, error) => reject(error));
+    worker.on('error', reject);
+  });
+  await Promise.all([done, ...Array.from({ length: 20 }, produce)]);
+  console.log(`flowed completed=${completed} ms=${Date.now() - begin}`);
+  await worker.close();
+}
+
 async function main(mode, port, count) {
-  const action = { work, drain }[mode];
-  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain PORT COUNT');
+  const action = { work, drain, flow }[mode];
+  assert(action && port > 0 && count > 0, 'usage: node bullmq.js work|drain|flow PORT COUNT');
   // No reconnecting: a server that dies must end the run.
   const connection = { host: '127.0.0.1', port, retryStrategy: () => null };
   const queue = new Queue(`${mode}-${process.pid}`, { connection });
-  await add(queue, count);
+  if (action !== flow) {
+    await add(queue, count);
+  }
   await action(queue, count, connection);
   await queue.close();
 }

@@ -3,7 +3,7 @@
 
     speed.py ./heartwood [FLAG ...]
 
-It takes about six minutes, and needs redis-server and etcd on the PATH. Further flags go to `heartwood bench`,
+It takes about seven minutes, and needs redis-server and etcd on the PATH. Further flags go to `heartwood bench`,
 and replace those below: `--rounds 1 --for 50ms --warm-up 0s --keys 100` is a quick trial.
 """
 import os
@@ -15,9 +15,9 @@ import sys
 COMMANDS = {"overwrite": "SET", "get": "GET", "update-large-hash": "HSET", "lpush": "LPUSH", "update-large-zset": "ZADD"}
 CLIENTS = ["1", "50", "50x16"]
 
-# The pipelined rounds come first, and the first load runs twice: they warm up the JIT.
+# The first load runs twice, and so do the pipelined rounds of each load: the first time warms up the JIT.
 BESIDE_REDIS = {"--against": "redis,replicas", "--loads": ",".join(["overwrite", *COMMANDS]),
-                "--clients": "50x16,50,1", "--keys": "100000", "--warm-up": "300ms", "--for": "800ms"}
+                "--clients": "50x16,50,1,50x16", "--keys": "100000", "--warm-up": "300ms", "--for": "800ms"}
 BESIDE_ETCD = {"--against": "etcd", "--loads": "set,set,get",
                "--clients": "50,1", "--keys": "5000", "--warm-up": "1s", "--for": "1s"}
 

@@ -1,5 +1,6 @@
 package heartwood.server.dispatch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,18 +11,23 @@ import heartwood.server.command.Arguments;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
+import heartwood.server.command.script.ScriptThread;
+import heartwood.server.command.script.Sha1;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.storage.memory.MemoryTables;
 import heartwood.storage.version.VersionedStore;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,11 +44,20 @@ import org.junit.jupiter.params.provider.CsvSource;
  * of these calls, and must be exact. The bytes are the heap that the median call allocates in the
  * command and the store. They may be up to half above the recorded figure.
  *
+ * <p>A job costs one call of each script of {@code heartwood bench --loads jobs}.
+ *
  * <p>After an intended change, {@code -Dcosts.rewrite=true} records the new figures.
  */
 class CommandCostTest {
   private static final Path COSTS =
       Path.of("src/test/resources/heartwood/server/dispatch/command-costs.txt");
+  private static final Path SCRIPTS = Path.of("../tools/src/main/resources/heartwood/tools/bench");
+  private static final Map<String, String> JOB_SCRIPTS =
+      Map.of("ADD-JOB", script("add-job.lua"), "NEXT-JOB", script("next-job.lua"));
+
+  /** In MessagePack: keep ten completed jobs, lock a job for 100 ms, and run five at once. */
+  private static final String JOB_OPTIONS = "\"\\x83\\xa4keep\\x0a\\xa4lock\\x64\\xa5slots\\x05\"";
+
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final int CALLS = 100;
   private static final int LARGE = 2000;
@@ -133,10 +148,26 @@ class CommandCostTest {
     data.add("ZADD large-zset" + words(LARGE, i -> i + " m" + i));
     data.add("RPUSH large-list" + words(LARGE, i -> "sixteen-bytes-16"));
     data.add("XGROUP CREATE stream g 0 MKSTREAM");
+    JOB_SCRIPTS
+        .values()
+        .forEach(text -> data.add("SCRIPT LOAD \"" + text.replace("\n", "\\x0a") + '"'));
     return data;
   }
 
+  private static String script(String file) {
+    try {
+      return Files.readString(SCRIPTS.resolve(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static List<String> calls(String command) {
+    String script = JOB_SCRIPTS.get(command);
+    if (script != null) {
+      String sha1 = HexFormat.of().formatHex(Sha1.of(script.getBytes(UTF_8), 0, script.length()));
+      return calls("EVALSHA " + sha1 + " 1 queue: " + JOB_OPTIONS + " VALUE");
+    }
     return IntStream.range(0, CALLS)
         .mapToObj(i -> command.replace("#", "" + i).replace("VALUE", "v".repeat(100)))
         .toList();
@@ -195,7 +226,7 @@ class CommandCostTest {
       long slices = 0;
       client.heard.clear();
       for (String call : calls) {
-        client.send(call);
+        rig.dispatcher.dispatch(client, arguments(call));
         rig.settle();
         while (rig.state.store().maybeCheckpoint()) {
           slices++;
@@ -221,7 +252,12 @@ class CommandCostTest {
     }
 
     long of(List<String> calls) {
-      return median(calls.stream().map(CommandCostTest::arguments).mapToLong(this::bytesOf));
+      long[] bytes = {0};
+      ScriptThread.run( // On any other thread, a script would allocate on a thread of its own.
+          () ->
+              bytes[0] =
+                  median(calls.stream().map(CommandCostTest::arguments).mapToLong(this::bytesOf)));
+      return bytes[0];
     }
 
     private long bytesOf(Arguments args) {
