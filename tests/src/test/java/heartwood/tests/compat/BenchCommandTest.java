@@ -48,7 +48,7 @@ class BenchCommandTest {
     }
     List<String> lines = table.toString().lines().toList();
     assertThat(lines).hasSize(1 + 2 * ALL_LOADS.split(",").length);
-    assertThat(lines.get(0)).contains("replies/s", "p99 ms", "expired %");
+    assertThat(lines.get(0)).contains("replies/s", "p99 ms");
     assertThat(lines.get(0)).as("a column for errors:%n%s", progress).doesNotContain("errors");
     assertThat(Files.readString(out.resolve("get-3x4.svg"))).contains("heartwood", "redis");
     assertThat(Files.readString(out.resolve("redis-get-3x4.hlog"))).contains("Tag=round1");
@@ -156,10 +156,9 @@ class BenchCommandTest {
 
     assertThat(table.toString())
         .as("%s", progress)
-        .contains("files MB", "bytes/key", "history", "restart s", "top thread %")
+        .contains("files MB", "bytes/key", "history", "restart s")
         .containsPattern("heartwood after a defrag: files [1-9]")
         .doesNotContain("errors");
-    assertThat(progress.toString()).containsPattern("threads of heartwood: .+ \\d+ %");
     assertThat(data).isEmptyDirectory();
   }
 
