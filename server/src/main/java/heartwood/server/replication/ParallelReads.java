@@ -24,7 +24,7 @@ public final class ParallelReads {
   public static final int MAX_STARTED = 16;
 
   /** With fewer reads, a batch saves less time than its snapshot and two thread switches cost. */
-  public static final int MIN_LARGE_READS = 32;
+  public static final int MIN_LARGE_READS = 48;
 
   /** Which batches go to the readers. A batch is cold if recent reads have waited for the disk. */
   public enum Policy {

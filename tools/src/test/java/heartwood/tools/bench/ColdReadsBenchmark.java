@@ -68,7 +68,10 @@ final class ColdReadsBenchmark {
 
   private void measure(StartedServer server) {
     server.restartCold();
-    run(server, new Concurrency(50, 1), FEW, 0); // For the JIT.
+    for (int i = 0; i < 3; i++) {
+      run(server, new Concurrency(50, 1), FEW, 0); // For the JIT.
+    }
+    // For the branch pages, and the JIT of the cold path.
     run(server, READERS.get(0), KeyChoice.uniform(keys), GETS_PER_SECOND);
     for (Concurrency readers : READERS) {
       Phase warm = run(server, readers, FEW, GETS_PER_SECOND);
