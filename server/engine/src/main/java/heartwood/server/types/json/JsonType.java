@@ -114,10 +114,10 @@ public enum JsonType implements DataType, TreeType {
   public byte[] pathOf(List<byte[]> names) {
     StringBuilder path = new StringBuilder("$");
     for (byte[] name : names) {
-      String quoted =
-          new String(JsonPrinter.compact(JsonValue.ofString(name), JsonMeter.NONE), UTF_8);
-      boolean isPlain = quoted.matches("\"[A-Za-z_]\\w*\"");
-      path.append(isPlain ? "." + new String(name, UTF_8) : "[" + quoted + "]");
+      String text = new String(name, UTF_8);
+      // A string in a path has only these two escapes.
+      String escaped = text.replace("\\", "\\\\").replace("\"", "\\\"");
+      path.append(text.matches("[A-Za-z_]\\w*") ? "." + text : "[\"" + escaped + "\"]");
     }
     return path.toString().getBytes(UTF_8);
   }
