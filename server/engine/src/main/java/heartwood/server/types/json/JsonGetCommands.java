@@ -75,7 +75,8 @@ final class JsonGetCommands {
     JsonCall call = new JsonCall(args, keyspace);
     GetOptions options = GetOptions.parse(call, reply.version() == RespVersion.RESP3);
     JsonDocument document = call.open(1);
-    JsonPrinter printer = new JsonPrinter(call.meter(), options.layout);
+    // A later path may fail. Then the text is no reply, and only the steps bound it.
+    JsonPrinter printer = new JsonPrinter(call.limit(), options.layout);
     if (!document.exists()) {
       reply.nullBulk();
     } else if (options.format == ReplyFormat.TEXT) {

@@ -7,6 +7,8 @@ import java.util.Collections;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that ask for too much get an error, and change nothing. */
 class JsonLimitsTest {
@@ -82,6 +84,39 @@ class JsonLimitsTest {
     assertThat(rig.call("EVAL", search, "0")).isEqualTo("nil");
     assertThat(rig.call("EVAL", "redis.call('DEL', 'j') " + search.repeat(200), "0"))
         .startsWith(TOO_MANY_STEPS);
+  }
+
+  @Test
+  void comparingLongNamesTakesSteps() {
+    String document = "[[{\"" + "n".repeat(500_000) + "\":1}]]";
+    String path = "$[0" + ",0".repeat(2000) + "][?(@==@)].a";
+    assertThat(callOn(document, "JSON.DEL", "j", path)).startsWith(TOO_MANY_STEPS);
+  }
+
+  @Test
+  void visitingPagesAgainTakesSteps() {
+    String document = "[\"" + "s".repeat(1_000_000) + "\"]";
+    String path = "$[0" + ",0".repeat(4000) + "]";
+    assertThat(callOn(document, "JSON.DEBUG", "MEMORY", "j", path)).startsWith(TOO_MANY_STEPS);
+  }
+
+  /** The second path fails, so the text never counts as a reply. */
+  @ParameterizedTest
+  @ValueSource(strings = {"INDENT", "NEWLINE", "SPACE"})
+  void textThatIsThrownAwayTakesSteps(String option) {
+    String document = "[" + "{\"a\":1},".repeat(99) + "1]";
+    String script =
+        "for i = 1, 500 do redis.pcall('JSON.GET', 'j', ARGV[1], ARGV[2], '.', '.a') end";
+    assertThat(callOn(document, "EVAL", script, "0", option, " ".repeat(2000)))
+        .startsWith(TOO_MANY_STEPS);
+  }
+
+  /** Runs a command while the key j has a document. */
+  private String callOn(String document, String... command) {
+    assertThat(rig.call("JSON.SET", "j", "$", document)).startsWith("+OK");
+    String reply = rig.call(command);
+    rig.call("DEL", "j");
+    return reply;
   }
 
   @Test

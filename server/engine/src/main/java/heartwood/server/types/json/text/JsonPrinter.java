@@ -29,6 +29,7 @@ public final class JsonPrinter implements JsonSink {
   private static final int PART_BYTES = 32 << 10;
   private static final int STEPS_A_VALUE = 15;
   private static final int STEPS_A_DOUBLE = 100;
+  private static final int STEPS_AN_ESCAPE = 10;
   private static final String ESCAPED = "\"\\\b\f\n\r\t";
   private static final String ESCAPES = "\"\\bfnrt";
 
@@ -149,6 +150,7 @@ public final class JsonPrinter implements JsonSink {
   }
 
   private void putEscape(int letter) {
+    meter.steps(STEPS_AN_ESCAPE);
     int simple = ESCAPED.indexOf(letter);
     put('\\');
     if (simple >= 0) {
@@ -163,7 +165,7 @@ public final class JsonPrinter implements JsonSink {
   public void name(byte[] utf8, int offset, int count) {
     string(utf8, offset, count);
     put(':');
-    put(layout.space, 0, layout.space.length);
+    putWhiteSpace(layout.space);
     followsName = true;
   }
 
@@ -221,10 +223,16 @@ public final class JsonPrinter implements JsonSink {
   }
 
   private void breakLine() {
-    put(layout.newline, 0, layout.newline.length);
+    putWhiteSpace(layout.newline);
     for (int level = 0; layout.indent.length > 0 && level < depth; level++) {
-      meter.steps(layout.indent.length);
-      put(layout.indent, 0, layout.indent.length);
+      putWhiteSpace(layout.indent);
+    }
+  }
+
+  private void putWhiteSpace(byte[] text) {
+    if (text.length > 0) {
+      meter.steps(text.length);
+      put(text, 0, text.length);
     }
   }
 

@@ -300,6 +300,7 @@ public final class JsonValue {
 
   /** Whether both are members with one name, or both are no members. */
   public boolean hasNameOf(JsonValue other) {
+    (isLiteral() ? other : this).meter().steps((at - entryAt) / 8); // A literal has no meter.
     return Arrays.equals(bytes, entryAt, at, other.bytes, other.entryAt, other.at);
   }
 

@@ -65,6 +65,7 @@ record PageTree(Pages pages, byte tag, long root) {
   }
 
   private void forEachPage(long number, LongConsumer visitor) {
+    pages.meter.steps(50); // A page that was read before costs no other steps.
     ByteBuffer page = ByteBuffer.wrap(pages.get(number));
     for (int at = HEAD_BYTES; page.get(0) == BRANCH && at < page.limit(); at += CHILD_BYTES) {
       forEachPage(page.getLong(at + Integer.BYTES), visitor);
