@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog {
   private static final Logger logger = LoggerFactory.getLogger("heartwood.audit");
 
+  /** The position of the value in RESTORE. No purge could remove it from a log. */
+  private static final int PAYLOAD = 3;
+
   private AuditLog() {}
 
   /**
@@ -30,6 +33,9 @@ public final class AuditLog {
       return;
     }
     List<byte[]> shortened = SlowLog.shortened(command, args);
+    if (command.name().startsWith("restore") && shortened.size() > PAYLOAD) {
+      shortened.set(PAYLOAD, "(redacted)".getBytes(StandardCharsets.UTF_8));
+    }
     String line = shortened.stream().map(AuditLog::printable).collect(Collectors.joining(" "));
     logger.info(
         "audit command=\"{}\" client={} name=\"{}\" error={} user={} revision={}",

@@ -69,6 +69,8 @@ class AuditLogTest {
     runner.ran("PURGED", "rewind", "REWIND", "k", "TO", "~1");
     runner.ran(null, "flushall", "FLUSHALL");
     runner.ran(null, "raft|remove", "RAFT", "REMOVE", "n2");
+    runner.ran(null, "restore", "RESTORE", "k", "0", "secret", "REPLACE");
+    runner.ran("ERR", "restore-asking", "RESTORE-ASKING", "k", "0", "secret");
     runner.ran(null, "set", "SET", "k", "v");
     runner.ran(null, "history", "HISTORY", "k");
 
@@ -79,7 +81,9 @@ class AuditLogTest {
                 line("TIMELINE PURGE user:1??INFO forged", null),
                 line("REWIND k TO ~1", "PURGED"),
                 line("FLUSHALL", null),
-                line("RAFT REMOVE n2", null)));
+                line("RAFT REMOVE n2", null),
+                line("RESTORE k 0 (redacted) REPLACE", null),
+                line("RESTORE-ASKING k 0 (redacted)", "ERR")));
   }
 
   private static String line(String command, @Nullable String error) {
