@@ -25,7 +25,7 @@ ROUNDS = int(sys.argv[3]) if sys.argv[3:] else 3
 CLIENTS, KEYS = 50, 200
 # For each size, the items in a document and the waves in a round.
 SIZES = {'1 KB': (10, 60), '100 KB': (1000, 20)}
-WARM_UP_PIPELINES = 200
+WARM_UP_PIPELINES, WARM_UP_WAVES = 200, 3000
 COMMANDS = {
     'JSON.GET': lambda item: [f'$.items[{item}].title'],
     'JSON.SET': lambda item: [f'$.items[{item}].title', f'"title {random.randrange(10 ** 6):06}"'],
@@ -107,6 +107,8 @@ with contextlib.ExitStack() as cleanup:
         for command in sorted(100 * list(COMMANDS)):
             pipeline.execute_command(*words_of(command, random.choice(list(SIZES.values()))[0]))
         pipeline.execute()
+    for _ in range(WARM_UP_WAVES):  # Single requests take other code than pipelines.
+        ours.wave([request(words_of('JSON.GET', 10)) for _ in range(CLIENTS)])
     is_less = True
     for size, load in SIZES.items():
         for command in COMMANDS:

@@ -158,6 +158,11 @@ class RdbFolderTest implements FileVisitor {
       }
 
       @Override
+      public void document(byte[] text) {
+        skipped.add("the server has no JSON module");
+      }
+
+      @Override
       public void entry(EntryId id, List<byte[]> parts) {
         elements.add("[\"" + id + "\", " + parts.stream().map(TreeSink::quoted).toList() + "]");
       }
