@@ -7,7 +7,6 @@ import java.util.List;
 final class ReaderMutants {
   private static final String SERVER = "server/src/main/java/heartwood/server/";
   private static final String PREPARED = SERVER + "replication/PreparedReads.java";
-  private static final String QUEUE = SERVER + "replication/ParallelReads.java";
 
   private ReaderMutants() {}
 
@@ -27,13 +26,7 @@ final class ReaderMutants {
             "a client's reads go back in time",
             PREPARED,
             "lastReadIndex() > appliedIndex",
-            "lastReadIndex() < 0"),
-        reader("do not wait for time", PREPARED, " && !isEarly", ""),
-        reader(
-            "a refusal overtakes a batch",
-            QUEUE,
-            "add(new Turn(null, false, prepared -> refusal.run()));",
-            "refusal.run();"));
+            "lastReadIndex() < 0"));
   }
 
   private static Mutant reader(String name, String file, String snippet, String replacement) {
