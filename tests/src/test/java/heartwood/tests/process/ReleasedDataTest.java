@@ -9,6 +9,7 @@ import heartwood.server.version.ClusterVersion;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.rig.Dialogue;
 import heartwood.tests.rig.SteadyFlags;
+import heartwood.tools.Main;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Data that a release has stored opens whole in every later one. For each format there is the
- * directory of a node that was killed, what was written into it, and what it must answer.
+ * directory of a node that was killed, what was written into it, and what it must answer. From
+ * format 7 on there is a backup of that node too.
  *
  * <p>{@code -Ddata.write=format-N} makes the archive of a new format from the file {@code
  * format-N.written.txt}, and puts the replies under the commands of {@code format-N.answers.txt}.
@@ -60,10 +62,22 @@ class ReleasedDataTest {
     "format-3, 1798230951000",
     "format-4, 1797954400000",
     "format-5, 1798155985000",
-    "format-6, 1800000300000"
+    "format-6, 1800000300000",
+    "format-7, 1800000300000"
   })
   void everyFormatOpensWhole(String format, long startMillis) throws Exception {
     unpack(format);
+    requireAnswers(format, startMillis);
+  }
+
+  @ParameterizedTest
+  @CsvSource("format-7, 1800000300000")
+  void everyBackupOpensWhole(String format, long startMillis) throws Exception {
+    run("restore", backupOf(format), "--dir", directory.toString());
+    requireAnswers(format, startMillis);
+  }
+
+  private void requireAnswers(String format, long startMillis) throws Exception {
     String expected = Dialogue.read(DocPages.class, "../released/" + format + ".answers.txt");
 
     try (RunningNode node = new RunningNode(directory, clockFrom(startMillis))) {
@@ -92,9 +106,19 @@ class ReleasedDataTest {
       // These commands are in the log only.
       assertThat(Dialogue.with(node.port, parts[1])).doesNotContain("\n-");
       pack(folder.resolve(format + ".zip"));
+      Files.deleteIfExists(Path.of(backupOf(format)));
+      run("backup", "--to", backupOf(format), "-p", "" + node.port);
       Path answers = folder.resolve(format + ".answers.txt");
       Files.writeString(answers, Dialogue.with(node.port, Files.readString(answers)));
     }
+  }
+
+  private static String backupOf(String format) {
+    return DocPages.root().resolve(FOLDER).resolve(format + ".backup").toString();
+  }
+
+  private static void run(String... words) {
+    assertThat(Main.commandLine(List.of()).execute(words)).isZero();
   }
 
   private static Clock clockFrom(long startMillis) {
