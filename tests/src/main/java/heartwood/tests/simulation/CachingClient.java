@@ -105,7 +105,7 @@ final class CachingClient extends SimClient implements SimPeer {
   public void reply(SimConnection from, String text) {
     if (from == writer && text.startsWith(":")) {
       acknowledgedCount = Math.max(acknowledgedCount, Long.parseLong(text.substring(1)));
-    } else if (from == reader) {
+    } else if (from == reader && !from.isGone()) { // A node drops the reads of a client that left.
       long minCount = Math.max(minCounts.removeFirst(), lastReadCount);
       if (!text.startsWith("-")) {
         lastReadCount = countOf(text);
