@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replies that a reader has computed for a batch, from one snapshot. The reader has no other
  * effect, so a reply may be dropped. A read gets none if it fails, is long, depends on a time that
- * the log has not reached, or exceeds the batch's memory. The apply thread then runs it as usual.
+ * the log has not reached, loads many bytes, or exceeds the batch's memory. The apply thread then
+ * runs it as usual.
  *
  * <p>The apply thread creates this object, a reader runs it, and then it belongs to the apply
  * thread again.
@@ -23,6 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class PreparedReads {
   /** The memory for the replies of one batch. */
   static final long MAX_BYTES = Math.min(1 << 20, MemoryBounds.MAX_REPLIES_BYTES / 128);
+
+  /**
+   * How much one read may load from the store, because it may copy all of that. The limits of a
+   * command are too high for that: each of the readers could take a quarter of the heap.
+   */
+  private static final long MAX_LOADED_BYTES = Math.min(8 << 20, MemoryBounds.MAX_REPLY_BYTES / 32);
 
   /**
    * The outcome of one read.
@@ -42,6 +49,7 @@ final class PreparedReads {
 
   private final @Nullable Result[] results;
   private int lookups;
+  private long loadedBytes;
   private long diskReads;
   private boolean isOvertaken;
   private volatile boolean isEnded;
@@ -101,6 +109,7 @@ final class PreparedReads {
   private void readAll(ReplyCapture capture, boolean isCold) {
     Keyspace keyspace = snapshot.keyspace();
     keyspace.budget().limitRows(LongReads.MAX_SHORT_ROWS);
+    snapshot.rows().reportValuesTo(this::onLoaded);
     CommandExecutor executor = new CommandExecutor(keyspace);
     SplitMix64 seeds = new SplitMix64(context.seed());
     Arguments arguments = new Arguments();
@@ -113,6 +122,7 @@ final class PreparedReads {
         continue;
       }
       long begin = System.nanoTime();
+      loadedBytes = 0;
       arguments.decode(bytes, CommandHeader.argumentsOffset(bytes, batch.commandOffset(i)));
       try {
         keyspace.budget().requireShort(arguments.count());
@@ -142,6 +152,13 @@ final class PreparedReads {
         long nanos = System.nanoTime() - begin;
         results[i] = new Result(reply, nanos, keyspace.foundCount(), keyspace.missedCount());
       }
+    }
+  }
+
+  private void onLoaded(int bytes) {
+    loadedBytes += bytes;
+    if (loadedBytes > MAX_LOADED_BYTES) {
+      throw new LongReadException();
     }
   }
 

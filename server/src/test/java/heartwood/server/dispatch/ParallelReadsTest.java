@@ -177,6 +177,19 @@ class ParallelReadsTest {
     assertThat(parallelCount()).isLessThan(3);
   }
 
+  /** Each may take a quarter of the heap, so several readers would run out of memory. */
+  @Test
+  void aReadThatLoadsManyBytesIsLeftToTheApplyThread() {
+    for (int i = 0; i < 3; i++) {
+      rig.ask(other, "SADD s " + i + "x".repeat(3 << 20));
+    }
+
+    sendBatch("SORT_RO s ALPHA LIMIT 1 0", "SINTERCARD 2 s s", "GET k");
+
+    assertThat(releaseReaders()).hasSize(3).noneMatch(reply -> reply.startsWith("-"));
+    assertThat(parallelCount()).isEqualTo(1);
+  }
+
   @Test
   void aPreparedReplyWaitsWhileItsClientHasNoRoom() {
     rig.replies.full(client, true);

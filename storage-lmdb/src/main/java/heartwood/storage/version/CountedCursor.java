@@ -3,19 +3,19 @@ package heartwood.storage.version;
 import heartwood.storage.Cursor;
 import java.nio.ByteBuffer;
 
-/** A cursor that reports each step before it takes it. Confined to one thread. */
+/** A cursor that reports each step and each value to its layers. Confined to one thread. */
 final class CountedCursor implements Cursor {
   private final Cursor cursor;
-  private final Runnable onStep;
+  private final Layers layers;
 
-  CountedCursor(Cursor cursor, Runnable onStep) {
+  CountedCursor(Cursor cursor, Layers layers) {
     this.cursor = cursor;
-    this.onStep = onStep;
+    this.layers = layers;
   }
 
   @Override
   public boolean next() {
-    onStep.run();
+    layers.visit();
     return cursor.next();
   }
 
@@ -26,7 +26,7 @@ final class CountedCursor implements Cursor {
 
   @Override
   public ByteBuffer value() {
-    return cursor.value();
+    return layers.reported(cursor.value());
   }
 
   @Override

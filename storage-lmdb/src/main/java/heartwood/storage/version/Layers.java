@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ final class Layers {
   private final @Nullable OverlayLog frozenLog;
 
   private final @Nullable Runnable onVisit;
+  private @Nullable IntConsumer onValue;
 
   /** The runs in the tables, as of the last renewal. */
   private RunReader runs;
@@ -91,6 +93,20 @@ final class Layers {
     }
   }
 
+  /** From now on, reports the size of each value before its reader gets it. */
+  void reportValuesTo(IntConsumer listener) {
+    onValue = listener;
+  }
+
+  /** Reports that a value is being read, and returns it. */
+  ByteBuffer reported(ByteBuffer value) {
+    IntConsumer listener = onValue;
+    if (listener != null) {
+      listener.accept(value.remaining());
+    }
+    return value;
+  }
+
   static long hashOf(byte[] key) {
     return Hash64.hash(0, key);
   }
@@ -110,7 +126,7 @@ final class Layers {
       }
     }
     ByteBuffer row = reader.get(current, ByteBuffer.wrap(key));
-    return row == null ? null : new Row(CurrentRow.born(row), CurrentRow.value(row));
+    return row == null ? null : new Row(CurrentRow.born(row), reported(CurrentRow.value(row)));
   }
 
   /** Hints that these rows will be read soon. Only those that no overlay has need the tables. */
@@ -142,15 +158,16 @@ final class Layers {
     }
     ByteBuffer row = reader.get(current, ByteBuffer.wrap(key));
     if (row != null && CurrentRow.born(row) <= at) {
-      return new Row(CurrentRow.born(row), CurrentRow.value(row));
+      return new Row(CurrentRow.born(row), reported(CurrentRow.value(row)));
     }
-    return runs.find(key, hash, at);
+    Row former = runs.find(key, hash, at);
+    return former == null ? null : new Row(former.born(), reported(former.value()));
   }
 
-  private static @Nullable Row rowOf(Overlay overlay, int version) {
+  private @Nullable Row rowOf(Overlay overlay, int version) {
     return overlay.isDeletion(version)
         ? null
-        : new Row(overlay.born(version), overlay.value(version));
+        : new Row(overlay.born(version), reported(overlay.value(version)));
   }
 
   /**
@@ -206,7 +223,7 @@ final class Layers {
   private Cursor merge(List<RowSource> sources, byte[] from, byte[] to, boolean isForward) {
     openCursors++;
     Cursor merged = new MergeCursor(sources, from, to, isForward, this::onScanClosed);
-    return onVisit == null ? merged : new CountedCursor(merged, onVisit);
+    return onVisit == null && onValue == null ? merged : new CountedCursor(merged, this);
   }
 
   private void onScanClosed(long steps) {

@@ -154,7 +154,7 @@ final class RowVersions implements Past.Versions {
     if (value == null) {
       throw new IllegalStateException("the walk is not positioned on a version");
     }
-    return value;
+    return layers.reported(value);
   }
 
   @Override

@@ -5,6 +5,7 @@ import heartwood.storage.Past;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.Row;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,15 @@ public final class StoreSnapshot implements ReadTxn, AutoCloseable {
   /** The history as it was when the snapshot was taken. */
   public Past past() {
     return past;
+  }
+
+  /**
+   * From now on, reports the size of each value that is read, also from the history.
+   *
+   * @param listener may throw to end the read before it copies the value
+   */
+  public void reportValuesTo(IntConsumer listener) {
+    layers.reportValuesTo(listener);
   }
 
   /** Hints that these rows will be read soon. */

@@ -14,9 +14,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Applied;
+import heartwood.storage.Cursor;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,33 @@ abstract class SnapshotContract extends StoreContract {
       assertThat(row.value().isDirect()).as("is in the tables").isFalse();
       assertThat(row.value()).isEqualTo(ByteBuffer.wrap(bytes("1")));
     }
+  }
+
+  @Test
+  void aSnapshotReportsEachValueThatIsRead() {
+    VersionedStore store = store();
+    put(store, 1, "a", "1");
+    put(store, 2, "a", "22");
+    applied(store, 2);
+    store.checkpoint();
+    put(store, 3, "a", "333");
+    applied(store, 3);
+    byte[] key = RowText.key("a");
+    List<Integer> sizes = new ArrayList<>();
+    try (StoreSnapshot snapshot = store.briefSnapshot();
+        Past.Versions versions = snapshot.past().versions(key, 1, 3)) {
+      snapshot.reportValuesTo(sizes::add);
+
+      snapshot.get(key);
+      snapshot.past().at(2).get(key);
+      snapshot.past().at(1).get(key);
+      try (Cursor rows = snapshot.scan(key, new byte[0])) {
+        assertThat(rows.next() && rows.value().hasRemaining()).isTrue();
+      }
+      assertThat(versions.next() && versions.value().hasRemaining()).isTrue();
+    }
+
+    assertThat(sizes).containsExactly(3, 2, 1, 3, 3);
   }
 
   /** During a checkpoint, readers see everything that is committed, and nothing twice. */
