@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles a checkpoint that a crash has interrupted: some slices are committed, but not the last
@@ -26,10 +28,23 @@ import org.jspecify.annotations.Nullable;
  * page, in memory and in the file. Only the last commit drops the run and the table undo, so a
  * rollback that is interrupted starts again.
  *
- * <p>Stateless.
+ * <p>A rollback writes as many pages as the checkpoint had written, so a long one logs its progress.
  */
 final class UnfinishedCheckpoint {
-  private UnfinishedCheckpoint() {}
+  private static final Logger logger = LoggerFactory.getLogger(UnfinishedCheckpoint.class);
+
+  /** This many slices take a few seconds on a large state. */
+  private static final int SLICES_PER_LOG_LINE = 64;
+
+  private final Tables tables;
+  private final Table current;
+  private int slices;
+  private long restoredRows;
+
+  private UnfinishedCheckpoint(Tables tables, Table current) {
+    this.tables = tables;
+    this.current = current;
+  }
 
   /** Rolls back an interrupted checkpoint, if there is one. Durable on return. */
   static void rollBack(
@@ -45,15 +60,12 @@ final class UnfinishedCheckpoint {
       revision = MetaRows.applied(view, target.meta()).revision();
     }
     int rows = sliceSize.rows();
-    putBack(
-        tables,
-        target.current(),
+    UnfinishedCheckpoint unfinished = new UnfinishedCheckpoint(tables, target.current());
+    unfinished.putBack(
         new SliceReadAhead(tables, target.current(), rows, preloader),
         (view, from, visitor) ->
             forEachInRun(target.history(), view, revision, from, rows, visitor));
-    putBack(
-        tables,
-        target.current(),
+    unfinished.putBack(
         new SliceReadAhead(tables, target.current(), rows, preloader),
         (view, from, visitor) -> target.undo().forEach(view, from, rows, visitor));
     try (TablesWriter writer = tables.write()) {
@@ -62,6 +74,9 @@ final class UnfinishedCheckpoint {
       target.changes().truncate(writer, revision);
       target.stamps().truncate(writer, revision);
       writer.commit();
+    }
+    if (unfinished.slices >= SLICES_PER_LOG_LINE) {
+      logger.info("interrupted checkpoint rolled back restoredRows={}", unfinished.restoredRows);
     }
   }
 
@@ -73,20 +88,22 @@ final class UnfinishedCheckpoint {
   }
 
   /** Restores rows in slices. It reads ahead, because no page is cached after a power failure. */
-  private static void putBack(
-      Tables tables, Table current, SliceReadAhead readAhead, FormerRows former) {
+  private void putBack(SliceReadAhead readAhead, FormerRows former) {
     for (byte[] next = new byte[0]; next != null; ) {
       byte[] from = next;
       readAhead.beforeSlice(view -> keysOf(former, view, from));
       try (TablesWriter writer = tables.write()) {
-        next = former.forEach(writer, from, (key, row) -> putBack(writer, current, key, row));
+        next = former.forEach(writer, from, (key, row) -> putBack(writer, key, row));
         writer.commit();
+      }
+      if (++slices % SLICES_PER_LOG_LINE == 0) {
+        logger.info("rolling back an interrupted checkpoint restoredRows={}", restoredRows);
       }
     }
   }
 
-  private static void putBack(
-      TablesWriter writer, Table current, byte[] key, @Nullable ByteBuffer row) {
+  private void putBack(TablesWriter writer, byte[] key, @Nullable ByteBuffer row) {
+    restoredRows++;
     if (row == null) {
       writer.delete(current, ByteBuffer.wrap(key));
     } else {

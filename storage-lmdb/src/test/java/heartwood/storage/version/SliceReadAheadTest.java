@@ -3,6 +3,10 @@ package heartwood.storage.version;
 import static heartwood.storage.TestKinds.KINDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesReader;
@@ -18,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** How often checkpoints and rollbacks wait for a row, over a disk that the test plays. */
 class SliceReadAheadTest {
@@ -115,6 +120,33 @@ class SliceReadAheadTest {
     store = VersionedStore.open(onDisk(), KINDS, 64 << 20, () -> Long.MAX_VALUE, preloader);
 
     assertThat(reported).hasValue(rows);
+  }
+
+  @Test
+  void aLongRollbackLogsItsProgress() {
+    write(1, 101 * SLICE_ROWS);
+    for (int slice = 0; slice < 100; slice++) {
+      store.maybeCheckpoint();
+    }
+    store.close();
+    tables = tables.restart();
+    Logger logger = (Logger) LoggerFactory.getLogger(UnfinishedCheckpoint.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(lines);
+    try {
+      store = open();
+    } finally {
+      logger.detachAppender(lines);
+      logger.setLevel(null);
+    }
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly(
+            "rolling back an interrupted checkpoint restoredRows=1008",
+            "interrupted checkpoint rolled back restoredRows=1600");
   }
 
   /** Writes the first rows and seals them. */
