@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * page, in memory and in the file. Only the last commit drops the run and the table undo, so a
  * rollback that is interrupted starts again.
  *
- * <p>A rollback writes as many pages as the checkpoint had written, so a long one logs its progress.
+ * <p>A rollback writes as many pages as the checkpoint had written, so a long one logs its
+ * progress.
  */
 final class UnfinishedCheckpoint {
   private static final Logger logger = LoggerFactory.getLogger(UnfinishedCheckpoint.class);

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes that found a cluster by themselves, and that lose their disks. */
 @Tag("slow")
+@Tag("long")
 class ClusterPeersTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

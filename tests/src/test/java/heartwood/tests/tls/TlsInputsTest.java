@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chains, keys and names that Redis takes work here too, or the error names the real reason. */
 @Tag("slow")
+@Tag("long")
 class TlsInputsTest {
   private static final String PASSWORD = "sésame-öffne-dich";
   private static final Map<String, String> RARE_KEYS =

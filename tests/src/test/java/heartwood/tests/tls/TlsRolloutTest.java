@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * rounds of each client between two steps, and {@code -Dtls.rotations} the number of new CAs.
  */
 @Tag("slow")
+@Tag("long")
 class TlsRolloutTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int ROUNDS = Integer.getInteger("tls.rounds", 3);

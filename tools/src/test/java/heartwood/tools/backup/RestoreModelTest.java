@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
+@Tag("long")
 class RestoreModelTest {
   static LongStream seeds() {
     return LongStream.iterate(Long.getLong("restore.firstSeed", 1), seed -> seed + 1)

@@ -12,12 +12,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code heartwood init --from-redis} takes over, and what it leaves out. */
+@Tag("slow")
+@Tag("long")
 class FromRedisTest {
   private static final String HASH = "#" + Rules.hashOf("pw".getBytes(UTF_8));
   private static final String ALL = "~* &* +@all -@history -export -import -raft";

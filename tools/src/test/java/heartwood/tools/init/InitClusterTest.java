@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts nodes from the folders of {@code heartwood init}. */
 @Tag("slow")
+@Tag("long")
 class InitClusterTest {
   private final int port = FreeBasePort.find(4) + 1;
 

@@ -8,12 +8,15 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Cluster version 3 stores and removes large collections in other ways. Random commands must get
  * the same replies from a server that stays at version 2 and from one that is upgraded meanwhile.
  */
+@Tag("slow")
+@Tag("long")
 class LargeCollectionsUpgradeTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int COMMANDS = Integer.getInteger("commands", 120);
