@@ -18,9 +18,9 @@ public interface RowKinds {
 
   /**
    * The form in which the list of changes stores a listed key, from state format 7 on. It may omit
-   * bytes that the {@link #expander} can compute. Does not move the buffer's position.
+   * bytes that the {@link #expander} can compute. Must not change the key.
    */
-  default ByteBuffer shorten(ByteBuffer key) {
+  default byte[] shorten(byte[] key) {
     return key;
   }
 

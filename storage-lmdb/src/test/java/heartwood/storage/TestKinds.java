@@ -24,8 +24,8 @@ public final class TestKinds {
         }
 
         @Override
-        public ByteBuffer shorten(ByteBuffer key) {
-          return withFirstByte(key, 's');
+        public byte[] shorten(byte[] key) {
+          return withFirstByte(ByteBuffer.wrap(key), 's').array();
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,13 +49,17 @@ final class EntryNames {
     ByteBuffer encoded = ByteBuffer.allocate(maxBytes);
     Map<String, Integer> places = new HashMap<>(2 * names.size());
     places.put("", 0);
+    String previous = "";
+    int place = 0;
     for (String name : names) {
       int newPlace = places.size();
-      Integer place = places.putIfAbsent(name, newPlace);
-      if (place == null) {
-        encoded.putChar((char) newPlace).put((byte) name.length()).put(name.getBytes(ISO_8859_1));
-      } else {
-        encoded.putChar((char) (int) place);
+      if (!name.equals(previous)) { // A pipeline repeats its client's name.
+        place = Objects.requireNonNullElse(places.putIfAbsent(name, newPlace), newPlace);
+        previous = name;
+      }
+      encoded.putChar((char) place);
+      if (place == newPlace) {
+        encoded.put((byte) name.length()).put(name.getBytes(ISO_8859_1));
       }
     }
     encoded.putInt(encoded.position() + LENGTH_BYTES);

@@ -57,6 +57,8 @@ public final class ReplicatedKeyspace implements StateMachine {
 
   private static final long ROOM_CHECK_NANOS = 1_000_000;
   private static final int SECRET_BYTES = 16;
+  private static final LongSupplier CPU_CLOCK =
+      ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
 
   private final CommandTable table;
   private final BatchReplies replies;
@@ -300,9 +302,7 @@ public final class ReplicatedKeyspace implements StateMachine {
    * small, which writes more pages for each row.
    */
   private LongSupplier replayClock() {
-    return state.store().preloader().isPossible()
-        ? ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime
-        : System::nanoTime;
+    return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;
   }
 
   /** Applies an entry of a backup without the commands and expiries that follow a revision. */

@@ -85,18 +85,21 @@ public final class ChangeList {
 
     /** Adds a change without an author. */
     public void add(TablesWriter writer, long revision, int operation, ByteBuffer key) {
-      add(writer, revision, operation, Past.NO_AUTHOR, key);
+      byte[] copy = new byte[key.remaining()];
+      key.get(key.position(), copy);
+      add(writer, revision, operation, Past.NO_AUTHOR, copy);
     }
 
-    /** Adds a change. It may stay in memory until the transaction of a later change writes it. */
-    public void add(TablesWriter writer, long revision, int operation, int author, ByteBuffer key) {
-      int keyLength = key.remaining();
+    /**
+     * Adds a change. It may stay in memory until the transaction of a later change writes it. The
+     * caller must not change the key afterwards.
+     */
+    public void add(TablesWriter writer, long revision, int operation, int author, byte[] key) {
+      int keyLength = key.length;
       if (length > 0 && length + MAX_HEADER_BYTES + keyLength > Block.TARGET_BYTES) {
         flush(writer);
       }
       int part = revision == lastRevision ? lastPart + 1 : 0;
-      byte[] keyBytes = new byte[keyLength];
-      key.get(key.position(), keyBytes);
       int shared = 0;
       long step = 0;
       if (length == 0) {
@@ -104,7 +107,7 @@ public final class ChangeList {
         firstPart = part;
         lastAuthor = Past.NO_AUTHOR;
       } else {
-        int mismatch = Arrays.mismatch(lastKey, keyBytes);
+        int mismatch = Arrays.mismatch(lastKey, key);
         shared = mismatch < 0 ? keyLength : mismatch;
         step = revision - lastRevision;
       }
@@ -113,9 +116,9 @@ public final class ChangeList {
       int newAuthor = author == lastAuthor ? 0 : author + 1;
       length = Varint.put(bytes, length, newAuthor << SHARED_BITS | shared);
       length = Varint.put(bytes, length, keyLength - shared);
-      System.arraycopy(keyBytes, shared, bytes, length, keyLength - shared);
+      System.arraycopy(key, shared, bytes, length, keyLength - shared);
       length += keyLength - shared;
-      lastKey = keyBytes;
+      lastKey = key;
       lastRevision = revision;
       lastPart = part;
       lastAuthor = author;

@@ -383,8 +383,8 @@ final class CheckpointWriter implements AutoCloseable {
       if (changeAt % Prefetch.ROWS == 0) {
         prefetch.changedKeys(overlay, changeAt);
       }
-      ByteBuffer key = overlay.key(log.changeRow(changeAt));
-      sliceBytes += key.remaining();
+      byte[] key = overlay.keyBytes(log.changeRow(changeAt));
+      sliceBytes += key.length;
       changes.add(
           writer,
           log.changeRevision(changeAt),

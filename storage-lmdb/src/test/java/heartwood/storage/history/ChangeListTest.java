@@ -9,7 +9,6 @@ import heartwood.storage.TableCursor;
 import heartwood.storage.TablesReader;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.memory.MemoryTables;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -69,7 +68,7 @@ class ChangeListTest {
           Change change = new Change(revision, random.nextInt(65536), author, key);
           all.add(change);
           byte[] bytes = key.getBytes(ISO_8859_1);
-          appender.add(writer, change.revision, change.operation, author, ByteBuffer.wrap(bytes));
+          appender.add(writer, change.revision, change.operation, author, bytes);
         }
       }
       appender.end(writer);

@@ -165,7 +165,7 @@ public final class KeyLayout {
         }
 
         @Override
-        public ByteBuffer shorten(ByteBuffer key) {
+        public byte[] shorten(byte[] key) {
           return ShortKeys.shorten(key);
         }
 

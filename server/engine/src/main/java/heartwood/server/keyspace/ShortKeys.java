@@ -2,6 +2,7 @@ package heartwood.server.keyspace;
 
 import heartwood.storage.StorageException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,17 +32,15 @@ final class ShortKeys {
     this.rows = rows;
   }
 
-  static ByteBuffer shorten(ByteBuffer raw) {
-    if (raw.get(raw.position()) != KeyLayout.DIRECTORY
-        || KeyLayout.isHashed(raw.remaining(), KeyLayout.DIRECTORY_HEAD)) {
+  static byte[] shorten(byte[] raw) {
+    if (raw[0] != KeyLayout.DIRECTORY || KeyLayout.isHashed(raw.length, KeyLayout.DIRECTORY_HEAD)) {
       return raw;
     }
-    byte[] name = KeyLayout.tail(raw, KeyLayout.DIRECTORY_HEAD);
-    return ByteBuffer.allocate(HEAD_BYTES + name.length)
-        .put(KeyLayout.SHORT)
-        .putInt(raw.getInt(raw.position() + 1))
-        .put(name)
-        .flip();
+    byte[] name = KeyLayout.tail(ByteBuffer.wrap(raw), KeyLayout.DIRECTORY_HEAD);
+    byte[] listed = Arrays.copyOf(raw, HEAD_BYTES + name.length);
+    listed[0] = KeyLayout.SHORT;
+    System.arraycopy(name, 0, listed, HEAD_BYTES, name.length);
+    return listed;
   }
 
   ByteBuffer expand(ByteBuffer listed) {

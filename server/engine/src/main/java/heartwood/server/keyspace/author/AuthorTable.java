@@ -55,6 +55,9 @@ public final class AuthorTable {
   private final Map<String, Integer> nameCountByUser = new HashMap<>();
   private int nameCount;
 
+  /** The lease that was found last, because a pipeline repeats its author. */
+  private @Nullable Lease last;
+
   /** Loads the table of a state. */
   public AuthorTable(ReadTxn txn) {
     try (Cursor rows = txn.scan(new byte[] {TABLE}, new byte[] {TABLE + 1})) {
@@ -77,7 +80,8 @@ public final class AuthorTable {
    * the number of the same user with an unknown name. The caller must commit the transaction.
    */
   public int numberOf(Author author, WriteTxn txn, long stampMillis, long retentionMillis) {
-    Lease former = byAuthor.get(author);
+    Lease former = last != null && last.author().equals(author) ? last : byAuthor.get(author);
+    last = former;
     if (former != null && former.untilMillis() >= stampMillis) {
       return former.number();
     }
@@ -138,6 +142,7 @@ public final class AuthorTable {
   }
 
   private void remove(Lease lease) {
+    last = null;
     byAuthor.remove(lease.author());
     byEnd.remove(lease);
     numbers.clear(lease.number());

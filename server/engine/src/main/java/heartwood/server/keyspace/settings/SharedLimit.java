@@ -33,6 +33,10 @@ public enum SharedLimit {
   private static final byte FORMAT = 1;
   private static final List<SharedLimit> ALL = List.of(values());
 
+  /** By ordinal: the number of earlier limits in the same row. A row's limits are neighbours. */
+  private static final int[] POSITIONS =
+      ALL.stream().mapToInt(SharedLimit::countEarlierInRow).toArray();
+
   private final SettingRow row;
   private final long defaultValue;
   private final Feature feature;
@@ -99,12 +103,12 @@ public enum SharedLimit {
     return bytes != null && offset < bytes.limit() ? bytes.getLong(offset) : defaultValue;
   }
 
-  /** The number of limits before this one in its row. The limits of a row are neighbours. */
+  @SuppressWarnings("EnumOrdinal") // The array has a place for each limit.
   private int position() {
-    int position = 0;
-    for (SharedLimit each : ALL) {
-      position += each.row == row && each.compareTo(this) < 0 ? 1 : 0;
-    }
-    return position;
+    return POSITIONS[ordinal()];
+  }
+
+  private int countEarlierInRow() {
+    return (int) ALL.stream().filter(each -> each.row == row && each.compareTo(this) < 0).count();
   }
 }
