@@ -80,6 +80,9 @@ public final class CommandBatch {
   private byte[] kinds = new byte[16];
   private @Nullable CommandSpec[] specs = new CommandSpec[16];
 
+  /** A copy, because the apply thread reads a write from its entry and not from the write bytes. */
+  private int[] databases = new int[16];
+
   /** Where an operation begins: a write in the write bytes, any other in the side bytes. */
   private int[] offsets = new int[16];
 
@@ -198,8 +201,7 @@ public final class CommandBatch {
   public CommandBatch withRead(Request request) {
     CommandBatch changed = withOnly(spec(0));
     changed.sideBytes = withRoom(changed.sideBytes, 0, commandBytes(request));
-    int database = CommandHeader.database(sideBytes, offsets[0]);
-    changed.sideLength = encode(spec(0), database, user(0), request, changed.sideBytes, 0);
+    changed.sideLength = encode(spec(0), database(0), user(0), request, changed.sideBytes, 0);
     return changed;
   }
 
@@ -211,8 +213,8 @@ public final class CommandBatch {
     long ticket = CommandHeader.origin(writeBytes, offsets[0]);
     long bytes = commandBytes(request) + CommandHeader.originBytes(ticket);
     step.writeBytes = withRoom(step.writeBytes, FIRST_WRITE, bytes);
-    int database = CommandHeader.database(writeBytes, offsets[0]);
-    step.writeEnd = encode(spec, database, user(0), ticket, request, step.writeBytes, FIRST_WRITE);
+    step.writeEnd =
+        encode(spec, database(0), user(0), ticket, request, step.writeBytes, FIRST_WRITE);
     step.writeCount = 1;
     step.addName(names.get(0));
     return step;
@@ -224,6 +226,7 @@ public final class CommandBatch {
     changed.clients[0] = clients[0];
     changed.kinds[0] = kinds[0];
     changed.specs[0] = spec;
+    changed.databases[0] = databases[0];
     changed.count = 1;
     return changed;
   }
@@ -240,7 +243,7 @@ public final class CommandBatch {
 
   /** The database of a write or a read. */
   public int database(int operation) {
-    return CommandHeader.database(commandBytesOf(operation), commandOffset(operation));
+    return databases[operation];
   }
 
   /** The user of a write or a read. */
@@ -468,6 +471,7 @@ public final class CommandBatch {
       clients = Arrays.copyOf(clients, larger);
       kinds = Arrays.copyOf(kinds, larger);
       specs = Arrays.copyOf(specs, larger);
+      databases = Arrays.copyOf(databases, larger);
       offsets = Arrays.copyOf(offsets, larger);
     }
     if (count == 0) {
@@ -478,6 +482,7 @@ public final class CommandBatch {
     byte silent = client.isSilent() ? SILENT : 0;
     kinds[count] = (byte) (kind | resp3 | silent);
     specs[count] = spec;
+    databases[count] = client.database();
     offsets[count] = offset;
     count++;
   }

@@ -50,6 +50,9 @@ final class Layers {
   /** The runs in the tables, as of the last renewal. */
   private RunReader runs;
 
+  /** Null in a snapshot, where it would cost more to create than it saves. */
+  private final @Nullable RepeatedRows repeated;
+
   private long tablesRevision;
 
   /**
@@ -76,6 +79,7 @@ final class Layers {
     this.revision = revision;
     this.active = active;
     this.sealed = sealed;
+    this.repeated = frozenLog == null ? new RepeatedRows(this::currentRow) : null;
     try {
       this.runs = runTables.reader(reader);
       this.tablesRevision = MetaRows.applied(reader, meta).revision();
@@ -125,7 +129,7 @@ final class Layers {
         return rowOf(below, version);
       }
     }
-    ByteBuffer row = reader.get(current, ByteBuffer.wrap(key));
+    ByteBuffer row = repeated != null ? repeated.get(key, hash) : currentRow(key);
     return row == null ? null : new Row(CurrentRow.born(row), reported(CurrentRow.value(row)));
   }
 
@@ -156,7 +160,7 @@ final class Layers {
         return rowOf(below, version);
       }
     }
-    ByteBuffer row = reader.get(current, ByteBuffer.wrap(key));
+    ByteBuffer row = currentRow(key);
     if (row != null && CurrentRow.born(row) <= at) {
       return new Row(CurrentRow.born(row), reported(CurrentRow.value(row)));
     }
@@ -316,6 +320,9 @@ final class Layers {
     requireNoCursor();
     runs.close();
     reader.renew();
+    if (repeated != null) {
+      repeated.clear();
+    }
     runs = runTables.reader(reader);
     tablesRevision = MetaRows.applied(reader, meta).revision();
   }

@@ -134,6 +134,27 @@ abstract class RowsContract extends StoreContract {
     assertThat(rows(crash(store).read())).containsExactly("b=2@1");
   }
 
+  /** The second checkpoint of each round takes the rows out of the last overlay. */
+  @Test
+  void repeatedReadsFollowTheCheckpoints() {
+    VersionedStore store = store();
+    long revision = 0;
+    for (String changed : List.of("a", "b", "a")) {
+      put(store, ++revision, changed, "new");
+      String expected = "new@" + revision;
+      applied(store, revision);
+      store.checkpoint();
+      put(store, ++revision, "other", "");
+      applied(store, revision);
+      store.checkpoint();
+
+      for (int read = 0; read < 4; read++) {
+        assertThat(get(store.read(), changed)).isEqualTo(expected);
+        assertThat(get(store.read(), "b")).isEqualTo(revision == 2 ? null : "new@3");
+      }
+    }
+  }
+
   @Test
   void scansKeepTheirBounds() {
     VersionedStore store = store();

@@ -2,7 +2,6 @@ package heartwood.server.command;
 
 import heartwood.resp.Request;
 import heartwood.server.command.spec.AsciiWords;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,44 +10,55 @@ import org.jspecify.annotations.Nullable;
  * by one thread, then read by any.
  */
 final class WordIndex {
-  private String[] words = new String[16];
-  private CommandSpec[] specs = new CommandSpec[16];
+  /** The golden ratio, which spreads the bytes of a prefix over the upper bits. */
+  private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+
+  private record Entry(long prefix, String word, CommandSpec spec) {}
+
+  private @Nullable Entry[] slots = new Entry[16];
   private int count;
 
   void put(String word, CommandSpec spec) {
-    if (4 * (count + 1) > words.length) {
-      grow();
+    if (4 * ++count > slots.length) {
+      @Nullable Entry[] former = slots;
+      slots = new Entry[2 * former.length];
+      for (Entry entry : former) {
+        if (entry != null) {
+          insert(entry);
+        }
+      }
     }
-    int slot = AsciiWords.hash(word) & (words.length - 1);
-    while (specs[slot] != null) {
-      slot = (slot + 1) & (words.length - 1);
-    }
-    words[slot] = word;
-    specs[slot] = spec;
-    count++;
+    insert(new Entry(AsciiWords.prefix(Arguments.of(word), 0), word, spec));
   }
 
   @Nullable CommandSpec find(Request request, int argument) {
-    int slot = AsciiWords.hash(request, argument) & (words.length - 1);
-    while (specs[slot] != null) {
-      if (AsciiWords.equal(request, argument, words[slot])) {
-        return specs[slot];
+    long prefix = AsciiWords.prefix(request, argument);
+    boolean isWhole = request.length(argument) <= AsciiWords.PREFIX_LETTERS;
+    for (int slot = firstSlot(prefix); ; slot = nextSlot(slot)) {
+      Entry entry = slots[slot];
+      if (entry == null) {
+        return null;
       }
-      slot = (slot + 1) & (words.length - 1);
+      if (entry.prefix() == prefix
+          && (isWhole || AsciiWords.equal(request, argument, entry.word()))) {
+        return entry.spec();
+      }
     }
-    return null;
   }
 
-  private void grow() {
-    String[] oldWords = words;
-    CommandSpec[] oldSpecs = specs;
-    words = new String[2 * oldWords.length];
-    specs = Arrays.copyOf(new CommandSpec[0], words.length);
-    count = 0;
-    for (int i = 0; i < oldWords.length; i++) {
-      if (oldSpecs[i] != null) {
-        put(oldWords[i], oldSpecs[i]);
-      }
+  private void insert(Entry entry) {
+    int slot = firstSlot(entry.prefix());
+    while (slots[slot] != null) {
+      slot = nextSlot(slot);
     }
+    slots[slot] = entry;
+  }
+
+  private int firstSlot(long prefix) {
+    return (int) ((prefix * MULTIPLIER) >>> 48) & (slots.length - 1);
+  }
+
+  private int nextSlot(int slot) {
+    return (slot + 1) & (slots.length - 1);
   }
 }

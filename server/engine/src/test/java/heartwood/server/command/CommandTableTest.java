@@ -31,6 +31,16 @@ class CommandTableTest {
   }
 
   @Test
+  void aWordThatOnlyResemblesACommandIsUnknown() {
+    table.read("zrangebyscore", (args, keyspace, reply) -> reply.ok());
+
+    assertThat(found("ZRANGEBYscore", "k", "0", "1")).isEqualTo("zrangebyscore");
+    List<String> words =
+        List.of("", "ge", "get\0", "\0get", "get" + "\0".repeat(256), "zrangeb", "zrangebyscorf");
+    assertThat(words).allMatch(word -> table.lookup(Arguments.of(word, "k")) == null);
+  }
+
+  @Test
   void aWriteThatMayRemoveMillionsOfElementsIsNotQuick() {
     table.write("lpop", (args, keyspace, reply) -> reply.ok());
 

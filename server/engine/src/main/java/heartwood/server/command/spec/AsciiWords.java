@@ -2,8 +2,10 @@ package heartwood.server.command.spec;
 
 import heartwood.resp.Request;
 
-/** Compares and hashes ASCII words within requests, ignoring case and without creating strings. */
+/** Compares ASCII words within requests, ignoring case and without creating strings. */
 public final class AsciiWords {
+  public static final int PREFIX_LETTERS = 7;
+
   private AsciiWords() {}
 
   public static boolean equal(Request request, int argument, String word) {
@@ -19,25 +21,17 @@ public final class AsciiWords {
     return true;
   }
 
-  public static int hash(Request request, int argument) {
-    int hash = 0;
-    for (int i = 0; i < request.length(argument); i++) {
-      hash = 31 * hash + lower(request.byteAt(argument, i));
+  /**
+   * The length of an argument, up to 255, and its first letters in lower case. So a short word is
+   * hashed and compared as one number.
+   */
+  public static long prefix(Request request, int argument) {
+    int length = request.length(argument);
+    long letters = 0;
+    for (int i = Math.min(length, PREFIX_LETTERS) - 1; i >= 0; i--) {
+      letters = letters << 8 | lower(request.byteAt(argument, i) & 0xff);
     }
-    return spread(hash);
-  }
-
-  /** Equals {@link #hash(Request, int)} of the same word. */
-  public static int hash(String word) {
-    int hash = 0;
-    for (int i = 0; i < word.length(); i++) {
-      hash = 31 * hash + lower(word.charAt(i));
-    }
-    return spread(hash);
-  }
-
-  private static int spread(int hash) {
-    return hash ^ (hash >>> 7) ^ (hash >>> 15);
+    return letters << 8 | Math.min(length, 0xff);
   }
 
   private static int lower(int letter) {
