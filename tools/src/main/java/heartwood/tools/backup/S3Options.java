@@ -25,6 +25,9 @@ final class S3Options {
   private static final Pattern ADDRESS = Pattern.compile("s3://([^/]+)/?(.*?)/*");
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
 
+  /** Longer than the SDK's 30 seconds for a response, whose error is more exact. */
+  private static final Duration MAX_STALL = Duration.ofMinutes(1);
+
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec spec;
 
@@ -81,7 +84,8 @@ final class S3Options {
     }
     PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
     S3Retries retries =
-        new S3Retries(retryTime, FIRST_PAUSE, notice -> err.println("heartwood: " + notice));
+        new S3Retries(
+            retryTime, FIRST_PAUSE, MAX_STALL, notice -> err.println("heartwood: " + notice));
     return new S3Storage(client(), address.group(1), address.group(2), retries, new S3PartSizes());
   }
 

@@ -21,6 +21,7 @@ final class S3Retries {
 
   private final Duration limit;
   private final Duration firstPause;
+  private final Duration maxStall;
   private final Consumer<String> notices;
 
   /** Credentials that were found once are probably missing because their issuer is down. */
@@ -28,11 +29,17 @@ final class S3Retries {
 
   /**
    * @param limit for how long a request is repeated after its first failure
+   * @param maxStall an upload that makes no progress for so long has failed
    */
-  S3Retries(Duration limit, Duration firstPause, Consumer<String> notices) {
+  S3Retries(Duration limit, Duration firstPause, Duration maxStall, Consumer<String> notices) {
     this.limit = limit;
     this.firstPause = firstPause;
+    this.maxStall = maxStall;
     this.notices = notices;
+  }
+
+  Duration maxStall() {
+    return maxStall;
   }
 
   /**

@@ -5,6 +5,7 @@ import heartwood.tools.console.Output;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.TrustManager;
@@ -150,6 +151,10 @@ final class S3Storage implements Storage {
 
   S3Client client() {
     return client;
+  }
+
+  Duration maxStall() {
+    return retries.maxStall();
   }
 
   String bucket() {

@@ -8,13 +8,9 @@ import heartwood.tools.console.Output;
 import heartwood.tools.console.OutputFile;
 import heartwood.tools.console.Progress;
 import java.io.BufferedOutputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.security.MessageDigest;
@@ -24,12 +20,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
@@ -100,9 +98,9 @@ final class S3Upload implements Output {
     stream.flush();
     String id = uploadId;
     if (id == null) {
-      RequestBody body = body();
-      String checksum = checksum();
-      call(() -> client.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum), body));
+      PutObjectRequest request =
+          PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(checksum()).build();
+      call(() -> sendPart(body -> client.putObject(request, body)));
       return;
     }
     uploadPart();
@@ -164,8 +162,11 @@ final class S3Upload implements Output {
             .partNumber(number)
             .contentMD5(checksum())
             .build();
-    RequestBody body = body();
-    String tag = call(() -> S3Storage.requireAnswered(client.uploadPart(request, body).eTag()));
+    String tag =
+        call(
+            () ->
+                S3Storage.requireAnswered(
+                    sendPart(body -> client.uploadPart(request, body)).eTag()));
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     part.truncate(0);
   }
@@ -183,19 +184,9 @@ final class S3Upload implements Output {
     return Base64.getEncoder().encodeToString(md5.digest());
   }
 
-  private RequestBody body() throws IOException {
-    return RequestBody.fromContentProvider(this::rewound, part.size(), "application/octet-stream");
-  }
-
-  private InputStream rewound() {
-    try {
-      return new FilterInputStream(Channels.newInputStream(part.position(0))) {
-        @Override
-        public void close() {} // The file is used for the next part too.
-      };
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Sends a request whose body is the current part. */
+  private <T> T sendPart(Function<RequestBody, T> request) throws IOException {
+    return S3Body.send(part, storage.maxStall(), request);
   }
 
   @Override

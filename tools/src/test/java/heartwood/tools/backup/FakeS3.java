@@ -65,6 +65,9 @@ final class FakeS3 implements AutoCloseable {
   /** If it is not empty, all requests are told that the bucket is in this region. */
   volatile String otherRegion = "";
 
+  /** How many of the next uploads are neither read nor answered. */
+  final AtomicInteger stalls = new AtomicInteger();
+
   volatile boolean ignoresRanges;
   volatile boolean rejectsKeys;
   private final Map<String, String> uploadMarks = new ConcurrentHashMap<>();
@@ -126,6 +129,9 @@ final class FakeS3 implements AutoCloseable {
   }
 
   private void handle(HttpExchange exchange) throws IOException {
+    if (exchange.getRequestMethod().equals("PUT") && stalls.getAndDecrement() > 0) {
+      return;
+    }
     String key = exchange.getRequestURI().getPath().replaceFirst("^/bucket/?", "");
     Map<String, String> query = new HashMap<>();
     for (String pair :

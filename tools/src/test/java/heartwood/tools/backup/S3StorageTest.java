@@ -75,6 +75,25 @@ class S3StorageTest {
     }
   }
 
+  /** The object is larger than the buffers of both sockets, so that a write blocks. */
+  @Test
+  void stalledUploadIsRetried() throws IOException {
+    byte[] bytes = random(16 << 20);
+    S3Retries retries =
+        new S3Retries(
+            Duration.ofMinutes(1), Duration.ofMillis(1), Duration.ofSeconds(1), notices::add);
+    s3.stalls.set(1);
+
+    try (Storage impatient = s3.storage("bucket", "", retries, new S3PartSizes(bytes.length, 1));
+        Output output = impatient.create("large", true)) {
+      output.stream().write(bytes);
+      output.commit();
+    }
+
+    assertThat(notices).isNotEmpty().allMatch(each -> each.contains("stalled for 1s. Retrying"));
+    assertThat(s3.objects.get("large")).isEqualTo(bytes);
+  }
+
   @Test
   void rejectedKeysAreNotRetried() {
     s3.rejectsKeys = true;
@@ -201,7 +220,8 @@ class S3StorageTest {
   }
 
   private Storage storage(String bucket, Duration retryTime) {
-    S3Retries retries = new S3Retries(retryTime, Duration.ofNanos(1000), notices::add);
+    S3Retries retries =
+        new S3Retries(retryTime, Duration.ofNanos(1000), Duration.ofMinutes(1), notices::add);
     return s3.storage(bucket, "shop", retries, new S3PartSizes(PART_BYTES, MAX_PARTS));
   }
 

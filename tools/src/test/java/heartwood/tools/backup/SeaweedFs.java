@@ -55,7 +55,7 @@ final class SeaweedFs implements AutoCloseable {
   /** Waits for the service, and creates the bucket {@code bucket}. */
   void awaitBucket() throws IOException {
     try (S3Client client = FakeS3.client("http://127.0.0.1:" + port)) {
-      new S3Retries(TestNode.BOUND, Duration.ofMillis(100), notice -> {})
+      new S3Retries(TestNode.BOUND, Duration.ofMillis(100), TestNode.BOUND, notice -> {})
           .send("bucket", "", () -> client.createBucket(create -> create.bucket("bucket")));
     }
   }
