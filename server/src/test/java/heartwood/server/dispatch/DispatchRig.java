@@ -250,11 +250,14 @@ final class DispatchRig implements NodeListener {
   private VersionedStore store(Applied applied) {
     MemoryTables tables = new MemoryTables();
     VersionedStore.initialize(tables, applied);
-    return VersionedStore.openStepped(
-        new CountingTables(tables, () -> rowReadCount++),
-        Keyspace.rowKinds(),
-        OVERLAY_BYTES,
-        () -> Long.MAX_VALUE);
+    VersionedStore opened =
+        VersionedStore.openStepped(
+            new CountingTables(tables, () -> rowReadCount++),
+            Keyspace.rowKinds(),
+            OVERLAY_BYTES,
+            () -> Long.MAX_VALUE);
+    opened.stopCachingRows(); // The cache would hide lookups from the count.
+    return opened;
   }
 
   private static String textOf(Request request) {

@@ -36,6 +36,7 @@ class ColdPagesTest {
 
   @BeforeEach
   void fill() {
+    replica.store.stopCachingRows(); // The tests read the same few keys again and again.
     fill(replica);
   }
 

@@ -51,7 +51,7 @@ final class Layers {
   private RunReader runs;
 
   /** Null in a snapshot, where it would cost more to create than it saves. */
-  private final @Nullable RepeatedRows repeated;
+  private @Nullable RepeatedRows repeated;
 
   private long tablesRevision;
 
@@ -95,6 +95,10 @@ final class Layers {
     if (counts != null) {
       counts.run();
     }
+  }
+
+  void stopCachingRows() {
+    repeated = null;
   }
 
   /** From now on, reports the size of each value before its reader gets it. */

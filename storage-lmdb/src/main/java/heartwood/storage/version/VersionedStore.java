@@ -378,6 +378,14 @@ public final class VersionedStore implements Store {
     layers.readAhead(keys);
   }
 
+  /**
+   * From now on, each lookup that misses the overlays reaches the tables, even if it repeats. This
+   * is for tests that count lookups there. Apply thread.
+   */
+  public void stopCachingRows() {
+    layers.stopCachingRows();
+  }
+
   /** See {@link TablesReader#diskReads}. Apply thread. */
   public long diskReads() {
     return layers.reader().diskReads();
