@@ -6,7 +6,7 @@
 
   <groupId>heartwood</groupId>
   <artifactId>heartwood</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Heartwood</name>
   <description>A Redis-protocol server that agrees on every write through Raft and forgets no version of a value.</description>
@@ -38,27 +38,26 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <netty.version>4.2.15.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.21</logback.version>
-    <jctools.version>4.0.5</jctools.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <lz4.version>1.14.1</lz4.version>
+    <lz4.version>1.16.0</lz4.version>
     <hash4j.version>0.31.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.3.1</jline.version>
-    <jackson.version>2.20.1</jackson.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jline.version>4.7.1</jline.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
-    <junit.version>5.14.1</junit.version>
-    <assertj.version>3.27.6</assertj.version>
-    <archunit.version>1.4.1</archunit.version>
-    <jedis.version>7.0.0</jedis.version>
-    <lettuce.version>6.8.1.RELEASE</lettuce.version>
-    <bucket4j.version>8.15.0</bucket4j.version>
-    <blockhound.version>1.0.15.RELEASE</blockhound.version>
+    <junit.version>6.1.3</junit.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <bucket4j.version>8.19.0</bucket4j.version>
+    <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <lint.extra></lint.extra>
     <!-- While writing: -Dwarnings.fail=-Xdiags:verbose shows all warnings at once. -->
     <warnings.fail>-Werror</warnings.fail>
@@ -160,11 +159,6 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jctools</groupId>
-        <artifactId>jctools-core</artifactId>
-        <version>${jctools.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
@@ -261,12 +255,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -278,17 +272,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -296,12 +290,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -314,7 +308,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- Test classes run side by side, in processes of their own: they know nothing of each other. -->
           <forkCount>${test.forks}</forkCount>
@@ -339,7 +333,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>tools</id>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>server</artifactId>
   <description>A complete node around the engine: replication, network, configuration and wiring.</description>
@@ -99,10 +99,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.jctools</groupId>
-      <artifactId>jctools-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
@@ -153,6 +149,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
+            <!-- Version 3.2.0 warns of every Maven property when it exports one. -->
             <version>3.1.0</version>
             <executions>
               <execution>

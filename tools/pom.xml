@@ -6,7 +6,7 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>tools</artifactId>
   <description>Everything behind the heartwood command.</description>
@@ -14,8 +14,8 @@
   <properties>
     <!-- Classes run side by side in one process, see junit-platform.properties. -->
     <test.forks>1</test.forks>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <aws.version>2.59.7</aws.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <aws.version>2.61.4</aws.version>
   </properties>
 
   <dependencies>

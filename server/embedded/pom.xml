@@ -6,13 +6,15 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>embedded</artifactId>
   <description>A cluster inside a Java test, and its JUnit 5 extension.</description>
 
   <properties>
+    <!-- The extension must keep working with JUnit 5. tools/dist/checks/embedded tries JUnit 6. -->
+    <junit.version>5.14.5</junit.version>
     <test.forks>1</test.forks>
     <!-- The tests run as those of users do: without access to the JDK's internals. -->
     <jvm.opens></jvm.opens>

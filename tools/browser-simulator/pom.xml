@@ -6,14 +6,14 @@
   <parent>
     <groupId>heartwood</groupId>
     <artifactId>heartwood</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>browser-simulator</artifactId>
   <description>The simulation compiled to JavaScript, and the page on which one plays with it.</description>
 
   <properties>
-    <teavm.version>0.15.0</teavm.version>
+    <teavm.version>0.16.0</teavm.version>
     <teavm.phase>process-classes</teavm.phase>
   </properties>
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisMovedDataException;
+import redis.clients.jedis.params.SetParams;
 
 @Tag("slow")
 class HeartwoodTest {
@@ -38,8 +39,8 @@ class HeartwoodTest {
   @Test
   void advancingTheTimeExpiresOnlyTheKeysThatAreDue(Heartwood heartwood) {
     try (Jedis jedis = connect(heartwood.uri())) {
-      jedis.setex("hour", 3600, "a");
-      jedis.setex("day", 86_400, "b");
+      jedis.set("hour", "a", SetParams.setParams().ex(3600));
+      jedis.set("day", "b", SetParams.setParams().ex(86_400));
 
       heartwood.advanceTime(Duration.ofSeconds(3601));
 
@@ -80,7 +81,7 @@ class HeartwoodTest {
       single.advanceTime(Duration.ofDays(1));
       try (Jedis jedis = connect(single.uri())) {
         jedis.auth("two words");
-        jedis.setex("key", 3600, "kept");
+        jedis.set("key", "kept", SetParams.setParams().ex(3600));
       }
 
       single.killLeader();

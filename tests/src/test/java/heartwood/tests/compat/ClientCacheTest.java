@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.RedisProtocol;
+import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.csc.CacheConfig;
 
 /** The caches of client libraries follow the writes of clients at other nodes. */
@@ -49,6 +49,7 @@ class ClientCacheTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Applications still use this API of the client.
   void lettuceReadsFromItsCacheUntilAKeyChanges() {
     int follower = cluster.awaitLeader() % 3 + 1;
     Map<String, String> cache = new ConcurrentHashMap<>();
@@ -70,11 +71,12 @@ class ClientCacheTest {
   @Test
   void jedisReadsFromItsCacheUntilAKeyChanges() {
     int follower = cluster.awaitLeader() % 3 + 1;
-    try (JedisPooled jedis =
-        new JedisPooled(
-            new HostAndPort("127.0.0.1", cluster.address(follower).proxyPort()),
-            DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build(),
-            CacheConfig.builder().maxSize(100).build())) {
+    try (UnifiedJedis jedis =
+        redis.clients.jedis.RedisClient.builder()
+            .hostAndPort(new HostAndPort("127.0.0.1", cluster.address(follower).proxyPort()))
+            .clientConfig(DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).build())
+            .cacheConfig(CacheConfig.builder().maxSize(100).build())
+            .build()) {
 
       followsWrites("jedis", jedis::get);
 
@@ -86,14 +88,16 @@ class ClientCacheTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void jedisReadsItsOwnWritesAtEveryNode(int node) {
-    try (JedisPooled jedis =
-        new JedisPooled(
-            new HostAndPort("127.0.0.1", cluster.address(node).proxyPort()),
-            DefaultJedisClientConfig.builder()
-                .protocol(RedisProtocol.RESP3)
-                .timeoutMillis((int) BOUND.toMillis())
-                .build(),
-            CacheConfig.builder().maxSize(100).build())) {
+    try (UnifiedJedis jedis =
+        redis.clients.jedis.RedisClient.builder()
+            .hostAndPort(new HostAndPort("127.0.0.1", cluster.address(node).proxyPort()))
+            .clientConfig(
+                DefaultJedisClientConfig.builder()
+                    .protocol(RedisProtocol.RESP3)
+                    .timeoutMillis((int) BOUND.toMillis())
+                    .build())
+            .cacheConfig(CacheConfig.builder().maxSize(100).build())
+            .build()) {
       for (int round = 0; round < ROUNDS; round++) {
         jedis.set("own", String.valueOf(round));
 

@@ -26,7 +26,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisCluster;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.UnifiedJedis;
 
 /**
  * The usual Java clients, as applications use them: reading, writing, and going on when the leader
@@ -54,9 +54,11 @@ class ClientLibraryTest {
 
   @Test
   void jedisPooledOnAFollowersProxyFollowsALeaderChange() {
-    try (JedisPooled jedis =
-        new JedisPooled(
-            new HostAndPort("127.0.0.1", rig.address(rig.follower()).proxyPort()), JEDIS)) {
+    try (UnifiedJedis jedis =
+        redis.clients.jedis.RedisClient.builder()
+            .hostAndPort(new HostAndPort("127.0.0.1", rig.address(rig.follower()).proxyPort()))
+            .clientConfig(JEDIS)
+            .build()) {
       jedis.set("k", "v");
       assertThat(jedis.get("k")).isEqualTo("v");
       jedis.hset("h", Map.of("a", "1", "b", "2"));
@@ -72,6 +74,7 @@ class ClientLibraryTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Applications still use this API of the client.
   void jedisClusterFollowsALeaderChange() {
     Set<HostAndPort> nodes =
         IntStream.rangeClosed(1, 3)
@@ -127,7 +130,6 @@ class ClientLibraryTest {
         ClusterClientOptions.builder()
             .topologyRefreshOptions(
                 ClusterTopologyRefreshOptions.builder()
-                    .enableAllAdaptiveRefreshTriggers()
                     .enablePeriodicRefresh(Duration.ofSeconds(1))
                     .build())
             .timeoutOptions(TimeoutOptions.enabled(TIMEOUT))

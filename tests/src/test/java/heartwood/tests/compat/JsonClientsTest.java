@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.json.JsonSetParams;
 import redis.clients.jedis.json.Path;
@@ -44,7 +44,7 @@ class JsonClientsTest {
     String key = "path:" + protocol;
     Path2 tags = Path2.of("tags");
     Path2 zip = Path2.of("$..zip");
-    try (JedisPooled jedis = jedis(protocol)) {
+    try (RedisClient jedis = jedis(protocol)) {
       assertThat(jedis.jsonSet(key, Path2.ROOT_PATH, DOCUMENT)).isEqualTo("OK");
       assertThat(jedis.jsonSet(key, tags, 1, JsonSetParams.jsonSetParams().nx())).isNull();
       assertThat(jedis.jsonGet(key, Path2.of("name"))).hasToString("[\"Åse\"]");
@@ -83,7 +83,7 @@ class JsonClientsTest {
     String key = "legacy:" + protocol;
     Path tags = Path.of(".tags");
     Path zip = Path.of("address.zip");
-    try (JedisPooled jedis = jedis(protocol)) {
+    try (RedisClient jedis = jedis(protocol)) {
       assertThat(jedis.jsonSetWithPlainString(key, Path.ROOT_PATH, DOCUMENT)).isEqualTo("OK");
       assertThat(jedis.jsonGetAsPlainString(key, Path.ROOT_PATH)).isEqualTo(DOCUMENT);
       assertThat(jedis.jsonSet(key, Path.of("address"), new Address("5003"))).isEqualTo("OK");
@@ -125,10 +125,12 @@ class JsonClientsTest {
     assertThat(NodeScript.run("json.js", port())).contains("RESP2 ok", "RESP3 ok");
   }
 
-  private static JedisPooled jedis(RedisProtocol protocol) {
-    return new JedisPooled(
-        new HostAndPort("127.0.0.1", port()),
-        DefaultJedisClientConfig.builder().protocol(protocol).timeoutMillis(60_000).build());
+  private static RedisClient jedis(RedisProtocol protocol) {
+    return RedisClient.builder()
+        .hostAndPort(new HostAndPort("127.0.0.1", port()))
+        .clientConfig(
+            DefaultJedisClientConfig.builder().protocol(protocol).timeoutMillis(60_000).build())
+        .build();
   }
 
   private static int port() {

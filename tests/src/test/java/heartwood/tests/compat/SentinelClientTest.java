@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
-import redis.clients.jedis.JedisSentineled;
+import redis.clients.jedis.RedisSentinelClient;
 
 /** Clients that know Redis Sentinel move to a living node by themselves when theirs dies. */
 @Tag("slow")
@@ -56,7 +56,13 @@ class SentinelClientTest {
             .collect(Collectors.toSet());
     JedisClientConfig config =
         DefaultJedisClientConfig.builder().timeoutMillis((int) TIMEOUT.toMillis()).build();
-    try (JedisSentineled jedis = new JedisSentineled(NAME, config, sentinels, config)) {
+    try (RedisSentinelClient jedis =
+        RedisSentinelClient.builder()
+            .masterName(NAME)
+            .sentinels(sentinels)
+            .clientConfig(config)
+            .sentinelClientConfig(config)
+            .build()) {
       killTheMasterUnder(
           new ApplicationLoop("jedis", () -> jedis.incr("counter")), () -> jedis.get("counter"));
     }

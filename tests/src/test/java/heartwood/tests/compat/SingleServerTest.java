@@ -57,6 +57,7 @@ class SingleServerTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Applications still use this API of the client.
   void clusterClientsWorkOnTheSamePort() throws ConfigException {
     try (ServerNode node = start(1, "--port 0");
         JedisCluster jedis = new JedisCluster(new HostAndPort(HOST, node.port()), BOUND_MILLIS);

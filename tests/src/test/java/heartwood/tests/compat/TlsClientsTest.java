@@ -67,6 +67,7 @@ class TlsClientsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Applications still use this API of the client.
   void jedis() throws IOException {
     var config =
         DefaultJedisClientConfig.builder()

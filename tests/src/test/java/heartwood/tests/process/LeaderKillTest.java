@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.RedisProtocol;
+import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.csc.CacheConfig;
 
 /**
@@ -193,14 +193,16 @@ class LeaderKillTest {
   }
 
   private void jedis(int port, String key, BooleanSupplier goesOn) {
-    try (JedisPooled jedis =
-        new JedisPooled(
-            new HostAndPort("127.0.0.1", port),
-            DefaultJedisClientConfig.builder()
-                .protocol(RedisProtocol.RESP3)
-                .timeoutMillis((int) BOUND.toMillis())
-                .build(),
-            CacheConfig.builder().maxSize(100).build())) {
+    try (UnifiedJedis jedis =
+        redis.clients.jedis.RedisClient.builder()
+            .hostAndPort(new HostAndPort("127.0.0.1", port))
+            .clientConfig(
+                DefaultJedisClientConfig.builder()
+                    .protocol(RedisProtocol.RESP3)
+                    .timeoutMillis((int) BOUND.toMillis())
+                    .build())
+            .cacheConfig(CacheConfig.builder().maxSize(100).build())
+            .build()) {
       while (goesOn.getAsBoolean()) {
         long written = jedis.incr(key);
 
@@ -210,6 +212,7 @@ class LeaderKillTest {
     }
   }
 
+  @SuppressWarnings("deprecation") // Applications still use this API of the client.
   private void lettuce(RedisClient client, int port, String key, BooleanSupplier goesOn) {
     RedisURI uri = RedisURI.Builder.redis("127.0.0.1", port).withTimeout(BOUND).build();
     try (var connection = client.connect(uri)) {
