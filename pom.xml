@@ -66,6 +66,7 @@
     <jvm.extra></jvm.extra>
     <!-- After so long a test hangs. Long runs need more: mvn verify -Dtest=KillTest -Drounds=200 "-Dtest.limit=3 h" -->
     <test.limit>10 m</test.limit>
+    <excludedGroups>nothing</excludedGroups>
     <test.forks>2</test.forks>
     <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>

@@ -76,6 +76,35 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <!-- This module ends last, so it prints what the tests of all modules have skipped. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.3</version>
+        <executions>
+          <execution>
+            <id>skipped-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <mainClass>heartwood.testsupport.SkipReport</mainClass>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>${project.parent.basedir}</argument>
+                <argument>${maven.build.timestamp}</argument>
+                <argument>${excludedGroups}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <!-- Runs at full size, too long for every build: mvn verify -Psoak. Other modules only compile. -->

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends the same bytes to a real redis-server, if one is installed, and compares the replies. */
+/** Sends the same bytes to Redis 7.0, and compares the replies. */
 class RealRedisTest {
   @SuppressWarnings("unused") // by name
   static final List<String> WRONG = Corpus.WRONG;

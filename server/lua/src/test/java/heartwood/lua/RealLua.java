@@ -37,6 +37,7 @@ final class RealLua implements Lua {
 
   /** Starts it, or skips the test where it is not installed; where CI=true, that fails. */
   static RealLua start() {
+    Installed.requireReferenceFloats();
     Installed.require("lua5.1");
     String loop = LOOP.replace("%s", Lua.resource("runner.lua"));
     try {

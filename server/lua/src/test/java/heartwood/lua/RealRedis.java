@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The redis-server that is installed, on a socket of its own; redis-cli speaks with it. */
+/** Redis 7.0, on a socket of its own; redis-cli speaks with it. */
 final class RealRedis implements AutoCloseable {
   private final RedisProcess process;
 
@@ -17,6 +17,7 @@ final class RealRedis implements AutoCloseable {
   }
 
   static RealRedis start() {
+    Installed.requireReferenceFloats();
     Installed.require("redis-cli");
     return new RealRedis(RedisProcess.start());
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the command files and the connection commands say, held against the installed Redis. */
+/** What the command files and the connection commands say, compared with Redis 7.0. */
 class RealRedisTest {
   private static final int ARITY = 1;
   private static final int FLAGS = 2;

@@ -3,7 +3,7 @@ package heartwood.storage.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
@@ -106,7 +106,7 @@ class DataFileCheckTest {
   @Test
   void anUnreadableSectorCausesAnExceptionInsteadOfASignal() throws IOException {
     Path unreadable = Path.of("/proc/self/mem");
-    assumeThat(unreadable).exists();
+    assumeTrue(Files.exists(unreadable), "needs the /proc of Linux");
     Files.createSymbolicLink(file, unreadable);
 
     assertThatThrownBy(() -> LmdbTables.readThrough(directory))

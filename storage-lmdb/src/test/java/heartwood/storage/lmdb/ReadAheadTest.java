@@ -1,7 +1,7 @@
 package heartwood.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class ReadAheadTest implements ReadAhead.Posix {
 
   @Test
   void aLoadRequestsThePagesOfTheFileAndNoOthers(@TempDir Path directory) {
-    assumeThat(new ReadAhead().pageBytes()).isEqualTo(PAGE);
+    assumeTrue(new ReadAhead().pageBytes() == PAGE, "needs pages of 4 KB");
     ReadAhead pages = new ReadAhead(this);
     LmdbEnvironment environment = LmdbEnvironment.open(directory, LmdbOptions.forState());
     environment.table("the only table");

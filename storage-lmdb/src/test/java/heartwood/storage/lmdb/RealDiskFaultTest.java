@@ -2,7 +2,7 @@ package heartwood.storage.lmdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.raft.log.HardState;
 import heartwood.raft.log.LogBatch;
@@ -67,9 +67,9 @@ class RealDiskFaultTest {
   /** LMDB reports a write that the disk cut short as an input/output error. */
   @Test
   void aFullDiskIsReportedAsFull() throws IOException {
-    assumeThat(run("mount", "-t", "tmpfs", "-o", "size=8m", "heartwood-test", "" + directory))
-        .as("small disks can be mounted here")
-        .isTrue();
+    assumeTrue(
+        run("mount", "-t", "tmpfs", "-o", "size=8m", "heartwood-test", "" + directory),
+        "needs the right to mount a tmpfs");
     try {
       Throwable failure = catchThrowable(() -> fill(LmdbOptions.forState()));
 
@@ -89,7 +89,7 @@ class RealDiskFaultTest {
   @Test
   void aDiskWithReadErrorsIsNotReportedAsFull() throws IOException {
     Path unreadable = Path.of("/proc/self/mem");
-    assumeThat(unreadable).exists();
+    assumeTrue(Files.exists(unreadable), "needs the /proc of Linux");
     Files.createSymbolicLink(directory.resolve("data.mdb"), unreadable);
 
     Throwable said = catchThrowable(() -> Env.create().open(directory.toFile()).close());

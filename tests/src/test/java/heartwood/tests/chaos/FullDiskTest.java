@@ -1,7 +1,7 @@
 package heartwood.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartwood.resp.Reply;
 import heartwood.tests.process.Await;
@@ -173,7 +173,7 @@ class FullDiskTest {
     } catch (IOException e) {
       disks.close();
     }
-    assumeThat(isMounted).as("small disks can be mounted here").isTrue();
+    assumeTrue(isMounted, "needs the right to mount a tmpfs");
     return disks;
   }
 

@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.resp.Reply;
@@ -38,7 +39,6 @@ class FeedCopyTest {
   private static final int WRITES_A_MARK = 60;
   private static final int KEYS = 20;
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final String PYTHON = "/usr/bin/python3";
 
   @RegisterExtension final RunningCluster cluster = new RunningCluster(3, "--log-max-bytes", "1mb");
 
@@ -47,9 +47,7 @@ class FeedCopyTest {
 
   @Test
   void copiesEqualTheHistory(@TempDir Path directory) throws Exception {
-    Installed.require(Files.isExecutable(Path.of(PYTHON)), PYTHON);
-    Installed.require(
-        new ProcessBuilder(PYTHON, "-c", "import redis").start().waitFor() == 0, "python3-redis");
+    Installed.require(PYTHON);
     ClusterRig rig = cluster.rig();
     rig.awaitVersion();
     int node = rig.awaitLeader();

@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Installed.PYTHON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.server.ServerNode;
@@ -8,7 +9,6 @@ import heartwood.server.config.ConfigReader;
 import heartwood.tests.process.RawConnection;
 import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.SteadyFlags;
-import heartwood.testsupport.Installed;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -37,7 +37,6 @@ class TlsClientsTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final String HOST = "127.0.0.1";
   private static final String PASSWORD = "sesame";
-  private static final String PYTHON = "/usr/bin/python3";
 
   private Certificates files;
   private ServerNode node;
@@ -135,10 +134,8 @@ class TlsClientsTest {
   }
 
   @Test
-  void redisPy() throws IOException, InterruptedException {
+  void redisPy() throws IOException {
     RedisTool python = RedisTool.require(PYTHON);
-    Installed.require(
-        new ProcessBuilder(PYTHON, "-c", "import redis").start().waitFor() == 0, "python3-redis");
     String program =
         """
         import redis, sys

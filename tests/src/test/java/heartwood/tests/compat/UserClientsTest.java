@@ -1,5 +1,6 @@
 package heartwood.tests.compat;
 
+import static heartwood.testsupport.Installed.PYTHON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +32,6 @@ import redis.clients.jedis.exceptions.JedisAccessControlException;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UserClientsTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
-  private static final String PYTHON = "/usr/bin/python3";
   private static final Reply OK = new Reply.SimpleString("OK");
 
   private final LocalCluster cluster = LocalCluster.of(3, "--slowlog-log-slower-than", "0");
@@ -105,8 +105,6 @@ class UserClientsTest {
   @Test
   void redisPyLogsInAndReadsTheAclCommands() throws Exception {
     Installed.require(PYTHON);
-    Installed.require(
-        new ProcessBuilder(PYTHON, "-c", "import redis").start().waitFor() == 0, "python3-redis");
     int port = cluster.address(create("py", "~p:* +@all")).proxyPort();
     String program =
         """

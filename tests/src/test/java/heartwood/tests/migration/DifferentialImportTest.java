@@ -58,7 +58,7 @@ class DifferentialImportTest extends MigrationRig {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"INSTALLED", "REDIS_8_8", "VALKEY_9_1"})
+  @EnumSource(names = {"REDIS_7_0", "REDIS_8_8", "VALKEY_9_1"})
   void anExportHasTheDigestOfTheSource(RealServer server) throws IOException {
     for (int done = 0; done < COMMANDS; done += COMMANDS_AN_IMPORT) {
       heartwood.run("FLUSHALL", "FUNCTION FLUSH");
@@ -95,7 +95,7 @@ class DifferentialImportTest extends MigrationRig {
     }
     List<Object> export = new ArrayList<>(List.of("export", "-p", heartwood.port));
     export.addAll(List.of("--to", exported.resolve("dump.rdb")));
-    if (server != RealServer.INSTALLED) {
+    if (server != RealServer.REDIS_7_0) {
       export.addAll(List.of("--for", server == RealServer.VALKEY_9_1 ? "valkey" : "redis"));
     }
     new ToolRun(export.toArray()).expect(0);

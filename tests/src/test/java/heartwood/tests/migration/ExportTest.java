@@ -155,7 +155,7 @@ class ExportTest extends MigrationRig {
 
   @ParameterizedTest
   @Tag("long")
-  @CsvSource({"INSTALLED,", "REDIS_8_8,redis8.8", "VALKEY_9_1,valkey"})
+  @CsvSource({"REDIS_7_0,", "REDIS_8_8,redis8.8", "VALKEY_9_1,valkey"})
   void anExportRefusesExactlyTheLibrariesThatTheServerRefuses(RealServer server, String name)
       throws IOException {
     List<Object> options = new ArrayList<>(List.of("--force"));

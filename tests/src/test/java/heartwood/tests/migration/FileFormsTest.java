@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Installed;
 import heartwood.tools.Main;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,6 +39,7 @@ class FileFormsTest extends MigrationRig {
 
   @Test
   void theEndMarkThatRedisCliLeavesIsIgnored() throws IOException {
+    Installed.require("redis-cli");
     try (Redis redis = new Redis(directory)) {
       redis.client.run("SET k v");
       Path file = directory.resolve("piped.rdb");

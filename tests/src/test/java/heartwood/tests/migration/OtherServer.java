@@ -36,7 +36,7 @@ final class OtherServer implements AutoCloseable {
 
   static OtherServer sentinel(Path directory) throws IOException {
     Path file = Files.createFile(directory.resolve("sentinel.conf"));
-    return new OtherServer(directory, RealServer.INSTALLED.program(), "" + file, "--sentinel");
+    return new OtherServer(directory, RealServer.REDIS_7_0.program(), "" + file, "--sentinel");
   }
 
   static OtherServer kvrocks(Path directory) throws IOException {

@@ -15,9 +15,9 @@ final class Redis implements AutoCloseable {
   final Client client;
   private final RedisProcess process;
 
-  /** Returns when it has loaded the directory's data. */
+  /** Starts Redis 7.0, and returns when it has loaded the directory's data. */
   Redis(Path directory, String... moreFlags) throws IOException {
-    this(RealServer.INSTALLED, directory, moreFlags);
+    this(RealServer.REDIS_7_0, directory, moreFlags);
   }
 
   Redis(RealServer server, Path directory, String... moreFlags) throws IOException {

@@ -9,6 +9,7 @@ import heartwood.server.net.tls.Authorities;
 import heartwood.tests.docs.DocPages;
 import heartwood.tests.process.Await;
 import heartwood.tests.process.FreePorts;
+import heartwood.testsupport.Installed;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
 import heartwood.tools.client.RedisClient;
@@ -64,6 +65,8 @@ class SecuredClusterPageTest {
 
   @Test
   void stepsLeadFromRedisToASecuredClusterWhoseArchiveRestores() throws Exception {
+    Installed.requireLoopback("127.0.0.11", "127.0.0.12", "127.0.0.13");
+    Installed.require("redis-cli");
     List<String> commands =
         Files.readAllLines(DocPages.root().resolve("docs/secured-cluster.md")).stream()
             .filter(line -> line.startsWith(STEP_INDENT))

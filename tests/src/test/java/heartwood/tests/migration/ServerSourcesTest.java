@@ -7,6 +7,7 @@ import heartwood.tests.process.FreePorts;
 import heartwood.tests.rig.Certificates;
 import heartwood.tests.rig.LocalCluster;
 import heartwood.tests.rig.Replied;
+import heartwood.testsupport.Installed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,6 +202,7 @@ class ServerSourcesTest extends MigrationRig {
   @Test
   @Tag("long")
   void aShardIsVerifiedByTheHostNameThatItAnnounces() throws IOException {
+    Installed.requireLoopback("127.0.0.2");
     Certificates files = new Certificates(folder());
     List<Integer> ports = FreePorts.find(2);
     String flags =

@@ -25,9 +25,13 @@ public final class Modules {
 
   /** The folders that the root pom lists. */
   public static List<Path> folders() {
+    return folders(root());
+  }
+
+  static List<Path> folders(Path root) {
     try {
-      String pom = Files.readString(root().resolve("pom.xml"));
-      return MODULE.matcher(pom).results().map(found -> root().resolve(found.group(1))).toList();
+      String pom = Files.readString(root.resolve("pom.xml"));
+      return MODULE.matcher(pom).results().map(found -> root.resolve(found.group(1))).toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

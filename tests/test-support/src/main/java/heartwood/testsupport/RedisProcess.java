@@ -30,6 +30,8 @@ public final class RedisProcess implements AutoCloseable {
         server == RealServer.KVROCKS // With a socket and no address, it opens no port.
             ? List.of("--dir", directory.path().toString())
             : List.of("--port", "0", "--bind", "127.0.0.1", "--save", ""));
+    // On a busy machine, any command may enter the slow log.
+    command.addAll(List.of("--slowlog-log-slower-than", "-1"));
     command.addAll(List.of(flags));
     process =
         new ProcessBuilder(command)
@@ -40,12 +42,13 @@ public final class RedisProcess implements AutoCloseable {
   }
 
   /**
-   * Returns once the server accepts connections. See {@link Installed} if there is none.
+   * Starts Redis 7.0, and returns once it accepts connections. See {@link Installed} if there is
+   * none.
    *
    * @param flags override the defaults: {@code --port} opens a TCP port on loopback
    */
   public static RedisProcess start(String... flags) {
-    return start(RealServer.INSTALLED, flags);
+    return start(RealServer.REDIS_7_0, flags);
   }
 
   /** The same for another release of Redis or Valkey, or for Kvrocks. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import heartwood.server.ServerNode;
 import heartwood.server.net.tls.Authorities;
+import heartwood.testsupport.Installed;
 import heartwood.tools.backup.ToolRun;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.ClientTls;
@@ -33,6 +34,7 @@ class InitClusterTest {
   @Test
   @SuppressWarnings("try") // The nodes are reached through their ports.
   void movedFolderServesOnlyItsUsersAndALaterNodeJoins(@TempDir Path parent) throws Exception {
+    Installed.requireLoopback("127.0.0.2");
     Path out = parent.resolve("out");
     ToolRun.succeeding("init", "--out", out, "--port", port, "127.0.0.1");
     ToolRun.succeeding("init", "--out", out, "--add", "127.0.0.2");

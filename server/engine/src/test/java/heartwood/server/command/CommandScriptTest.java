@@ -2,6 +2,7 @@ package heartwood.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -50,7 +52,7 @@ class CommandScriptTest {
 
   @ParameterizedTest
   @MethodSource("scripts")
-  void aRealRedisRepliesTheSame(Path script) throws IOException {
+  void redis70RepliesTheSame(Path script) throws IOException {
     String expected = Files.readString(script);
 
     String actual;
@@ -59,6 +61,23 @@ class CommandScriptTest {
     }
 
     assertThat(actual).isEqualTo(expected);
+  }
+
+  /** The other blocks have the replies of Redis 7.0, some of which later servers have changed. */
+  @ParameterizedTest
+  @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
+  void newerServersReplyTheSameToTheirNewCommands(RealServer newer) throws IOException {
+    List<String> blocks = new ArrayList<>();
+    for (Path script : scripts().toList()) {
+      blocks.addAll(List.of(Files.readString(script).strip().split("\n\n+", -1)));
+    }
+
+    try (RealRedis server = RealRedis.start(newer)) {
+      assertThat(blocks)
+          .filteredOn(block -> block.startsWith(NEEDS) && isFor(server, block))
+          .isNotEmpty()
+          .allSatisfy(block -> assertThat(runBlock(block, server)).isEqualTo(block));
+    }
   }
 
   private static String run(String script, Server server) {

@@ -1,5 +1,6 @@
 package heartwood.server.command;
 
+import heartwood.testsupport.Installed;
 import heartwood.testsupport.RealServer;
 import heartwood.testsupport.RedisProcess;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The redis-server that is installed, on a socket of its own, to compare ourselves with. */
+/** A real server, on a socket of its own, to compare ourselves with. */
 public final class RealRedis implements Server {
   private final Map<String, Boolean> features = new HashMap<>();
   private final RedisProcess process;
@@ -27,12 +28,13 @@ public final class RealRedis implements Server {
     this.wire = new RespChannel(channel);
   }
 
-  /** See {@link RedisProcess#start}. */
+  /** Starts Redis 7.0. */
   public static RealRedis start(String... flags) {
-    return start(RealServer.INSTALLED, flags);
+    return start(RealServer.REDIS_7_0, flags);
   }
 
   public static RealRedis start(RealServer server, String... flags) {
+    Installed.requireReferenceFloats();
     try {
       return new RealRedis(RedisProcess.start(server, flags));
     } catch (IOException e) {

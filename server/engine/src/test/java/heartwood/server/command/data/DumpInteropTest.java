@@ -7,6 +7,7 @@ import heartwood.server.command.CommandLine;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Server;
 import heartwood.storage.version.VersionedStore;
+import heartwood.testsupport.RealServer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,18 +15,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Keys of every type and encoding go from a real server to us and back, by DUMP and RESTORE. {@code
- * -Dredis.server=PATH} names another server than the installed one.
- */
+/** Keys of every type and encoding go from a real server to us and back, by DUMP and RESTORE. */
+@ParameterizedClass
+@EnumSource(names = {"REDIS_7_0", "REDIS_8_8", "VALKEY_9_1"})
 class DumpInteropTest extends SteppedServer {
   private static final String FAR = "4000000000000";
 
@@ -47,25 +48,15 @@ class DumpInteropTest extends SteppedServer {
           "consumers",
           "seen-time");
 
-  @SuppressWarnings("NullAway.Init")
-  private static RealRedis redis;
+  @AutoClose private final RealRedis redis;
 
-  @BeforeAll
-  static void startRedis() {
-    redis = RealRedis.start("--enable-debug-command", "yes");
-  }
-
-  @AfterAll
-  static void stopRedis() {
-    if (redis != null) {
-      redis.close();
-    }
+  DumpInteropTest(RealServer other) {
+    redis = RealRedis.start(other, "--enable-debug-command", "yes");
   }
 
   @BeforeEach
-  void beginEmpty() {
+  void useTheLatestRules() {
     store.takeRules(VersionedStore.LAST_RULES);
-    ask(redis, "FLUSHALL");
   }
 
   /** The commands that build the key k. "300 times" repeats one, with # for its number. */
@@ -126,7 +117,7 @@ class DumpInteropTest extends SteppedServer {
   @ParameterizedTest
   @ValueSource(ints = {3, 600})
   void fieldExpiriesAreKept(int fieldCount) {
-    assumeTrue(!redis.send("HTTL").contains("unknown"), "this server has no field expiry");
+    assumeTrue(!redis.send("HTTL").contains("unknown"), "Redis 7.0 has no field expiry");
     build(fieldCount + " times HSET k f# v#; HPEXPIREAT k " + FAR + " FIELDS 1 f1");
     build("HPEXPIREAT k 4000000000777 FIELDS 1 f2");
     String expiries = " FIELDS 3 f1 f2 f3";
@@ -147,7 +138,7 @@ class DumpInteropTest extends SteppedServer {
 
   @Test
   void aStreamWithTheFeaturesOfRedis8KeepsItsEntriesAndPendingEntries() {
-    assumeTrue(!redis.send("XNACK").contains("unknown"), "this server has no XNACK");
+    assumeTrue(!redis.send("XNACK").contains("unknown"), "only Redis 8.8 has XNACK");
     build(
         "3 times XADD k #-0 f v; XADD k IDMP producer id * f v; XGROUP CREATE k g 0;"
             + " XREADGROUP GROUP g c STREAMS k >; XNACK k g FAIL IDS 1 2-0");
@@ -177,7 +168,7 @@ class DumpInteropTest extends SteppedServer {
     }
   }
 
-  private static void build(String commands) {
+  private void build(String commands) {
     for (String command : commands.split("; ", -1)) {
       String[] parts = command.split(" times ", -1);
       for (int i = 1; i <= (parts.length == 1 ? 1 : Integer.parseInt(parts[0])); i++) {

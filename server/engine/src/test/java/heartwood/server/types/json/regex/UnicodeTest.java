@@ -15,7 +15,7 @@ class UnicodeTest {
   }
 
   @Test
-  @EnabledOnJre(JRE.JAVA_17)
+  @EnabledOnJre(value = JRE.JAVA_17, disabledReason = "needs the Unicode 13 of JDK 17")
   void tablesAreThoseOfTheJdkWithUnicode13() {
     IntStream all = IntStream.rangeClosed(0, Character.MAX_CODE_POINT);
 
