@@ -13,10 +13,10 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  verify:
-    name: JDK ${{ matrix.java }}
+  all:
+    name: .ci/run, JDK ${{ matrix.java }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -32,11 +32,13 @@ jobs:
       - name: Install Git and Maven
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git maven procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The upgrade check builds the last release.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -44,13 +46,48 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/run
       - name: Keep the reports and the nodes' logs
-        if: failure()
+        if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-jdk-${{ matrix.java }}
+          name: reports-debian-jdk-${{ matrix.java }}
           path: |
-            */target/surefire-reports
-            */target/node-logs
+            **/target/surefire-reports
+            **/target/node-logs
+          retention-days: 7
+
+  # The README's command as a newcomer runs it: without root, and with only a JDK and Maven.
+  verify:
+    name: mvn verify, ${{ matrix.os }}, JDK ${{ matrix.java }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-15]
+        java: [17, 25]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      # Without CI, a test whose program is missing is skipped.
+      - run: env -u CI mvn --batch-mode --no-transfer-progress verify
+      - name: Keep the reports and the nodes' logs
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.os }}-jdk-${{ matrix.java }}
+          path: |
+            **/target/surefire-reports
+            **/target/node-logs
           retention-days: 7

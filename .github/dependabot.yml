@@ -1,0 +1,24 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+    ignore:
+      # Later versions of Error Prone do not run on JDK 17, and NullAway must match it.
+      - dependency-name: com.google.errorprone:*
+      - dependency-name: com.uber.nullaway:*
+  - package-ecosystem: npm
+    directories: [/.ci/lint, /tests/src/test/js]
+    schedule:
+      interval: monthly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
