@@ -58,6 +58,10 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <bucket4j.version>8.19.0</bucket4j.version>
     <blockhound.version>1.0.18.RELEASE</blockhound.version>
+    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</errorprone>
+    <!-- Error Prone makes the compiler four times slower, so it checks the tests only with -Plong. -->
+    <errorprone.tests>-proc:none</errorprone.tests>
+    <lint>-Xlint:all,-processing,-serial,-options${lint.extra}</lint>
     <lint.extra></lint.extra>
     <!-- While writing: -Dwarnings.fail=-Xdiags:verbose shows all warnings at once. -->
     <warnings.fail>-Werror</warnings.fail>
@@ -67,6 +71,7 @@
     <!-- After so long a test hangs. Long runs need more: mvn verify -Dtest=KillTest -Drounds=200 "-Dtest.limit=3 h" -->
     <test.limit>10 m</test.limit>
     <excludedGroups>nothing</excludedGroups>
+    <test.long>false</test.long>
     <test.forks>2</test.forks>
     <!-- In tests most code runs for seconds only: the second compiler would take more time than it saves. -->
     <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
@@ -328,6 +333,7 @@
             <heartwood.node.flags>${jvm.opens} ${jvm.extra} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=8000 -XX:-UsePerfData -Dio.netty.jfr.enabled=false</heartwood.node.flags>
             <!-- Logs go to files here. NodeLogs, which JUnit detects, prints their ends when a test fails. -->
             <heartwood.node.logs>${project.build.directory}/node-logs</heartwood.node.logs>
+            <test.long>${test.long}</test.long>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -375,6 +381,8 @@
       <id>long</id>
       <properties>
         <excludedGroups>nothing</excludedGroups>
+        <test.long>true</test.long>
+        <errorprone.tests>${errorprone}</errorprone.tests>
       </properties>
     </profile>
     <profile>
@@ -388,6 +396,8 @@
       <!-- What is checked while compiling; ./heartwood builds without it (-Dquick), every other build with it. -->
       <id>checks</id>
       <activation>
+        <!-- Error Prone and the formatter use the compiler's internals, which a later JDK may change. -->
+        <jdk>[17,26)</jdk>
         <property>
           <name>!quick</name>
         </property>
@@ -401,9 +411,9 @@
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xlint:all,-processing,-serial,-options${lint.extra}</arg>
+                <arg>${lint}</arg>
                 <arg>${warnings.fail}</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:EscapedEntity:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
+                <arg>${errorprone}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -418,6 +428,20 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>${lint}</arg>
+                    <arg>${warnings.fail}</arg>
+                    <arg>${errorprone.tests}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>

@@ -9,6 +9,7 @@ import heartwood.raft.core.Effect.ProposalRejected.Reason;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.Member;
 import heartwood.raft.message.Message;
+import heartwood.testsupport.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -501,7 +502,7 @@ class MembershipTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void membershipChangesAreSafeUnderFaults(int block) {
-    for (int seed = block * 50; seed < block * 50 + 50; seed++) {
+    for (int seed = block * 50; seed < block * 50 + Sizes.of("membership.seeds", 10, 50); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       TestCluster cluster = new TestCluster(3, 4);
       Set<Integer> down = new TreeSet<>();

@@ -128,6 +128,7 @@ class HeldBytesTest {
   /** {@code -Dbudget.mb=64} runs this at full size. */
   @Tag("slow")
   @Test
+  @Tag("long")
   void noScriptExhaustsAHeapOfThreeTimesItsBudget(@TempDir Path directory)
       throws IOException, InterruptedException {
     int budgetMegabytes = Integer.getInteger("budget.mb", 12);

@@ -6,6 +6,7 @@ import heartwood.server.keyspace.event.DestructiveWrites.Undo;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which writes the state machine reports for the node's events. */
@@ -43,6 +44,7 @@ class DestructiveWritesTest {
   }
 
   @Test
+  @Tag("long")
   void discardedFlushIsNotReported() {
     call("SET a 1");
 

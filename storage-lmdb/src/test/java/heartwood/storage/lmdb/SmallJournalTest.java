@@ -10,6 +10,7 @@ import heartwood.raft.log.NodeIdentity;
 import heartwood.raft.message.LogEntry;
 import heartwood.raft.message.NodeId;
 import heartwood.storage.Directories;
+import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ class SmallJournalTest extends LogStoreContract {
   /** Crashes before and after each move to LMDB, and in the middle of the last write. */
   @Test
   void aCrashLosesNothingThatWasWritten() throws IOException {
-    for (long seed = 1; seed <= 8; seed++) {
+    for (long seed = 1; seed <= Sizes.of("journal.seeds", 2, 8); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       LmdbLogStore log = log();
       List<LogEntry> model = new ArrayList<>();

@@ -22,6 +22,7 @@ import heartwood.storage.Table;
 import heartwood.storage.Tables;
 import heartwood.storage.TablesWriter;
 import heartwood.storage.WriteTxn;
+import heartwood.testsupport.Sizes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -261,7 +262,7 @@ abstract class RowsContract extends StoreContract {
     long only = Long.getLong("seed", 0);
     long compared = 0;
     for (long seed = only == 0 ? 1 : only;
-        seed <= (only == 0 ? Long.getLong("store.seeds", 8) : only);
+        seed <= (only == 0 ? Sizes.of("store.seeds", 3, 8) : only);
         seed++) {
       durableLogIndex.set(Long.MAX_VALUE);
       try {

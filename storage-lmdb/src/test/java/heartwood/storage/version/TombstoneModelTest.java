@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.storage.ReadTxn;
 import heartwood.storage.WriteTxn;
 import heartwood.storage.memory.MemoryTables;
+import heartwood.testsupport.Sizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,7 +44,7 @@ class TombstoneModelTest {
   private long index;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("tombstone.seeds", 8));
+    return LongStream.rangeClosed(1, Sizes.of("tombstone.seeds", 4, 8));
   }
 
   @AfterEach

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients wait at a follower's proxy port, and the leader's replies to them are lost. */
 @Tag("slow")
+@Tag("long")
 class LostWaitRepliesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

@@ -25,6 +25,7 @@ import redis.clients.jedis.Jedis;
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class CommandBarTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

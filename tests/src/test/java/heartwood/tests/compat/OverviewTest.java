@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** The figures, charts and events of the dashboard's first page. The tests share one page. */
 @Tag("slow")
+@Tag("long")
 class OverviewTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

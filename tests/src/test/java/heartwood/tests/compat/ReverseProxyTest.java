@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The recipes of deploy/proxy, with a real nginx and a real HAProxy in front of three nodes. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class ReverseProxyTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sentinel clients find replicas, and leave a node that is running but reaches no leader. */
 @Tag("slow")
+@Tag("long")
 class SentinelRolesTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
   private static final String NAME = "mymaster";

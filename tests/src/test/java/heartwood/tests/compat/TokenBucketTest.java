@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Bucket4j, which keeps its buckets by scripts, gives each token once while the leader dies. */
 @Tag("slow")
+@Tag("long")
 class TokenBucketTest {
   private static final int TOKENS = 100;
   private static final int CLIENTS = 2;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ports are free.
  */
 @Tag("slow")
+@Tag("long")
 class WildcardBindTest {
   private static final String UP = "ip link set lo up";
 

@@ -5,6 +5,7 @@ import heartwood.tests.rig.Durations;
 import heartwood.tests.rig.Ledger;
 import heartwood.tests.rig.RunningCluster;
 import heartwood.tests.rig.WriterCrew;
+import heartwood.testsupport.Sizes;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Order;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @AlsoWithIoThreads
 class KillTest {
   private static final int WRITERS = 6;
-  private static final int ROUNDS = Integer.getInteger("rounds", 2);
+  private static final int ROUNDS = Sizes.of("rounds", 1, 2);
   private static final long SEED = Long.getLong("seed", System.nanoTime());
 
   /** With the election timeout that the server has by itself. */

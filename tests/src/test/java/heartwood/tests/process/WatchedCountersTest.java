@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * for a long run.
  */
 @Tag("slow")
+@Tag("long")
 class WatchedCountersTest {
   private static final int CLIENTS = 20;
   private static final int COUNTERS = 5;

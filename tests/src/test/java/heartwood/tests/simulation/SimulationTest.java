@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.simulation.Coverage;
 import heartwood.simulation.Simulation;
+import heartwood.testsupport.Sizes;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Order;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Order(1)
 class SimulationTest {
   private static final int CORE_SEEDS = Integer.getInteger("core.seeds", 100);
-  private static final int NODE_SEEDS = Integer.getInteger("node.seeds", 30);
+  private static final int NODE_SEEDS = Sizes.of("node.seeds", 6, 30);
   private static final int MAX_SEEDS_FOR_COVERAGE = 300;
   private static final long STEPS = 20_000;
 
@@ -34,7 +35,8 @@ class SimulationTest {
 
   @Test
   void nodeInvariantsHoldUnderFaults() {
-    run(SimulationMode.NODE, NODE_SEEDS, Coverage.RARE_OF_NODES);
+    // A few seeds cannot reach all rare situations.
+    run(SimulationMode.NODE, NODE_SEEDS, NODE_SEEDS < 30 ? List.of() : Coverage.RARE_OF_NODES);
   }
 
   /** Runs the given number of seeds, and more until each rare situation has occurred. */

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page as a browser opens it from disk. */
 @Tag("slow")
+@Tag("long")
 class PageTest {
   @Test
   void eachSceneShowsItsExplanation() throws Exception {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("long")
 class SameTraceTest {
   private static final int SEEDS = Integer.getInteger("seeds", 40);
   private static final int STEPS = 1_000;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Failures of a cluster of three processes, caused through their admin ports. */
 @Tag("slow")
 @TestInstance(Lifecycle.PER_CLASS) // The tests share a cluster, which is whole again before each.
+@Tag("long")
 class ProcessFaultsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node whose state is not what the log makes of it is found, and stays away (DESIGN §8). */
 @Tag("slow")
+@Tag("long")
 class DivergenceTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

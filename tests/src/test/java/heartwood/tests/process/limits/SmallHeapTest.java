@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node whose heap is smaller than the default of {@code overlay-max-bytes}. */
 @Tag("slow")
+@Tag("long")
 class SmallHeapTest {
 
   @RegisterExtension

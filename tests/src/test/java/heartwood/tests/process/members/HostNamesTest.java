@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members have host names, and their resolver changes, fails and hangs. */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+@Tag("long")
 class HostNamesTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

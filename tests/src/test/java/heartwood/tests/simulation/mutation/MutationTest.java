@@ -53,6 +53,7 @@ class MutationTest {
         "votes for a log that is behind",
         "expires by the local clock",
       })
+  @Tag("long")
   void simulationDetectsTheMutant(String name) {
     Mutant mutant =
         Catalogue.ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();

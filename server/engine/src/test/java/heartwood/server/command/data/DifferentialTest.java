@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import heartwood.server.command.DataServer;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.Replies;
+import heartwood.testsupport.Sizes;
 import heartwood.testsupport.commands.RandomBits;
 import heartwood.testsupport.commands.RandomCommands;
 import heartwood.testsupport.commands.RandomConditionalWrites;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class DifferentialTest {
   private static final long SEED = Long.getLong("seed", 1);
-  private static final int COMMANDS = Integer.getInteger("commands", 30_000);
+  private static final int COMMANDS = Sizes.of("commands", 6_000, 30_000);
 
   private final RandomCommands random = new RandomCommands(SEED);
 
