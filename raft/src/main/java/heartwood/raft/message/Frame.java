@@ -37,10 +37,10 @@ public record Frame(byte kind, NodeId from, int group, int protocol, ByteBuffer 
 
   /**
    * The protocol level of this release. Level 0 has the original kinds of frames. Level 1 adds news
-   * frames. Level 2 adds published messages and entries of cluster version 1. Level 3 adds entries
-   * of cluster version 2, level 4 those of version 3, and level 5 those of version 4.
+   * frames. Level 2 adds published messages and entries of cluster version 1. Each later level adds
+   * the entries of the next cluster version.
    */
-  public static final int PROTOCOL = 5;
+  public static final int PROTOCOL = 6;
 
   private static final short MAGIC = 0x4857;
   private static final byte VERSION = 1;
