@@ -28,6 +28,9 @@ final class RdbExport {
   /** The first record of each file, which marks it as Heartwood's. */
   static final String MARK = "heartwood-ver";
 
+  /** Redis logs the fields whose names begin with %. */
+  private static final String WARNING = "%heartwood-warning";
+
   private static final int KEYS_A_PAGE = 256;
 
   /** The format cannot express a key. The message is an error reply. */
@@ -44,6 +47,7 @@ final class RdbExport {
 
   private final Keyspace keyspace;
   private final boolean hasKeys;
+  private final boolean mustBeLoadable;
   private final List<byte[]> libraries = new ArrayList<>();
 
   /** Why Redis cannot load a file that was not requested for a certain server. */
@@ -59,6 +63,7 @@ final class RdbExport {
    */
   RdbExport(Keyspace current, Exports.Request request) {
     hasKeys = request.hasKeys();
+    mustBeLoadable = request.format() != null;
     Moment.Resolved at = request.moment();
     keyspace =
         request.isCurrent()
@@ -119,8 +124,7 @@ final class RdbExport {
     writer.aux(MARK, version);
     writer.aux("heartwood-revision", Long.toString(keyspace.context().revision()));
     writer.aux("ctime", Long.toString(keyspace.context().stampMillis() / 1000));
-    // Redis logs the fields whose names begin with %.
-    warnings.forEach(warning -> writer.aux("%heartwood-warning", warning));
+    warnings.forEach(warning -> writer.aux(WARNING, warning));
     libraries.forEach(writer::function);
     for (int database = 0; hasKeys && database < keyspace.databases().count(); database++) {
       keyspace.databases().select(database);
@@ -145,6 +149,16 @@ final class RdbExport {
           RdbFormat.REDIS,
           "has expiring fields, which Redis and Valkey store differently: use --for redis or --for"
               + " valkey");
+    }
+    String fault =
+        format == RdbFormat.VALKEY ? null : DataType.of(entry).faultInRedis(keyspace, entry);
+    if (fault != null) {
+      String problem = "Redis cannot load the key " + KeyText.quote(key) + ": " + fault;
+      if (mustBeLoadable) {
+        throw new CommandException("ERR " + problem + ". Change the key, or use --for heartwood");
+      }
+      logger.warn("file is written, but Redis cannot load a key reason=\"{}\"", fault);
+      writer.aux(WARNING, problem);
     }
     writer.key(database, key, entry.expiry());
     try {

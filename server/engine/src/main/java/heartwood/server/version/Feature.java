@@ -163,7 +163,16 @@ public enum Feature {
   JSON_PAYLOADS(4),
 
   /** RESTORE and the importer accept streams that Redis accepts, though they are inconsistent. */
-  LENIENT_STREAM_IMPORT(4);
+  LENIENT_STREAM_IMPORT(4),
+
+  /** A JSON filter tests every match of its paths, and selects only children. */
+  CORRECTED_JSON_FILTERS(5),
+
+  /** Arithmetic on an integer in a JSON array is exact up to 2^64 - 1. */
+  UNSIGNED_JSON_ARITHMETIC(5),
+
+  /** The importer's JSON.DEL can keep a root that it empties. */
+  IMPORTED_EMPTY_ROOTS(5);
 
   private final int since;
 

@@ -9,6 +9,7 @@ import heartwood.server.keyspace.KeyEntry;
 import heartwood.server.keyspace.KeyType;
 import heartwood.server.keyspace.Keyspace;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that the engine needs of a type of values. This interface has the commands and the
@@ -48,6 +49,11 @@ public interface DataType extends KeyType {
   /** Whether a value needs an RDB format that has expiries of fields. */
   default boolean hasFieldExpiries(Keyspace keyspace, KeyEntry entry) {
     return false;
+  }
+
+  /** Why Redis would refuse a file with this value, or null. */
+  default @Nullable String faultInRedis(Keyspace keyspace, KeyEntry entry) {
+    return null;
   }
 
   /** Writes a value element by element, for DUMP and exports. */

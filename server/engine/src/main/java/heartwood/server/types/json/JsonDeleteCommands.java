@@ -7,6 +7,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonKind;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.version.Feature;
 import java.util.List;
 
 /** JSON.DEL, its other name JSON.FORGET, and JSON.CLEAR. They reply with a number of values. */
@@ -31,12 +32,20 @@ final class JsonDeleteCommands {
       i += removeRun(document, targets, i);
     }
     if (!targets.isEmpty()) {
-      if (document.exists() && document.root().size() == 0) {
+      if (document.exists() && document.root().size() == 0 && !keepsRoot(args, keyspace)) {
         document.remove(document.root());
       }
       call.save(document, "json.del");
     }
     reply.integer(targets.size());
+  }
+
+  /** The importer adds KEEPROOT if its source keeps an empty root. For clients it has no effect. */
+  private static boolean keepsRoot(Arguments args, Keyspace keyspace) {
+    return args.count() == 4
+        && args.is(3, "keeproot")
+        && keyspace.importMode().trustsSource()
+        && keyspace.has(Feature.IMPORTED_EMPTY_ROOTS);
   }
 
   /** Removes a target, with those that precede it in its array without a gap. Returns how many. */

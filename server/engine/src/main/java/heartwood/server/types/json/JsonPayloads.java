@@ -12,10 +12,22 @@ import heartwood.server.types.json.value.JsonBuilder;
 import heartwood.server.types.json.value.JsonDocument;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import org.jspecify.annotations.Nullable;
 
 /** Documents in RDB files and payloads, where they are text. Stateless. */
 final class JsonPayloads {
+  private static final int MAX_DEPTH_IN_REDIS = 127;
+
   private JsonPayloads() {}
+
+  static @Nullable String faultInRedis(Keyspace keyspace, KeyEntry entry) {
+    long mark = keyspace.meter().collectedBytes();
+    int height = JsonType.JSON.open(keyspace, entry).root().height();
+    keyspace.meter().dropCollectedSince(mark);
+    return height > MAX_DEPTH_IN_REDIS
+        ? "it has " + height + " levels, and RedisJSON takes " + MAX_DEPTH_IN_REDIS
+        : null;
+  }
 
   /** The length precedes the text. So it prints twice, and never holds the whole text. */
   static void dump(Keyspace keyspace, KeyEntry entry, RdbWriter writer) {

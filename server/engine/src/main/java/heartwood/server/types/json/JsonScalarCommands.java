@@ -3,13 +3,14 @@ package heartwood.server.types.json;
 import heartwood.resp.ReplySink;
 import heartwood.resp.RespVersion;
 import heartwood.server.command.Arguments;
-import heartwood.server.command.CommandException;
 import heartwood.server.command.CommandTable;
 import heartwood.server.command.Errors;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.types.json.text.JsonPrinter;
 import heartwood.server.types.json.value.JsonKind;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.version.Feature;
+import java.math.BigInteger;
 
 /** The commands that change numbers, booleans and strings where they are. */
 final class JsonScalarCommands {
@@ -37,9 +38,16 @@ final class JsonScalarCommands {
       this.command = command;
     }
 
-    JsonValue apply(JsonValue left, JsonValue right) {
-      if (left.kind() == JsonKind.INTEGER && right.kind() == JsonKind.INTEGER) {
-        return JsonValue.of(exact(left.asLong(), right.asLong()));
+    /**
+     * @param mayBeUnsigned whether the left number and the result are integers up to 2^64 - 1
+     */
+    JsonValue apply(JsonValue left, JsonValue right, boolean mayBeUnsigned) {
+      boolean isInteger = left.kind() == JsonKind.INTEGER || (mayBeUnsigned && left.isUnsigned());
+      if (isInteger && right.kind() == JsonKind.INTEGER) {
+        BigInteger result = exact(left.asBigInteger(), right.asLong());
+        int signBits = mayBeUnsigned && result.signum() > 0 ? 0 : 1;
+        Errors.require(signBits + result.bitLength() <= Long.SIZE, OVERFLOW);
+        return JsonValue.of(result);
       }
       double result =
           switch (this) {
@@ -51,26 +59,23 @@ final class JsonScalarCommands {
       return JsonValue.of(result);
     }
 
-    private long exact(long left, long right) {
-      try {
-        return switch (this) {
-          case ADD -> Math.addExact(left, right);
-          case MULTIPLY -> Math.multiplyExact(left, right);
-          case POWER -> power(left, right);
-        };
-      } catch (ArithmeticException e) {
-        throw new CommandException(OVERFLOW);
-      }
+    private BigInteger exact(BigInteger left, long right) {
+      return switch (this) {
+        case ADD -> left.add(BigInteger.valueOf(right));
+        case MULTIPLY -> left.multiply(BigInteger.valueOf(right));
+        case POWER -> power(left, right);
+      };
     }
 
     /** RedisJSON takes exponents of 32 bits without a sign. */
-    private static long power(long base, long exponent) {
+    private static BigInteger power(BigInteger base, long exponent) {
       Errors.require(exponent >>> Integer.SIZE == 0, OVERFLOW);
       if (exponent == 0) {
-        return 1;
+        return BigInteger.ONE;
       }
-      long half = power(base, exponent / 2);
-      return Math.multiplyExact(Math.multiplyExact(half, half), exponent % 2 == 0 ? 1 : base);
+      BigInteger half = power(base, exponent / 2);
+      Errors.require(half.bitLength() <= Long.SIZE, OVERFLOW);
+      return half.multiply(half).multiply(exponent % 2 == 0 ? BigInteger.ONE : base);
     }
   }
 
@@ -86,7 +91,12 @@ final class JsonScalarCommands {
       JsonValue operand = call.operand(3);
       Errors.require(operand.kind().isNumber(), "bad input number");
       edits.apply(
-          arithmetic.command, number -> replace(edits, number, arithmetic.apply(number, operand)));
+          arithmetic.command,
+          number ->
+              replace(
+                  edits,
+                  number,
+                  arithmetic.apply(number, operand, mayBeUnsigned(number, keyspace))));
     }
     JsonPrinter printer = new JsonPrinter(call.meter());
     if (reply.version() == RespVersion.RESP3) {
@@ -102,6 +112,14 @@ final class JsonScalarCommands {
       printer.endArray();
       printer.replyTo(reply);
     }
+  }
+
+  /** RedisJSON computes with unsigned integers only in arrays. */
+  private static boolean mayBeUnsigned(JsonValue number, Keyspace keyspace) {
+    JsonValue parent = number.parent();
+    return parent != null
+        && parent.kind() == JsonKind.ARRAY
+        && keyspace.has(Feature.UNSIGNED_JSON_ARITHMETIC);
   }
 
   /** JSON.TOGGLE key path: replies with 0 or 1, but with a word for a legacy path. */

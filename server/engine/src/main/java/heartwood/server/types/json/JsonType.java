@@ -94,7 +94,7 @@ public enum JsonType implements DataType, TreeType {
   @Override
   public Selector selector(Keyspace keyspace, byte[] text) {
     JsonMeter meter = new StepLimit(keyspace);
-    JsonPath path = JsonPath.parse(text, meter);
+    JsonPath path = JsonPath.parse(text, keyspace.clusterVersion(), meter);
     return (then, entry) -> {
       List<JsonValue> matches = path.find(new JsonDocument(then, entry, this, meter).root(), meter);
       if (matches.isEmpty()) {
@@ -125,6 +125,11 @@ public enum JsonType implements DataType, TreeType {
   @Override
   public ValueType rdbType() {
     return ValueType.JSON;
+  }
+
+  @Override
+  public @Nullable String faultInRedis(Keyspace keyspace, KeyEntry entry) {
+    return JsonPayloads.faultInRedis(keyspace, entry);
   }
 
   @Override

@@ -59,6 +59,13 @@ class JsonHistoryTest extends SteppedServer {
   }
 
   @Test
+  void historyOfAFilterTestsEveryMatch() {
+    write("JSON.SET k $ [{`n`:1,`r`:[7]}]", "JSON.ARRAPPEND k $[0].r 8");
+
+    assertThat(history("k PATH $[?(@.r[*]==7)].n")).containsExactly("json.set [1]");
+  }
+
+  @Test
   void historyOfAPathFollowsTheNameThroughOtherTypesAndExpiry() {
     write("JSON.SET k $ {`a`:1}", "SET k text", "DEL k", "JSON.SET k $ {`a`:1}", "PEXPIRE k 5");
     server.stampMillis += 10;

@@ -100,6 +100,24 @@ class JsonLimitsTest {
     assertThat(callOn(document, "JSON.DEBUG", "MEMORY", "j", path)).startsWith(TOO_MANY_STEPS);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"$[?(@.*<@.*)]", "$[?(@.*=~@.*)]"})
+  void eachPairOfAFilterTakesSteps(String path) {
+    String document = "[[" + "\"(\",".repeat(2500) + "1]]";
+    assertThat(callOn(document, "JSON.DEL", "j", path)).startsWith(TOO_MANY_STEPS);
+  }
+
+  @Test
+  void operandsCountAsMemoryOnlyDuringTheirTest() {
+    String numbers = "[" + "1,".repeat(499) + "1]";
+    String text = "[[\"" + "s".repeat(500_000) + "\"]]";
+
+    assertThat(rig.call("JSON.DEL", "k", "$[?(@..*..*..*==2)]")).startsWith(TOO_MUCH_MEMORY);
+    assertThat(callOn(text, "JSON.DEL", "j", "$[?(@[0" + ",0".repeat(20) + "]=~'s')]"))
+        .startsWith(TOO_MUCH_MEMORY);
+    assertThat(callOn(numbers, "JSON.DEL", "j", "$[?($.*==2)]")).isEqualTo(":0");
+  }
+
   /** The second path fails, so the text never counts as a reply. */
   @ParameterizedTest
   @ValueSource(strings = {"INDENT", "NEWLINE", "SPACE"})
@@ -134,7 +152,7 @@ class JsonLimitsTest {
   void aLongPathDoesNotDeepenTheStack() {
     String conditions = String.join("||", Collections.nCopies(15_000, "@.a"));
 
-    assertThat(rig.call("JSON.GET", "k", "$[0]" + "[?@]".repeat(20_000))).isEqualTo("$[1]");
+    assertThat(rig.call("JSON.GET", "k", "$[0]" + "[?@]".repeat(20_000))).isEqualTo("$[]");
     assertThat(rig.call("JSON.GET", "k", "$[?(" + conditions + ")]")).isEqualTo("$[]");
     assertThat(rig.call("JSON.GET", "k", "$" + "[?@".repeat(9) + "]".repeat(9)))
         .isEqualTo("-ERR filters are nested too deeply");
@@ -146,7 +164,7 @@ class JsonLimitsTest {
   void regularExpressionsAreBounded() {
     String text = "'" + "a".repeat(50_000) + "'";
 
-    assertThat(rig.call("JSON.GET", "k", "$[0][?(" + text + "=~'(a+)+b')]")).isEqualTo("$[]");
+    assertThat(rig.call("JSON.GET", "k", "$[?(" + text + "=~'(a+)+b')]")).isEqualTo("$[]");
     assertThat(rig.call("JSON.DEL", "k", "$[?(" + text + "=~'a{9000}b')]"))
         .startsWith(TOO_MANY_STEPS);
     assertThat(rig.call("JSON.DEL", "k", "$[?(@=~'(((){999}){999}){999}')]"))

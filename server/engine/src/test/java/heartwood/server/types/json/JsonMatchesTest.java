@@ -11,6 +11,7 @@ import heartwood.server.types.json.text.JsonPrinter;
 import heartwood.server.types.json.value.JsonKind;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.version.ClusterVersion;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -34,7 +35,9 @@ class JsonMatchesTest {
       String path = "$.a" + new RandomPaths(random).next().text().substring(1);
       JsonValue root = parse(text);
       List<String> matches =
-          JsonPath.parse(path.getBytes(UTF_8), JsonMeter.NONE).find(root, JsonMeter.NONE).stream()
+          JsonPath.parse(path.getBytes(UTF_8), ClusterVersion.LATEST, JsonMeter.NONE)
+              .find(root, JsonMeter.NONE)
+              .stream()
               .map(JsonMatchesTest::addressOf)
               .toList();
       rig.call("JSON.SET", "k", "$", text);

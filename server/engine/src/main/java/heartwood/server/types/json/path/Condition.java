@@ -4,11 +4,14 @@ import heartwood.server.types.json.regex.Regex;
 import heartwood.server.types.json.value.JsonKind;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** The test of a filter. Confined to one command. */
+/**
+ * The test of a filter. As in RedisJSON, it holds if any match of its paths passes. Confined to one
+ * command.
+ */
 @FunctionalInterface
 interface Condition {
   boolean holds(JsonValue current, Search search);
@@ -16,19 +19,18 @@ interface Condition {
   /** A literal, or a path from {@code @} or {@code $}. */
   @FunctionalInterface
   interface Operand {
-    /** As in RedisJSON, a path has a value only if it has exactly one match. */
-    @Nullable JsonValue valueAt(JsonValue current, Search search);
+    List<JsonValue> valuesAt(JsonValue current, Search search, int max);
   }
 
   record Literal(JsonValue value) implements Operand {
     @Override
-    public JsonValue valueAt(JsonValue current, Search search) {
-      return value;
+    public List<JsonValue> valuesAt(JsonValue current, Search search, int max) {
+      return List.of(value);
     }
   }
 
   static Condition exists(Operand operand) {
-    return (current, search) -> operand.valueAt(current, search) != null;
+    return (current, search) -> !operand.valuesAt(current, search, 1).isEmpty();
   }
 
   /** The conditions joined by {@code ||} if the decisive result is true, else by {@code &&}. */
@@ -44,10 +46,16 @@ interface Condition {
     };
   }
 
+  /** {@code !=} is the opposite of {@code ==}: it holds if no pair of values is equal. */
   static Condition compares(Operand left, Comparison comparison, Operand right) {
-    return (current, search) ->
-        comparison.holds(
-            left.valueAt(current, search), right.valueAt(current, search), search.meter());
+    return (current, search) -> {
+      List<JsonValue> lefts = left.valuesAt(current, search, Search.ALL);
+      List<JsonValue> rights = right.valuesAt(current, search, Search.ALL);
+      boolean hasPair =
+          search.any(
+              lefts, a -> search.any(rights, b -> comparison.isDecidedBy(a, b, search.meter())));
+      return hasPair != (comparison == Comparison.NOT_EQUAL);
+    };
   }
 
   /** {@code =~}. A literal pattern is compiled once. */
@@ -55,30 +63,36 @@ interface Condition {
     if (pattern instanceof Literal literal && literal.value.kind() == JsonKind.STRING) {
       Regex regex = Regex.compile(literal.value.asString(), meter);
       meter.collect(regex.heapBytes());
-      return (current, search) -> {
-        byte[] string = stringOf(text, current, search);
-        return string != null && regex.isFoundIn(string, search.meter());
-      };
+      return (current, search) -> isFoundInAny(regex, stringsOf(text, current, search), search);
     }
     return (current, search) -> {
-      byte[] string = stringOf(text, current, search);
-      byte[] source = stringOf(pattern, current, search);
-      return string != null
-          && source != null
-          && Regex.compile(source, search.meter()).isFoundIn(string, search.meter());
+      List<byte[]> strings = stringsOf(text, current, search);
+      List<byte[]> sources = stringsOf(pattern, current, search);
+      return !strings.isEmpty()
+          && search.any(
+              sources, each -> isFoundInAny(Regex.compile(each, search.meter()), strings, search));
     };
   }
 
-  private static byte @Nullable [] stringOf(Operand operand, JsonValue current, Search search) {
-    JsonValue value = operand.valueAt(current, search);
-    if (value == null || value.kind() != JsonKind.STRING) {
-      return null;
-    }
-    search.meter().steps(value.size());
-    return value.asString();
+  private static boolean isFoundInAny(Regex regex, List<byte[]> strings, Search search) {
+    return search.any(strings, string -> regex.isFoundIn(string, search.meter()));
   }
 
-  /** Values of different types are unequal and have no order. So has a missing value. */
+  private static List<byte[]> stringsOf(Operand operand, JsonValue current, Search search) {
+    List<byte[]> strings = new ArrayList<>();
+    for (JsonValue value : operand.valuesAt(current, search, Search.ALL)) {
+      if (value.kind() == JsonKind.STRING) {
+        search.meter().steps(value.size());
+        if (!strings.isEmpty()) { // Old entries did not count their only string.
+          search.collect((long) JsonValue.BYTES + value.size());
+        }
+        strings.add(value.asString());
+      }
+    }
+    return strings;
+  }
+
+  /** Values of different types are unequal and have no order. */
   enum Comparison {
     LESS_OR_EQUAL("<="),
     GREATER_OR_EQUAL(">="),
@@ -93,15 +107,13 @@ interface Condition {
       this.symbol = symbol;
     }
 
-    boolean holds(@Nullable JsonValue left, @Nullable JsonValue right, JsonMeter meter) {
-      if (left == null || right == null) {
-        return this == NOT_EQUAL;
-      }
+    /** Whether a pair makes the comparison true, or makes {@code !=} false. */
+    boolean isDecidedBy(JsonValue left, JsonValue right, JsonMeter meter) {
       if (left.kind().isContainer()) {
-        return (this == EQUAL || this == NOT_EQUAL) && left.isSame(right) == (this == EQUAL);
+        return (this == EQUAL || this == NOT_EQUAL) && left.isSame(right);
       }
       if (left.kind() != right.kind() && !(left.kind().isNumber() && right.kind().isNumber())) {
-        return this == NOT_EQUAL;
+        return false;
       }
       int order = order(left, right, meter);
       return switch (this) {
@@ -109,8 +121,7 @@ interface Condition {
         case GREATER_OR_EQUAL -> order >= 0;
         case LESS -> order < 0;
         case GREATER -> order > 0;
-        case EQUAL -> order == 0;
-        case NOT_EQUAL -> order != 0;
+        case EQUAL, NOT_EQUAL -> order == 0;
       };
     }
 

@@ -6,6 +6,7 @@ import heartwood.server.types.json.path.Segment.Names;
 import heartwood.server.types.json.text.Utf8;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.version.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,19 +18,23 @@ import org.jspecify.annotations.Nullable;
 public final class JsonPath {
   private final List<Segment> segments;
   private final boolean isLegacy;
+  private final boolean hasOldFilters;
 
-  private JsonPath(List<Segment> segments, boolean isLegacy) {
+  private JsonPath(List<Segment> segments, boolean isLegacy, boolean hasOldFilters) {
     this.segments = segments;
     this.isLegacy = isLegacy;
+    this.hasOldFilters = hasOldFilters;
   }
 
   /**
+   * @param clusterVersion decides what filters select
    * @throws CommandException if the path is malformed
    */
-  public static JsonPath parse(byte[] text, JsonMeter meter) {
+  public static JsonPath parse(byte[] text, int clusterVersion, JsonMeter meter) {
     Utf8.require(text, 0, text.length);
     boolean isLegacy = isLegacy(text);
-    return new JsonPath(PathParser.parse(isLegacy ? fromLegacy(text) : text, meter), isLegacy);
+    List<Segment> segments = PathParser.parse(isLegacy ? fromLegacy(text) : text, meter);
+    return new JsonPath(segments, isLegacy, !Feature.CORRECTED_JSON_FILTERS.isIn(clusterVersion));
   }
 
   public static boolean isLegacy(byte[] text) {
@@ -75,7 +80,7 @@ public final class JsonPath {
 
   /** A static path without its last segment. Not for the root. */
   public JsonPath parent() {
-    return new JsonPath(segments.subList(0, segments.size() - 1), isLegacy);
+    return new JsonPath(segments.subList(0, segments.size() - 1), isLegacy, hasOldFilters);
   }
 
   /**
@@ -84,12 +89,12 @@ public final class JsonPath {
    * @param meter a {@link StepLimit}, if the path is a client's
    */
   public List<JsonValue> find(JsonValue root, JsonMeter meter) {
-    return new Search(root, segments, Integer.MAX_VALUE, meter).from(root);
+    return new Search(root, segments, Search.ALL, hasOldFilters, meter).from(root);
   }
 
   /** The first match, or null. */
   public @Nullable JsonValue first(JsonValue root, JsonMeter meter) {
-    List<JsonValue> matches = new Search(root, segments, 1, meter).from(root);
+    List<JsonValue> matches = new Search(root, segments, 1, hasOldFilters, meter).from(root);
     return matches.isEmpty() ? null : matches.get(0);
   }
 }

@@ -182,7 +182,8 @@ final class PathParser {
     if (peek() == '@' || peek() == '$') {
       boolean isFromRoot = peek() == '$';
       List<Segment> path = path();
-      return (current, search) -> search.onlyMatch(isFromRoot ? search.root() : current, path);
+      return (current, search, max) ->
+          search.operandValues(isFromRoot ? search.root() : current, path, max);
     }
     if (isAtString()) {
       return new Literal(JsonValue.ofString(string()));

@@ -12,28 +12,42 @@ import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * One evaluation of a path, depth first. Each level of its recursion is a level of the document, so
  * a long path does not deepen it.
+ *
+ * <p>The old filters, before cluster version 5, have two faults: a path with several matches counts
+ * as missing, and a filter also tests a scalar itself. Old entries need both, and the same steps.
  */
 final class Search {
   static final int STEPS_A_VALUE = 30;
+  static final int ALL = Integer.MAX_VALUE;
 
-  /** A filter needs only to know whether its path has more than one match. */
-  private static final int MAX_MATCHES_IN_FILTER = 2;
+  /** So many matches do not count as memory. */
+  private static final int FREE_MATCHES = 2;
 
   private final JsonValue root;
   private final List<Segment> segments;
   private final int maxMatches;
+  private final boolean hasOldFilters;
   private final JsonMeter meter;
   private final List<JsonValue> matches = new ArrayList<>();
 
-  Search(JsonValue root, List<Segment> segments, int maxMatches, JsonMeter meter) {
+  /** The memory of the matches, and of the operands of the filter that is being tested. */
+  private long collectedBytes;
+
+  Search(
+      JsonValue root,
+      List<Segment> segments,
+      int maxMatches,
+      boolean hasOldFilters,
+      JsonMeter meter) {
     this.root = root;
     this.segments = segments;
     this.maxMatches = maxMatches;
+    this.hasOldFilters = hasOldFilters;
     this.meter = meter;
   }
 
@@ -50,17 +64,41 @@ final class Search {
     return matches;
   }
 
-  /** The match of a path inside a filter; null if it has none or several. */
-  @Nullable JsonValue onlyMatch(JsonValue start, List<Segment> path) {
-    List<JsonValue> found = new Search(root, path, MAX_MATCHES_IN_FILTER, meter).from(start);
-    return found.size() == 1 ? found.get(0) : null;
+  /** The first matches of a path inside a filter. */
+  List<JsonValue> operandValues(JsonValue start, List<Segment> path, int max) {
+    Search inner = new Search(root, path, hasOldFilters ? 2 : max, hasOldFilters, meter);
+    List<JsonValue> values = inner.from(start);
+    collectedBytes += inner.collectedBytes;
+    return hasOldFilters && values.size() > 1 ? List.of() : values;
+  }
+
+  /** Whether a value of an operand passes a test. The filter's own steps cover the first value. */
+  <T> boolean any(List<T> values, Predicate<T> test) {
+    for (int i = 0; i < values.size(); i++) {
+      if (i > 0) {
+        meter.steps(STEPS_A_VALUE);
+      }
+      if (test.test(values.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Counts memory. What a filter collects is released after each value that it tests. */
+  void collect(long bytes) {
+    collectedBytes += bytes;
+    meter.collect(bytes);
   }
 
   /** Applies the segments from a position on. Returns false once there are enough matches. */
   private boolean visit(JsonValue value, int position) {
     meter.steps(STEPS_A_VALUE);
-    if (position == segments.size() || !value.kind().isContainer()) {
-      return !passes(value, position) || add(value);
+    if (position == segments.size()) {
+      return add(value);
+    }
+    if (!value.kind().isContainer()) {
+      return !(hasOldFilters && passesOldFilters(value, position)) || add(value);
     }
     Segment segment = segments.get(position);
     if (segment instanceof Names names) {
@@ -86,7 +124,7 @@ final class Search {
   }
 
   /** Whether the remaining segments select a scalar itself. */
-  private boolean passes(JsonValue scalar, int position) {
+  private boolean passesOldFilters(JsonValue scalar, int position) {
     for (int i = position; i < segments.size(); i++) {
       Segment segment = segments.get(i);
       if (segment instanceof Filter filter
@@ -100,7 +138,12 @@ final class Search {
 
   private boolean holds(Filter filter, JsonValue value) {
     meter.steps(STEPS_A_VALUE);
-    return filter.condition().holds(value, this);
+    long mark = collectedBytes;
+    boolean holds = filter.condition().holds(value, this);
+    if (collectedBytes > mark) {
+      collect(mark - collectedBytes);
+    }
+    return holds;
   }
 
   private boolean visitMembers(JsonValue object, Names names, int next) {
@@ -149,8 +192,8 @@ final class Search {
   }
 
   private boolean add(JsonValue match) {
-    if (matches.size() >= MAX_MATCHES_IN_FILTER) { // Those of filters are garbage at once.
-      meter.collect((long) JsonValue.BYTES * (1 + newAncestors(match)));
+    if (matches.size() >= FREE_MATCHES) {
+      collect((long) JsonValue.BYTES * (1 + newAncestors(match)));
     }
     matches.add(match);
     return matches.size() < maxMatches;

@@ -19,6 +19,6 @@ sealed interface Segment {
   /** {@code ..}: the value and all values in it. A segment of another kind follows. */
   record Descent() implements Segment {}
 
-  /** {@code [?condition]}: tests the children of a container, or a scalar itself. */
+  /** {@code [?condition]}: tests the children of a container. */
   record Filter(Condition condition) implements Segment {}
 }

@@ -3,6 +3,7 @@ package heartwood.server.types.json.value;
 import static java.util.Objects.requireNonNull;
 
 import heartwood.server.keyspace.Varint;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -75,6 +76,12 @@ public final class JsonValue {
     return built(sink -> sink.integer(value));
   }
 
+  /** An integer from -2^63 to 2^64 - 1. */
+  public static JsonValue of(BigInteger value) {
+    long bits = value.longValue();
+    return value.bitLength() < Long.SIZE ? of(bits) : built(sink -> sink.unsigned(bits));
+  }
+
   public static JsonValue of(double value) {
     return built(sink -> sink.number(value));
   }
@@ -135,6 +142,13 @@ public final class JsonValue {
   /** The value of an {@link JsonKind#INTEGER}. */
   public long asLong() {
     return Varint.unzigzag(Encoding.varint(bytes, at + 1));
+  }
+
+  /** The value of an integer, which may be {@linkplain #isUnsigned unsigned}. */
+  public BigInteger asBigInteger() {
+    return isUnsigned()
+        ? new BigInteger(1, bytes, at + 1, Long.BYTES)
+        : BigInteger.valueOf(asLong());
   }
 
   /** The value of any number, rounded to the nearest double. */

@@ -10,6 +10,7 @@ import heartwood.server.types.json.text.JsonParser;
 import heartwood.server.types.json.text.JsonPrinter;
 import heartwood.server.types.json.value.JsonMeter;
 import heartwood.server.types.json.value.JsonValue;
+import heartwood.server.version.ClusterVersion;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,7 @@ class JsonPathTest {
   }
 
   private static JsonPath parse(String path) {
-    return JsonPath.parse(path.getBytes(UTF_8), JsonMeter.NONE);
+    return JsonPath.parse(path.getBytes(UTF_8), ClusterVersion.LATEST, JsonMeter.NONE);
   }
 
   private static String print(JsonValue value) {

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Makes random paths, each with a naive evaluator that works on the trees of the tests. */
 public final class RandomPaths {
@@ -25,9 +25,8 @@ public final class RandomPaths {
               select.apply(value, root).flatMap(each -> next.select.apply(each, root)));
     }
 
-    @Nullable Object only(Object value, Object root) {
-      List<?> all = select.apply(value, root).toList();
-      return all.size() == 1 ? all.get(0) : null;
+    boolean any(Object value, Object root, Predicate<Object> test) {
+      return select.apply(value, root).anyMatch(test);
     }
   }
 
@@ -95,9 +94,7 @@ public final class RandomPaths {
         Test test = condition(depth - 1);
         yield new Naive(
             "[?" + (random.nextBoolean() ? test.text : "(" + test.text + ")") + "]",
-            (value, root) ->
-                (isContainer(value) ? children(value) : Stream.of(value))
-                    .filter(each -> test.holds.test(each, root)));
+            (value, root) -> children(value).filter(each -> test.holds.test(each, root)));
       }
     };
   }
@@ -120,23 +117,29 @@ public final class RandomPaths {
     Naive left = operand(depth);
     String operator = values.pick(List.of("", "=~", "==", "!=", "<", "<=", ">", ">="));
     if (operator.isEmpty()) {
-      return new Test(left.text, (value, root) -> left.only(value, root) != null);
+      return new Test(left.text, (value, root) -> left.any(value, root, each -> true));
     }
     if (operator.equals("=~")) {
       Pattern pattern = Pattern.compile(values.pick(List.of("^a", "b$", "(?i)A|é", "^.?$")));
       return new Test(
           left.text + " =~ '" + pattern + "'",
           (value, root) ->
-              left.only(value, root) instanceof String text && pattern.matcher(text).find());
+              left.any(
+                  value,
+                  root,
+                  each -> each instanceof String text && pattern.matcher(text).find()));
     }
     Object literal = values.scalar();
     Naive right =
         random.nextInt(3) == 0
             ? operand(depth)
             : new Naive(RandomJsonText.text(literal), (value, root) -> Stream.of(literal));
+    String positive = operator.replace('!', '=');
+    BiPredicate<Object, Object> holds =
+        (value, root) ->
+            left.any(value, root, a -> right.any(value, root, b -> compare(a, positive, b)));
     return new Test(
-        left.text + operator + right.text,
-        (value, root) -> compare(left.only(value, root), operator, right.only(value, root)));
+        left.text + operator + right.text, operator.equals("!=") ? holds.negate() : holds);
   }
 
   private Naive operand(int depth) {
@@ -145,7 +148,7 @@ public final class RandomPaths {
     return path(start, 2, depth);
   }
 
-  private static boolean compare(@Nullable Object left, String operator, @Nullable Object right) {
+  private static boolean compare(Object left, String operator, Object right) {
     int order;
     if (left instanceof Number a && right instanceof Number b) {
       order = Double.compare(a.doubleValue(), b.doubleValue());
@@ -156,11 +159,9 @@ public final class RandomPaths {
     } else if (left == RandomJsonText.NULL && right == RandomJsonText.NULL) {
       order = 0;
     } else {
-      return operator.equals(left != null && left.equals(right) ? "==" : "!=");
+      return operator.equals("==") && left.equals(right);
     }
-    return operator.equals("!=")
-        ? order != 0
-        : operator.contains(order < 0 ? "<" : order > 0 ? ">" : "=");
+    return operator.contains(order < 0 ? "<" : order > 0 ? ">" : "=");
   }
 
   private int count() {
@@ -169,10 +170,6 @@ public final class RandomPaths {
 
   private int index() {
     return random.nextInt(10) - 5;
-  }
-
-  private static boolean isContainer(Object value) {
-    return value instanceof List || value instanceof Map;
   }
 
   private static Stream<?> children(Object value) {
