@@ -1,5 +1,6 @@
 package heartwood.tests.migration;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** JSON documents on their way in and out. */
 @Tag("slow")
@@ -104,6 +107,78 @@ class JsonImportTest extends MigrationRig {
         .containsExactly("[3]", "{\"y\":[0.5],\"z\":[0.3333]}", "true");
   }
 
+  @ParameterizedTest
+  @CsvSource({"redis-ver, 7.4.2, false", "valkey-ver, 9.0.0, false", "ctime, 0, true"})
+  void anEmptiedRootStaysWithItsExpiry(String field, String value, boolean warns)
+      throws IOException {
+    String commands =
+        """
+        JSON.SET cart $ {"a":1}
+        PEXPIREAT cart 4102444800001
+        JSON.DEL cart $.a
+        JSON.SET cart $.b 2
+        JSON.SET merged $ {"a":1}
+        JSON.FORGET merged a
+        JSON.MERGE merged $ {"x":null,"y":1}
+        JSON.SET old $ [1,2]
+        PEXPIREAT old 1000
+        JSON.DEL old $[0]
+        JSON.DEL old $[0]
+        PERSIST old
+        RENAME old renamed
+        JSON.SET gone $ [1]
+        JSON.DEL gone $
+        JSON.DEL gone $[0]
+        """;
+
+    String report = importing(logAfter(field, value, commands)).expect(0);
+
+    assertThat(Stream.of("cart", "merged", "renamed").map(this::text))
+        .containsExactly("{\"b\":2}", "{\"y\":1}", "[]");
+    assertThat(heartwood.keys()).hasSize(3);
+    assertThat(heartwood.call("PEXPIRETIME", "cart"))
+        .isEqualTo(new Reply.IntegerReply(4102444800001L));
+    assertThat(report.contains("empties them:\n  \"cart\"\n  \"merged\"")).isEqualTo(warns);
+  }
+
+  @Test
+  void anEmptiedRootOfRedis8IsDeletedUnlessTheOptionKeepsIt() throws IOException {
+    Path file = logAfter("redis-ver", "8.0.0", "JSON.SET k $ [1]\nJSON.DEL k $[0]");
+
+    assertThat(importing(file).expect(0)).doesNotContain("Warning");
+    assertThat(heartwood.keys()).isEmpty();
+
+    importing(file, "--empty-json", "keep").expect(0);
+    assertThat(text("k")).isEqualTo("[]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8.6.1, true", "8.8.0, false", "8.10.0, false"})
+  void filtersOfAnOlderServerGetAWarning(String version, boolean warns) throws IOException {
+    String commands = "JSON.SET k $ [[1,2],[2]]\nJSON.MSET j $ 1 k $[?(@.*!=1)] 0";
+
+    String report = importing(logAfter("redis-ver", version, commands)).expect(0);
+
+    assertThat(text("k")).isEqualTo("[[1,2],0]");
+    assertThat(report.contains("check these keys:\n  \"k\"")).isEqualTo(warns);
+  }
+
+  @Test
+  void aDocumentThatIsTooDeepForRedisStopsTheExport() throws IOException {
+    String deepest = "[".repeat(127) + "]".repeat(127);
+    heartwood.call("JSON.SET", "j", "$", deepest);
+    assertSurvivesAnExport();
+    heartwood.call("JSON.SET", "k", "$", "[" + deepest + "]");
+    Path file = directory.resolve("deep.rdb");
+
+    assertThat(new ToolRun("export", "-p", heartwood.port, "--to", file).expect(1))
+        .contains("key \"k\": it has 128 levels", "--for heartwood");
+
+    new ToolRun("export", "-p", heartwood.port, "--to", file, "--for", "heartwood").expect(0);
+    assertThat(Files.readString(file, ISO_8859_1)).contains("%heartwood-warning");
+    assertThat(importing(file, "--replace").expect(0)).contains("Compared 2 keys");
+  }
+
   /** The node itself is the source, because no server of the tests replicates JSON commands. */
   @Test
   void randomCommandsAndAnExportGiveTheSameDocuments() throws IOException {
@@ -119,7 +194,7 @@ class JsonImportTest extends MigrationRig {
     Map<String, String> expected = heartwood.contents();
     heartwood.run("FLUSHALL");
 
-    importing(log(replicated)).expect(0);
+    importing(log(replicated), "--empty-json", "delete").expect(0);
 
     assertThat(heartwood.contents()).isEqualTo(expected).isNotEmpty();
     assertSurvivesAnExport();
@@ -159,6 +234,19 @@ class JsonImportTest extends MigrationRig {
       writer.stringPart(ByteBuffer.wrap(text));
       writer.endDocument();
       writer.finish();
+    }
+    return file;
+  }
+
+  /** An append-only file that begins with an empty snapshot, which has one field. */
+  private Path logAfter(String field, String value, String commands) throws IOException {
+    Path file = log(commands.lines().map(line -> line.split(" ", -1)).toList());
+    byte[] tail = Files.readAllBytes(file);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      RdbWriter writer = RdbWriter.ofFile(out, RdbFormat.PORTABLE);
+      writer.aux(field, value);
+      writer.finish();
+      out.write(tail);
     }
     return file;
   }

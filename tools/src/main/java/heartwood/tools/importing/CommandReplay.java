@@ -22,16 +22,18 @@ final class CommandReplay implements CommandStream.Visitor {
   private final BatchWriter writer;
   private final int shard;
   private final Unsupported unsupported;
+  private final boolean keepsEmptyRoot;
   private final List<Step> transaction = new ArrayList<>();
   private long transactionBytes;
   private boolean isInTransaction;
   private long commandCount;
   private long clientWriteCount;
 
-  CommandReplay(BatchWriter writer, int shard, Unsupported unsupported) {
+  CommandReplay(BatchWriter writer, int shard, Unsupported unsupported, boolean keepsEmptyRoot) {
     this.writer = writer;
     this.shard = shard;
     this.unsupported = unsupported;
+    this.keepsEmptyRoot = keepsEmptyRoot;
   }
 
   static boolean changesAllKeys(String name) {
@@ -85,7 +87,8 @@ final class CommandReplay implements CommandStream.Visitor {
     if ((isFlush(command) && !position.wasEmpty()) || (changesAllKeys(name) && hasShards)) {
       throw Failure.failed("cannot import " + describeFlush(command) + ".");
     }
-    transaction.addAll(ReplicatedForms.steps(database, command, writer.skipped().count() > 0));
+    transaction.addAll(
+        ReplicatedForms.steps(database, command, writer.skipped().count() > 0, keepsEmptyRoot));
     for (byte[] word : command) {
       transactionBytes += BatchWriter.WORD_BYTES + (long) word.length;
     }

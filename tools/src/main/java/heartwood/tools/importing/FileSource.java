@@ -22,6 +22,8 @@ final class FileSource implements Source {
   /** Set by the check. */
   private boolean hasCommands;
 
+  private boolean keepsEmptyRoot;
+
   /** The offset of the open MULTI during the check, or -1. */
   private long transactionOffset = -1;
 
@@ -74,6 +76,7 @@ final class FileSource implements Source {
         }
       }
     }
+    keepsEmptyRoot = check.jsonRules().keepsEmptyRoot();
   }
 
   private void check(SourceCheck check, int database, List<byte[]> command, long end) {
@@ -124,7 +127,7 @@ final class FileSource implements Source {
     } else {
       progress.add(offset);
     }
-    CommandReplay replay = new CommandReplay(writer, 0, unsupported);
+    CommandReplay replay = new CommandReplay(writer, 0, unsupported, keepsEmptyRoot);
     file.readCommands(offset, writer.mark(0).database(), replay, progress::add);
     writer.flush();
     if (done.isEmpty() || replay.commandCount() > 0) {

@@ -79,6 +79,14 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(names = "--no-compare", description = "Do not compare the copy with the source.")
   private boolean skipsComparison;
 
+  @Option(
+      names = "--empty-json",
+      paramLabel = "keep|delete",
+      description =
+          "What the source did with a key that JSON.DEL emptied. Default: delete for Redis 8 or"
+              + " later, otherwise keep.")
+  private String emptyJson = "";
+
   @Option(names = "--restart", description = "Start an unfinished import again, and do not resume.")
   private boolean restarts;
 
@@ -112,6 +120,7 @@ public final class ImportCommand implements Callable<Integer> {
             follows,
             scans,
             !skipsComparison,
+            emptyJson,
             batchBytes,
             spool,
             out);
@@ -157,6 +166,9 @@ public final class ImportCommand implements Callable<Integer> {
     }
     if (aborts && onlyChecks) {
       throw Failure.usage("--abort excludes --check");
+    }
+    if (!emptyJson.matches("|keep|delete")) {
+      throw Failure.usage("--empty-json " + emptyJson + " (expected: keep or delete)");
     }
     if (batchBytes < 1 || batchBytes > MAX_BATCH_BYTES) {
       throw Failure.usage(

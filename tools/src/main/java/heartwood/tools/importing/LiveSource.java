@@ -144,7 +144,7 @@ final class LiveSource implements Source {
     }
     replicas.forEach(Replica::awaitStream);
     copySnapshots(writer, unsupported);
-    replicas.forEach(replica -> replica.beginCommands(writer, unsupported));
+    replicas.forEach(replica -> replica.beginCommands(writer, unsupported, settings));
     LagReport lag = new LagReport(settings);
     while (settings.follows()) {
       advance(writer, lag);

@@ -108,8 +108,10 @@ final class Replica implements AutoCloseable {
     }
   }
 
-  void beginCommands(BatchWriter writer, Unsupported unsupported) {
-    replay = new CommandReplay(writer, shard, unsupported);
+  void beginCommands(BatchWriter writer, Unsupported unsupported, Settings settings) {
+    JsonRules jsonRules = new JsonRules(settings);
+    server.info("server").forEach(jsonRules::onField);
+    replay = new CommandReplay(writer, shard, unsupported, jsonRules.keepsEmptyRoot());
     commands = commandsAfter(writer.mark(shard), replay);
   }
 

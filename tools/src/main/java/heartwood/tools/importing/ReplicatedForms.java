@@ -92,8 +92,10 @@ final class ReplicatedForms {
 
   /**
    * @param hasSkipped whether the source may have keys that the cluster lacks
+   * @param keepsEmptyRoot see {@link JsonRules#keepsEmptyRoot}
    */
-  static List<Step> steps(int database, List<byte[]> command, boolean hasSkipped) {
+  static List<Step> steps(
+      int database, List<byte[]> command, boolean hasSkipped, boolean keepsEmptyRoot) {
     String name = Words.name(command);
     boolean isSkipped =
         !DryRun.isKnown(name) || (namesReservedKey(command) && DryRun.keysOf(command).size() == 1);
@@ -101,7 +103,7 @@ final class ReplicatedForms {
       return List.of();
     }
     if (name.startsWith("json.")) {
-      return ReplicatedJson.commands(command, hasSkipped).stream()
+      return ReplicatedJson.commands(command, hasSkipped, keepsEmptyRoot).stream()
           .map(each -> new Step(database, each))
           .toList();
     }

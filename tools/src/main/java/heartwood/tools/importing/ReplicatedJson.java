@@ -5,21 +5,30 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import heartwood.tools.client.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The part of {@link ReplicatedForms} for JSON commands, which their modules replicate as the
  * client sent them. Stateless.
  */
 final class ReplicatedJson {
+  private static final Pattern FILTER = Pattern.compile("\\[ *\\?");
+
   private ReplicatedJson() {}
 
   /**
-   * Here and in RedisJSON 8.8, a JSON.DEL that empties the root deletes the key. Other servers keep
-   * it. So a command that adds to a document first creates the root that the source must have had.
+   * KEEPROOT keeps a key that JSON.DEL empties. Cluster version 4 ignores it, so a command that
+   * adds to a document also creates the root that the source must have had.
    *
    * @param hasSkipped whether a key may also be absent because it was skipped
+   * @param keepsEmptyRoot see {@link JsonRules#keepsEmptyRoot}
    */
-  static List<List<byte[]>> commands(List<byte[]> command, boolean hasSkipped) {
+  static List<List<byte[]>> commands(
+      List<byte[]> command, boolean hasSkipped, boolean keepsEmptyRoot) {
+    if (keepsEmptyRoot && deletesBelowRoot(command)) {
+      return List.of(Words.of(command.get(0), command.get(1), command.get(2), "KEEPROOT"));
+    }
     List<List<byte[]>> commands = new ArrayList<>();
     String name = Words.name(command);
     String emptyRoot =
@@ -36,6 +45,23 @@ final class ReplicatedJson {
     }
     commands.add(withoutOptions(name, command));
     return commands;
+  }
+
+  static boolean deletesBelowRoot(List<byte[]> command) {
+    return (is(command.get(0), "json.del") || is(command.get(0), "json.forget"))
+        && command.size() > 2
+        && !isRoot(command.get(2));
+  }
+
+  /** The keys whose path seems to have a filter. */
+  static List<byte[]> filteredKeys(List<byte[]> command) {
+    String name = Words.name(command);
+    List<byte[]> words = withoutOptions(name, command);
+    int end = name.equals("json.mset") ? words.size() : Math.min(words.size(), 3);
+    return IntStream.iterate(2, path -> path < end, path -> path + 3)
+        .filter(path -> FILTER.matcher(new String(words.get(path), ISO_8859_1)).find())
+        .mapToObj(path -> words.get(path - 1))
+        .toList();
   }
 
   private static List<byte[]> withoutOptions(String name, List<byte[]> command) {

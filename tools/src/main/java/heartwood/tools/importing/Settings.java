@@ -16,6 +16,7 @@ record Settings(
     boolean follows,
     boolean scans,
     boolean compares,
+    String emptyJson,
     int batchBytes,
     Path spool,
     PrintWriter out) {

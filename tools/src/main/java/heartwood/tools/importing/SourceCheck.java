@@ -33,7 +33,8 @@ final class SourceCheck implements FileVisitor {
   private final Settings settings;
   private final RetryingClient cluster;
   private final long maxElementBytes;
-  private final boolean hasDocuments;
+  private final int clusterVersion;
+  private final JsonRules jsonRules;
   private final DryRun dryRun = new DryRun();
   private final Set<ByteBuffer> libraries = new HashSet<>();
   private NamedCount problems = NamedCount.NONE;
@@ -47,9 +48,8 @@ final class SourceCheck implements FileVisitor {
     this.settings = settings;
     this.cluster = cluster;
     Map<String, String> info = cluster.info("all");
-    hasDocuments =
-        Feature.JSON_PAYLOADS.isIn(
-            Integer.parseInt(info.getOrDefault("raft_cluster_version", "0")));
+    clusterVersion = Integer.parseInt(info.getOrDefault("raft_cluster_version", "0"));
+    jsonRules = new JsonRules(settings);
     long budgetBytes = Long.parseLong(info.getOrDefault("raft_command_budget", "0"));
     long requestBytes = budgetBytes / MemoryBounds.BUDGET_PER_COMMAND;
     maxElementBytes = Math.max(BATCH_RESERVE_BYTES, requestBytes - BATCH_RESERVE_BYTES);
@@ -58,6 +58,7 @@ final class SourceCheck implements FileVisitor {
   @Override
   public void aux(byte[] name, byte[] value) {
     String text = new String(value, UTF_8);
+    jsonRules.onField(new String(name, UTF_8), text);
     if (new String(name, UTF_8).equals("repl-stream-db") && text.matches("\\d{1,9}")) {
       streamDatabase = Integer.parseInt(text);
     }
@@ -66,6 +67,10 @@ final class SourceCheck implements FileVisitor {
   /** The database that is selected when the commands after the last snapshot begin. */
   int streamDatabase() {
     return streamDatabase;
+  }
+
+  JsonRules jsonRules() {
+    return jsonRules;
   }
 
   /** Shards may have the same library, but not two libraries or functions of one name. */
@@ -131,6 +136,7 @@ final class SourceCheck implements FileVisitor {
   }
 
   private void checkDocument(byte[] key, byte[] text) {
+    boolean hasDocuments = Feature.JSON_PAYLOADS.isIn(clusterVersion);
     String problem = hasDocuments ? null : "a JSON document, which needs cluster version 4";
     try {
       long bytes = JsonDocument.estimatedBytes(JsonParser.literal(text, JsonMeter.NONE));
@@ -150,6 +156,7 @@ final class SourceCheck implements FileVisitor {
 
   void command(int database, List<byte[]> command) {
     commandCount++;
+    jsonRules.onCommand(command);
     checkDatabase(database);
     String unsupported = ReplicatedForms.unsupported(command);
     if (unsupported != null) {
@@ -159,7 +166,7 @@ final class SourceCheck implements FileVisitor {
     } else if (CommandReplay.isFlush(command) && hasOtherData()) {
       onProblem(CommandReplay.describeFlush(command), false);
     } else {
-      for (ReplicatedForms.Step step : ReplicatedForms.steps(database, command, false)) {
+      for (ReplicatedForms.Step step : ReplicatedForms.steps(database, command, false, false)) {
         String refusal = dryRun.refusalOf(step.command());
         if (refusal != null) {
           onProblem("the command " + refusal, false);
@@ -211,7 +218,7 @@ final class SourceCheck implements FileVisitor {
     }
   }
 
-  /** Fails if anything cannot be imported. */
+  /** Fails if anything cannot be imported. Warns of what may differ afterwards. */
   void requireImportable() {
     if (dryRun.hasLoadedFunctions() && hasOtherData()) {
       Libraries.of(cluster).forEach(this::checkBesideSource);
@@ -224,6 +231,7 @@ final class SourceCheck implements FileVisitor {
               + problems.lines()
               + (areAllSkippable ? "\n" + Unsupported.ADVICE : ""));
     }
+    jsonRules.warn(clusterVersion);
   }
 
   /** A library of the cluster is replaced by one of its name, but no other may share a function. */
@@ -236,7 +244,6 @@ final class SourceCheck implements FileVisitor {
 
   /** Ends {@code --check}. Fails if the cluster would not take an import from this source. */
   void report(String source) {
-    requireImportable();
     String stored = BatchWriter.storedPosition(cluster);
     if (stored != null) {
       BatchWriter.requireResumable(Position.parse(stored), settings, source);
