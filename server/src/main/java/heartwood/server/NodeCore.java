@@ -465,7 +465,7 @@ final class NodeCore {
     network.close();
     threads.close();
     backups.close();
-    engine.state().endLongReads();
+    engine.state().reads().stopReaders();
     threads.closeReaders();
   }
 

@@ -10,7 +10,7 @@ import heartwood.server.config.ServerConfig;
 import heartwood.server.config.Sizing;
 import heartwood.server.dispatch.DispatchSettings;
 import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.replication.ParallelReads.Policy;
+import heartwood.server.replication.read.Readers.Policy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;

@@ -9,7 +9,7 @@ import heartwood.server.keyspace.KeyEventFlags;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.pubsub.NotificationPublisher;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.Map;
 
 /**

@@ -8,7 +8,7 @@ import heartwood.server.dispatch.AccessCheck;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.local.ClientRegistry;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.UserProgress;
 import java.util.List;
 import java.util.Map;

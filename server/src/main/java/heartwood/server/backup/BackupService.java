@@ -13,7 +13,7 @@ import heartwood.server.directory.DiskSpace;
 import heartwood.server.directory.NodeData;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.local.ClientRegistry;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.Applied;

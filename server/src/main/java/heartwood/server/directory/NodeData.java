@@ -16,7 +16,7 @@ import heartwood.server.config.Sizing;
 import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.founding.ClusterIds;
 import heartwood.server.keyspace.limit.MemoryBounds;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.storage.Applied;
 import heartwood.storage.DirectoryLock;
 import heartwood.storage.DiskFault;
@@ -538,7 +538,8 @@ public final class NodeData {
   }
 
   public NodeSnapshots snapshots(ReplicatedKeyspace state, Consumer<Throwable> onDamage) {
-    return new NodeSnapshots(identity.nodeId(), files, state::endLongReads, state::load, onDamage);
+    return new NodeSnapshots(
+        identity.nodeId(), files, state.reads()::stopReaders, state::load, onDamage);
   }
 
   /** Whether the last process died, possibly in the middle of a write. */

@@ -22,7 +22,7 @@ import heartwood.server.keyspace.KeyLayout;
 import heartwood.server.keyspace.Rights.Place;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.pubsub.ChannelKind;
-import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.version.Feature;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

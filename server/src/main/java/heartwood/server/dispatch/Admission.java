@@ -23,8 +23,8 @@ import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.leadership.LeadershipView;
-import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.AppliedView;
 import org.jspecify.annotations.Nullable;
 
 /**

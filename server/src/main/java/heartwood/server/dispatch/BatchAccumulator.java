@@ -4,6 +4,7 @@ import heartwood.server.dispatch.client.InFlightCommands.Lane;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.ReadReplyOrder;
+import heartwood.server.replication.read.Reads;
 
 /**
  * Collects the commands of one turn of an event loop, in a batch for each lane, and hands the
@@ -59,7 +60,7 @@ final class BatchAccumulator {
     if (localReads.count() > 0) {
       CommandBatch batch = localReads;
       localReads = new CommandBatch();
-      threads.apply().execute(() -> routes.ends().executeStale(batch));
+      threads.apply().execute(() -> routes.ends().read(batch, Reads.Mode.STALE));
     }
     // This is decided here and not on the raft loop, because an empty batch stays with this loop.
     boolean hasLog = log.count() > 0;

@@ -33,11 +33,10 @@ import heartwood.server.leadership.LeadershipView;
 import heartwood.server.local.ClientRegistry;
 import heartwood.server.pubsub.MessageExchange;
 import heartwood.server.replication.LogClock;
-import heartwood.server.replication.LongReads;
-import heartwood.server.replication.ParallelReads;
-import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SliceQueue;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.Readers;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics.Blocking;
 import heartwood.server.tracking.TrackingTable;
@@ -75,7 +74,6 @@ public final class CommandEngine {
   private final LogClock logClock;
   private final ClientPause pause;
   private final KeyspaceCounters counters = new KeyspaceCounters();
-  private final LongReads longReads;
   private final ReplicatedKeyspace state;
   private final Logins logins;
   private final MessageExchange exchange;
@@ -126,14 +124,6 @@ public final class CommandEngine {
     leaderWait = new LeaderWait(clock, settings.leaderWaitMillis());
     pause = new ClientPause(clock::monotonicNanos);
     logClock = new LogClock(self, clock);
-    longReads =
-        new LongReads(
-            threads.readers(),
-            threads.apply(),
-            replies,
-            counters,
-            settings.longReadMaxMillis(),
-            onStateFailure);
     state =
         new ReplicatedKeyspace(
             store,
@@ -143,9 +133,13 @@ public final class CommandEngine {
             observer,
             counters,
             this::onTimeWanted,
-            longReads,
-            new ParallelReads.Readers(
-                threads.batchReaders(), threads.apply(), settings.parallelReads(), onStateFailure));
+            new Readers(
+                threads.readers(),
+                threads.batchReaders(),
+                threads.apply(),
+                settings.longReadMaxMillis(),
+                settings.parallelReads(),
+                onStateFailure));
     logins = new Logins(state.users());
     exchange = new MessageExchange(this::leaderTerm);
     state.attachTo(exchange);
@@ -154,7 +148,7 @@ public final class CommandEngine {
     leadership.onChange(this::maybeInvalidateAll);
     logClock.reached(state.stampMillis());
     state.applied().onProgress(() -> logClock.reached(state.applied().present().stampMillis()));
-    ends = new BatchCompletion(state, replies, observer, leadership);
+    ends = new BatchCompletion(state.reads(), replies, observer, leadership);
     writes =
         new WritePath(
             threads.apply(),
@@ -202,7 +196,7 @@ public final class CommandEngine {
         new BlockedClients(newNode, raftLoop, apply, ends, writes, state, table);
     writes.attachTo(newNode, blocked);
     logTimeAdvancer =
-        new LogTimeAdvancer(newNode, writes, apply, ends, state::isTimeWanted, leaderWait);
+        new LogTimeAdvancer(newNode, writes, apply, ends, state.reads()::isTimeWanted, leaderWait);
     upgrade =
         new ClusterUpgrade(
             self,
@@ -424,10 +418,6 @@ public final class CommandEngine {
 
   public KeyspaceCounters counters() {
     return counters;
-  }
-
-  public LongReads longReads() {
-    return longReads;
   }
 
   /** The number of clients that are blocked on this leader. */

@@ -1,6 +1,6 @@
 package heartwood.server.dispatch;
 
-import heartwood.server.replication.ParallelReads;
+import heartwood.server.replication.read.Readers;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -30,7 +30,7 @@ public record DispatchSettings(
     LongSupplier momentWaitMillis,
     LongSupplier maxStalenessMillis,
     LongSupplier longReadMaxMillis,
-    Supplier<ParallelReads.Policy> parallelReads,
+    Supplier<Readers.Policy> parallelReads,
     LongSupplier maxTrackedKeys,
     IntSupplier maxClusterVersion,
     LongSupplier maxBudgetBytes) {}

@@ -12,7 +12,7 @@ import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.keyspace.event.KeyspaceChanges;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.FeedReader;
+import heartwood.server.replication.apply.FeedReader;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.tracking.TrackingTable;
 import java.nio.ByteBuffer;

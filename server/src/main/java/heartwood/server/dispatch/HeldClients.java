@@ -4,7 +4,7 @@ import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
-import heartwood.server.replication.AppliedView;
+import heartwood.server.replication.apply.AppliedView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -13,8 +13,8 @@ import heartwood.server.dispatch.client.Outcome;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
-import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.AppliedView;
 import java.util.concurrent.TimeUnit;
 
 /**

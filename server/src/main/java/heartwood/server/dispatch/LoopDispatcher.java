@@ -38,8 +38,8 @@ import heartwood.server.leadership.LeaderWait;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.local.MembershipRequest;
-import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.AppliedView;
 import heartwood.server.report.CommandObserver;
 import java.util.List;
 

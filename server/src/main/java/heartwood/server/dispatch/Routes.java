@@ -8,8 +8,8 @@ import heartwood.server.dispatch.consensus.BoundedStaleness;
 import heartwood.server.dispatch.consensus.MembershipRequests;
 import heartwood.server.dispatch.consensus.ReadPath;
 import heartwood.server.dispatch.consensus.WritePath;
-import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.SliceQueue;
+import heartwood.server.replication.apply.AppliedView;
 
 /**
  * Where a node's commands can go. All its event loops share these.

@@ -24,8 +24,8 @@ import heartwood.server.dispatch.client.PendingBytes;
 import heartwood.server.dispatch.client.Transaction;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
-import heartwood.server.replication.AppliedView;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.apply.AppliedView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

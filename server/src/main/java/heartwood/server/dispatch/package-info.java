@@ -25,9 +25,8 @@
  *       failure is reported once the outcome of everything proposed before it is known: {@code
  *       WritePath}.
  *   <li>Other reads are answered in the order in which the event loop handed them over. A batch
- *       that fails, or is ready early, waits for its turn ({@code ReadReplyOrder}), also behind
- *       batches that readers run ({@code ParallelReads}), and reads that wait for log time ({@code
- *       WaitingReads}).
+ *       that fails, or is ready early, waits for its turn ({@code ReadReplyOrder}), and {@code
+ *       Reads} keeps that order.
  *   <li>A read that runs on another thread keeps its place among the replies: {@code
  *       Replies.defer}.
  *   <li>One link at a time answers the commands that a client had forwarded: {@code Forwarder}. If

@@ -15,7 +15,7 @@ import heartwood.server.command.Connection;
 import heartwood.server.command.RawOutput;
 import heartwood.server.command.script.ScriptThread;
 import heartwood.server.local.Exports;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.server.threads.Daemons;
 import heartwood.storage.Directories;

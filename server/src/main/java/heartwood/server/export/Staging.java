@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import heartwood.rdb.RdbFormat;
 import heartwood.server.command.CommandException;
 import heartwood.server.local.Exports;
-import heartwood.server.replication.ReplicatedKeyspace;
-import heartwood.server.replication.StateView;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.StateView;
 import heartwood.server.report.NodeStatistics.Disk;
 import heartwood.storage.FileFault;
 import java.io.BufferedOutputStream;
@@ -116,7 +116,7 @@ final class Staging {
         .apply()
         .execute(
             () -> {
-              StateView view = parts.state().openView(this::check);
+              StateView view = parts.state().reads().openView(this::check);
               if (!opened.complete(view)) {
                 view.close();
               }

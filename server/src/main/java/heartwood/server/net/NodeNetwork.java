@@ -31,7 +31,7 @@ import heartwood.server.net.peer.PubSubRequestLinks;
 import heartwood.server.net.socket.Sockets;
 import heartwood.server.net.socket.UnixSocketFile;
 import heartwood.server.net.tls.NodeTls;
-import heartwood.server.replication.Origin;
+import heartwood.server.replication.apply.Origin;
 import heartwood.server.trace.Tracer;
 import heartwood.storage.FileFault;
 import io.netty.channel.Channel;

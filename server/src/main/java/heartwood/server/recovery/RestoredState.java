@@ -11,7 +11,7 @@ import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.RevisionGaps;
 import heartwood.server.keyspace.limit.MemoryBounds;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.replication.Replay;
+import heartwood.server.replication.apply.Replay;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.server.types.DataTypes;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the replies to a batch's operations, and reports the operations to the {@link
  * CommandObserver}. Confined to the apply thread.
  */
-final class BatchReplies {
+public final class BatchReplies {
   /** Whether the log lines of this thread have a trace id now. */
   private boolean isTracing;
 
@@ -21,7 +21,7 @@ final class BatchReplies {
   private final CommandTable table;
   private final CallRecorder calls;
 
-  BatchReplies(Replies replies, CommandObserver observer, CommandTable table) {
+  public BatchReplies(Replies replies, CommandObserver observer, CommandTable table) {
     this.replies = replies;
     this.observer = observer;
     this.table = table;
@@ -29,17 +29,17 @@ final class BatchReplies {
   }
 
   /** The listener for the keyspace of the apply thread. */
-  CallRecorder calls() {
+  public CallRecorder calls() {
     return calls;
   }
 
   /** A listener for the keyspace of another thread. */
-  CallRecorder newRecorder() {
+  public CallRecorder newRecorder() {
     return new CallRecorder(observer, table);
   }
 
   /** Begins a reply; {@link #end} or {@link #cancel} ends it. */
-  ReplySink begin(CommandBatch batch, int operation) {
+  public ReplySink begin(CommandBatch batch, int operation) {
     logFor(batch.trace(operation));
     calls.begin(batch.spec(operation), batch.client(operation));
     return replies.begin(batch.client(operation), batch.version(operation));
@@ -51,7 +51,7 @@ final class BatchReplies {
   }
 
   /** Drops the reply, because the operation will run again, here or on another thread. */
-  void cancel() {
+  public void cancel() {
     calls.cancel();
     replies.cancel();
   }
@@ -61,7 +61,7 @@ final class BatchReplies {
    *
    * @param arguments of the operation
    */
-  void end(CommandBatch batch, int operation, Arguments arguments, long beginNanos) {
+  public void end(CommandBatch batch, int operation, Arguments arguments, long beginNanos) {
     ran(batch, operation, arguments, beginNanos, replies.error(), replies.length());
     if (batch.isSilent(operation)) {
       replies.cancel();
@@ -72,7 +72,7 @@ final class BatchReplies {
   }
 
   /** Counts an operation and ends its deferred reply. */
-  void end(
+  public void end(
       CommandBatch batch,
       int operation,
       Arguments arguments,
@@ -83,21 +83,21 @@ final class BatchReplies {
   }
 
   /** Counts a read that a reader has run, and sends its reply. */
-  void end(CommandBatch batch, int operation, Arguments arguments, PreparedReads.Result result) {
-    byte[] reply = result.reply();
+  public void end(
+      CommandBatch batch, int operation, Arguments arguments, byte[] reply, long nanos) {
     calls.begin(batch.spec(operation), batch.client(operation));
-    report(calls, batch, operation, arguments, result.nanos(), null, reply.length);
+    report(calls, batch, operation, arguments, nanos, null, reply.length);
     replies.ready(batch.client(operation), reply, 0, reply.length);
   }
 
   /** Ends the reply to a blocking command that a retry has served. */
-  void endWaiting(CommandBatch batch, long beginNanos) {
+  public void endWaiting(CommandBatch batch, long beginNanos) {
     calls.cancel(); // The retry's only call is the client's command itself.
     end(batch, 0, batch.arguments(0), beginNanos);
   }
 
   /** Reports an operation without ending its reply. */
-  void ran(
+  public void ran(
       CommandBatch batch,
       int operation,
       Arguments args,
@@ -108,7 +108,7 @@ final class BatchReplies {
   }
 
   /** Reports an operation to the recorder of the thread that has run it. */
-  static void report(
+  public static void report(
       CallRecorder calls,
       CommandBatch batch,
       int operation,
@@ -125,12 +125,12 @@ final class BatchReplies {
   }
 
   /** Ends a deferred reply without counting its operation. */
-  void end(DeferredReply reply) {
+  public void end(DeferredReply reply) {
     replies.end(reply);
   }
 
   /** Answers an operation with an error instead of running it. */
-  void reject(CommandBatch batch, int operation, String error) {
+  public void reject(CommandBatch batch, int operation, String error) {
     observer.rejected(batch.spec(operation), error);
     if (batch.isSilent(operation)) {
       replies.none(batch.client(operation));
@@ -141,7 +141,7 @@ final class BatchReplies {
   }
 
   /** Answers an operation that only the leader may run, after this node has lost its leadership. */
-  void notExecuted(CommandBatch batch, int operation) {
+  public void notExecuted(CommandBatch batch, int operation) {
     observer.rejected(batch.spec(operation), NoResult.NOT_EXECUTED.error());
     if (batch.isSilent(operation)) {
       replies.none(batch.client(operation));
@@ -151,7 +151,7 @@ final class BatchReplies {
   }
 
   /** Ends an operation's deferred reply with an error instead of running the operation. */
-  void reject(CommandBatch batch, int operation, String error, DeferredReply reply) {
+  public void reject(CommandBatch batch, int operation, String error, DeferredReply reply) {
     observer.rejected(batch.spec(operation), error);
     if (!batch.isSilent(operation)) {
       reply.sink().error(error);
@@ -159,25 +159,20 @@ final class BatchReplies {
     replies.end(reply);
   }
 
-  /** See {@link Replies#hasRoom}. */
-  boolean hasRoom(Client client) {
-    return replies.hasRoom(client);
-  }
-
-  /** Creates the queue of reads that wait for room for their replies. */
-  PostponedReads lateReads(LongReads longReads, PostponedReads.Runner runner) {
-    return new PostponedReads(replies, longReads, runner);
+  /** For replies that the observer need not hear of. */
+  public Replies unobserved() {
+    return replies;
   }
 
   /** Sends a reply that was written before the batch arrived. */
-  void ready(CommandBatch batch, int operation) {
+  public void ready(CommandBatch batch, int operation) {
     int offset = batch.sideOffset(operation);
     replies.ready(
         batch.client(operation), batch.sideBytes(), offset, batch.sideEnd(operation) - offset);
   }
 
   /** Reserves the operation's place in the order of replies, for a reply from another thread. */
-  DeferredReply defer(CommandBatch batch, int operation) {
+  public DeferredReply defer(CommandBatch batch, int operation) {
     return replies.defer(batch.client(operation), batch.version(operation));
   }
 
@@ -191,7 +186,7 @@ final class BatchReplies {
     isTracing = trace != null;
   }
 
-  void flush() {
+  public void flush() {
     logFor(null);
     replies.flush();
   }

@@ -394,12 +394,12 @@ public final class CommandBatch {
     return (kinds[operation] & AS_OF) != 0;
   }
 
-  boolean isWithRevision(int operation) {
+  public boolean isWithRevision(int operation) {
     return (kinds[operation] & WITH_REVISION) != 0;
   }
 
   /** The moment of a read of the past. */
-  Moment moment(int operation) {
+  public Moment moment(int operation) {
     return MomentFormat.decode(sideBytes, offsets[operation]);
   }
 

@@ -89,7 +89,7 @@ public final class CommandHeader {
   }
 
   /** The ticket number of a forwarded write, or 0. */
-  static long origin(byte[] source, int offset) {
+  public static long origin(byte[] source, int offset) {
     return has(source, offset, ORIGIN) ? Bytes.getLong(source, originOffset(source, offset)) : 0;
   }
 
@@ -164,7 +164,7 @@ public final class CommandHeader {
     target[offset + FLAGS_OFFSET] |= RESP3;
   }
 
-  static RespVersion protocol(byte[] source, int offset) {
+  public static RespVersion protocol(byte[] source, int offset) {
     return has(source, offset, RESP3) ? RespVersion.RESP3 : RespVersion.RESP2;
   }
 

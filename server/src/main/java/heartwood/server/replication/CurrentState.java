@@ -14,7 +14,16 @@ import heartwood.storage.version.VersionedStore;
 /**
  * The present state, on which commands run. Confined to the apply thread, except {@link #store}.
  */
-final class CurrentState {
+public final class CurrentState {
+  /**
+   * A read that visits more rows than this is long. Visiting this many takes about a millisecond: a
+   * row of a scan takes a quarter of a microsecond, a lookup one microsecond, and reads of the past
+   * not much more.
+   */
+  public static final long MAX_SHORT_ROWS = 1000;
+
+  public static final String LOADING = "LOADING Redis is loading the dataset in memory";
+
   private volatile VersionedStore store;
   private final Users users;
   private Keyspace keyspace = new Keyspace(DataTypes.ALL);
@@ -23,16 +32,16 @@ final class CurrentState {
   private long revision;
   private long stampMillis;
 
-  CurrentState(VersionedStore store, Users users) {
+  public CurrentState(VersionedStore store, Users users) {
     this.users = users;
     this.store = store;
   }
 
   /** Loads another store, and returns its applied index and stamp. */
-  Applied load(VersionedStore newStore) {
+  public Applied load(VersionedStore newStore) {
     store = newStore;
     keyspace = new Keyspace(DataTypes.ALL);
-    keyspace.budget().limitRows(LongReads.MAX_SHORT_ROWS);
+    keyspace.budget().limitRows(MAX_SHORT_ROWS);
     keyspace.meter().afford(MemoryBounds.AFFORDABLE_BUDGET_BYTES);
     executor = new CommandExecutor(keyspace);
     loadKeyspace();
@@ -44,17 +53,17 @@ final class CurrentState {
   }
 
   /** Loads the keyspace again, after the databases were created. */
-  void loadKeyspace() {
+  public void loadKeyspace() {
     isInitialized = keyspace.load(store);
   }
 
   /** Any thread. */
-  VersionedStore store() {
+  public VersionedStore store() {
     return store;
   }
 
   /** Any thread. */
-  Users users() {
+  public Users users() {
     return users;
   }
 
@@ -62,62 +71,62 @@ final class CurrentState {
    * Loads the users after a command that may have changed them. A change asks for a checkpoint,
    * because a node without a quorum has only that after a restart.
    */
-  void loadUsers() {
+  public void loadUsers() {
     if (users.load(store.read())) {
       store.requestCheckpoint();
     }
   }
 
   /** The rights for an operation of a batch. */
-  Rights rightsOf(CommandBatch batch, int operation) {
+  public Rights rightsOf(CommandBatch batch, int operation) {
     return users.rightsOf(batch.user(operation), batch.client(operation));
   }
 
-  Keyspace keyspace() {
+  public Keyspace keyspace() {
     return keyspace;
   }
 
-  CommandExecutor executor() {
+  public CommandExecutor executor() {
     return executor;
   }
 
   /** Whether the databases exist: the first entry of the kind COMMANDS creates them. */
-  boolean isInitialized() {
+  public boolean isInitialized() {
     return isInitialized;
   }
 
-  long appliedIndex() {
+  public long appliedIndex() {
     return store.applied().index();
   }
 
   /** The last revision. */
-  long revision() {
+  public long revision() {
     return revision;
   }
 
   /** Begins a revision and returns it. */
-  long nextRevision() {
+  public long nextRevision() {
     return ++revision;
   }
 
   /** Begins the first revision after a gap and returns it. */
-  long nextRevisionAfter(RevisionGaps.Gap gap) {
+  public long nextRevisionAfter(RevisionGaps.Gap gap) {
     revision = gap.after();
     return revision;
   }
 
-  long stampMillis() {
+  public long stampMillis() {
     return stampMillis;
   }
 
   /** Moves the time forward and returns it. An earlier time changes nothing. */
-  long moveTo(long millis) {
+  public long moveTo(long millis) {
     stampMillis = Math.max(stampMillis, millis);
     return stampMillis;
   }
 
   /** Begins a read of the present, and returns the keyspace. */
-  Keyspace reading() {
+  public Keyspace reading() {
     keyspace.begin(store.read(), new CommandContext(stampMillis, 0, revision));
     return keyspace;
   }

@@ -102,7 +102,7 @@ public final class EntryFormat {
     return payload;
   }
 
-  static boolean renewsIncarnation(byte[] payload) {
+  public static boolean renewsIncarnation(byte[] payload) {
     return (payload[1] & NEW_INCARNATION) != 0;
   }
 
@@ -121,7 +121,7 @@ public final class EntryFormat {
     return payload;
   }
 
-  static long budgetBytes(byte[] payload) {
+  public static long budgetBytes(byte[] payload) {
     return Bytes.getLong(payload, HEADER_BYTES);
   }
 
@@ -134,7 +134,7 @@ public final class EntryFormat {
   }
 
   /** Where the first command begins. */
-  static int commandsOffset(byte[] payload) {
+  public static int commandsOffset(byte[] payload) {
     return HEADER_BYTES + (setsBudget(payload) ? Long.BYTES : 0);
   }
 

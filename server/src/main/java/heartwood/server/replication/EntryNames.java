@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Place 0 is a client without a name. Names get the places from 1 on, and only the first command of
  * a name spells it out. An entry has too few commands to use up the places.
  */
-final class EntryNames {
+public final class EntryNames {
   private static final int LENGTH_BYTES = Integer.BYTES;
 
   /** The names that the entry has spelled out so far. */
@@ -67,7 +67,7 @@ final class EntryNames {
   }
 
   /** Begins at the first command of an intact entry. Returns where its commands end. */
-  int beginEntry(byte[] payload) {
+  public int beginEntry(byte[] payload) {
     names.clear();
     rest = null;
     areKnown = Feature.AUTHORS.isIn(EntryFormat.version(payload));
@@ -83,7 +83,7 @@ final class EntryNames {
    * The name for the next command. It is unknown in an entry of an older version, which may still
    * follow the entry that raised the version.
    */
-  @Nullable String next() {
+  public @Nullable String next() {
     if (rest == null) {
       return areKnown ? "" : null;
     }

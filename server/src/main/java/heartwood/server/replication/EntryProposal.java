@@ -191,7 +191,7 @@ public final class EntryProposal implements Proposal {
   }
 
   /** The blocked clients to retry after this many writes. */
-  List<ScheduledRetry> triesAfter(int writeCount) {
+  public List<ScheduledRetry> triesAfter(int writeCount) {
     return tries.isEmpty() ? List.of() : after(tries, writeCount);
   }
 

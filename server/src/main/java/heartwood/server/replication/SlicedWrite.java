@@ -56,7 +56,7 @@ public final class SlicedWrite {
   }
 
   /** A step was just applied. Sends the reply that it has written, or goes on. */
-  void onApplied(CurrentState state, BatchReplies replies, long beginNanos) {
+  public void onApplied(CurrentState state, BatchReplies replies, long beginNanos) {
     job = hasBegun() ? job : state.revision();
     workNanos += System.nanoTime() - beginNanos;
     queue.onStepEnded(this);

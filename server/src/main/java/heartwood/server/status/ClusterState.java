@@ -13,7 +13,7 @@ import heartwood.server.config.Directives;
 import heartwood.server.leadership.Leadership;
 import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.LogClock;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.ClusterMember;
 import heartwood.server.report.ClusterMember.Health;
 import heartwood.server.report.ClusterMember.Vote;

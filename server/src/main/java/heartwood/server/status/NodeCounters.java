@@ -9,9 +9,8 @@ import heartwood.server.net.NodeNetwork;
 import heartwood.server.net.TrafficCounters;
 import heartwood.server.pubsub.ChannelKind;
 import heartwood.server.pubsub.SubscriberRegistry;
-import heartwood.server.replication.HorizonPoint;
-import heartwood.server.replication.LongReads;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.HorizonPoint;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.report.BackupStatus;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.NodeStatistics;
@@ -166,9 +165,7 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public LongReadCounts longReads() {
-    LongReads longReads = engine.longReads();
-    return new LongReadCounts(
-        longReads.runningCount(), longReads.waitingCount(), longReads.begunCount());
+    return engine.state().reads().longReadCounts();
   }
 
   @Override

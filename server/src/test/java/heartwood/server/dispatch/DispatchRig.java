@@ -37,11 +37,12 @@ import heartwood.server.net.forward.ForwardTransport;
 import heartwood.server.net.forward.Forwarder;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.EntryProposal;
-import heartwood.server.replication.Origin;
-import heartwood.server.replication.ParallelReads.Policy;
 import heartwood.server.replication.RecordedReplies;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.Origin;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.report.CommandObserver;
+import heartwood.server.report.NodeStatistics.LongReadCounts;
 import heartwood.server.report.SlowLog;
 import heartwood.server.types.DataCommands;
 import heartwood.server.version.ClusterVersion;
@@ -601,7 +602,7 @@ final class DispatchRig implements NodeListener {
     @Override
     public Configuration install(SnapshotId snapshot) {
       VersionedStore former = state.store();
-      state.endLongReads();
+      state.reads().stopReaders();
       former.close();
       state.load(
           store(
@@ -614,5 +615,9 @@ final class DispatchRig implements NodeListener {
                   ConfigurationCodec.encode(configuration))));
       return configuration;
     }
+  }
+
+  LongReadCounts longReads() {
+    return state.reads().longReadCounts();
   }
 }

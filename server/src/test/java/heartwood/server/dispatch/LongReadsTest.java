@@ -2,7 +2,8 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.replication.LongReads;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.read.Readers;
 import heartwood.server.report.NodeStatistics.CommandStatistics;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reads of very many rows, which run beside the apply thread. */
 class LongReadsTest {
-  private static final int MANY = (int) LongReads.MAX_SHORT_ROWS + 500;
+  private static final int MANY = (int) CurrentState.MAX_SHORT_ROWS + 500;
 
   private final DispatchRig rig = new DispatchRig();
   private final ScriptedClient client = rig.client();
@@ -125,9 +126,9 @@ class LongReadsTest {
     for (String command : commands) {
       String now = ask(command);
       assertThat(now).as(command).doesNotStartWith("-");
-      assertThat(rig.engine.longReads().begunCount()).as(command).isEqualTo(++begun);
+      assertThat(rig.longReads().begun()).as(command).isEqualTo(++begun);
       String then = ask("AT @" + revision + " " + command);
-      assertThat(rig.engine.longReads().begunCount()).as("AT " + command).isEqualTo(++begun);
+      assertThat(rig.longReads().begun()).as("AT " + command).isEqualTo(++begun);
       if (!command.startsWith("HRANDFIELD")) {
         assertThat(then).as(command).isEqualTo(now);
       }
@@ -135,7 +136,7 @@ class LongReadsTest {
     for (String command :
         List.of("HISTORY big REV", "HISTORY big FIELD f1", "TIMELINE DIFF @1 now COUNT 1000")) {
       assertThat(ask(command)).as(command).doesNotStartWith("-").startsWith("*");
-      assertThat(rig.engine.longReads().begunCount()).as(command).isEqualTo(++begun);
+      assertThat(rig.longReads().begun()).as(command).isEqualTo(++begun);
     }
   }
 
@@ -161,7 +162,7 @@ class LongReadsTest {
             "AT @5 KEYS *")) {
       assertThat(ask(command)).as(command).doesNotStartWith("-");
     }
-    assertThat(rig.engine.longReads().begunCount()).isZero();
+    assertThat(rig.longReads().begun()).isZero();
   }
 
   @Test
@@ -174,7 +175,7 @@ class LongReadsTest {
 
     assertThat(keys).startsWith(isOfSize(MANY - 1)).contains(" k8 ").doesNotContain(" k7 ");
     assertThat(ask("KEYS *")).startsWith(isOfSize(MANY)).contains(" k7 ");
-    assertThat(rig.engine.longReads().begunCount()).isEqualTo(2);
+    assertThat(rig.longReads().begun()).isEqualTo(2);
   }
 
   @Test
@@ -224,7 +225,7 @@ class LongReadsTest {
     long entries = rig.log.lastIndex();
 
     assertThat(ask("TIMELINE DIFF @1 " + asked + " COUNT 1000")).contains("$1 k $7 created");
-    assertThat(rig.engine.longReads().begunCount()).isEqualTo(1);
+    assertThat(rig.longReads().begun()).isEqualTo(1);
     assertThat(rig.log.lastIndex()).as("time is an entry").isEqualTo(entries + 1);
   }
 
@@ -233,25 +234,25 @@ class LongReadsTest {
     fillHash();
     rig.areReadersStuck = true;
     List<ScriptedClient> clients = new ArrayList<>();
-    for (int i = 0; i < LongReads.MAX_WAITING; i++) {
+    for (int i = 0; i < Readers.MAX_WAITING_LONG_READS; i++) {
       clients.add(rig.client().send("HKEYS big", "HLEN big"));
     }
     rig.settle();
     other.send("HKEYS big", "HLEN big");
     rig.settle();
-    assertThat(rig.engine.longReads().waitingCount()).isEqualTo(LongReads.MAX_WAITING);
+    assertThat(rig.longReads().waiting()).isEqualTo(Readers.MAX_WAITING_LONG_READS);
     assertThat(other.heard).hasSize(2);
     assertThat(other.heard.get(0)).startsWith("-BUSY").endsWith("the command was not executed");
 
     rig.areReadersStuck = false;
     rig.settle();
-    assertThat(rig.engine.longReads().waitingCount()).isZero();
+    assertThat(rig.longReads().waiting()).isZero();
     for (ScriptedClient each : clients) {
       assertThat(each.heard).hasSize(2);
       assertThat(each.heard.get(0)).startsWith(isOfSize(MANY));
       assertThat(each.heard.get(1)).isEqualTo(":" + MANY);
     }
-    assertThat(statistics("hkeys").calls()).isEqualTo(LongReads.MAX_WAITING);
+    assertThat(statistics("hkeys").calls()).isEqualTo(Readers.MAX_WAITING_LONG_READS);
     assertThat(statistics("hkeys").rejectedCalls()).isEqualTo(1);
   }
 
@@ -263,7 +264,7 @@ class LongReadsTest {
     client.send("HKEYS big", "HVALS big", "HLEN big");
     other.send("HKEYS big");
     rig.settle();
-    assertThat(rig.engine.longReads().waitingCount()).isEqualTo(2);
+    assertThat(rig.longReads().waiting()).isEqualTo(2);
 
     rig.areReadersStuck = false;
     rig.settle();
@@ -283,11 +284,11 @@ class LongReadsTest {
       for (String command :
           List.of("KEYS " + pattern, "SCAN 0 MATCH " + pattern, "HSCAN h 0 MATCH " + pattern)) {
         assertThat(ask(command)).as(command).startsWith("*").doesNotContain("aaa");
-        assertThat(rig.engine.longReads().begunCount()).as(command).isEqualTo(++begun);
+        assertThat(rig.longReads().begun()).as(command).isEqualTo(++begun);
       }
     }
     assertThat(ask("KEYS a*a*a*")).startsWith("*1 ");
-    assertThat(rig.engine.longReads().begunCount()).isEqualTo(begun);
+    assertThat(rig.longReads().begun()).isEqualTo(begun);
   }
 
   @Test
@@ -342,7 +343,7 @@ class LongReadsTest {
     client.isSilent = false;
 
     assertThat(ask("HLEN big")).isEqualTo(":" + MANY);
-    assertThat(rig.engine.longReads().begunCount()).isEqualTo(1);
+    assertThat(rig.longReads().begun()).isEqualTo(1);
   }
 
   @Test
@@ -354,7 +355,7 @@ class LongReadsTest {
     other.send("AT @" + revision + " HGETALL big");
     rig.settle();
     rig.pullSnapshot(rig.log.lastIndex() + 10);
-    assertThat(rig.engine.longReads().waitingCount()).isEqualTo(2);
+    assertThat(rig.longReads().waiting()).isEqualTo(2);
 
     rig.isApplyStuck = false;
     rig.settle(); // The former store is closed, which would throw if somebody read it.
@@ -367,7 +368,7 @@ class LongReadsTest {
 
     rig.areReadersStuck = false;
     rig.settle();
-    assertThat(rig.engine.longReads().waitingCount()).isZero();
+    assertThat(rig.longReads().waiting()).isZero();
     assertThat(client.heard).hasSize(2);
   }
 }

@@ -143,7 +143,7 @@ class ObservedCommandsTest {
   void readThatMovesToAReaderThreadIsCountedOnce() {
     send("EVAL_RO redis.call('GET','k');for\ti=1,1e6\tdo\tend 0");
 
-    assertThat(rig.engine.longReads().begunCount()).isEqualTo(1);
+    assertThat(rig.longReads().begun()).isEqualTo(1);
     assertThat(counts()).containsOnly("eval_ro 1", "get 1");
   }
 

@@ -2,9 +2,9 @@ package heartwood.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import heartwood.server.replication.LongReads;
-import heartwood.server.replication.ParallelReads;
-import heartwood.server.replication.ParallelReads.Policy;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.read.Readers;
+import heartwood.server.replication.read.Readers.Policy;
 import heartwood.server.tracking.TrackingOptions;
 import heartwood.server.tracking.TrackingOptions.Mode;
 import java.util.Collections;
@@ -159,12 +159,12 @@ class ParallelReadsTest {
 
   @Test
   void aLongReadLeavesItsBatch() {
-    rig.ask(other, "SETRANGE large " + 2 * LongReads.MAX_SHORT_ROWS * 4096 + " x");
+    rig.ask(other, "SETRANGE large " + 2 * CurrentState.MAX_SHORT_ROWS * 4096 + " x");
 
     sendBatch("BITCOUNT large", "EXISTS" + " k".repeat(2000), "GET k");
 
     assertThat(releaseReaders()).containsExactly(":4", ":2000", "$1 1");
-    assertThat(rig.engine.longReads().begunCount()).isEqualTo(2);
+    assertThat(rig.longReads().begun()).isEqualTo(2);
   }
 
   @Test
@@ -203,24 +203,23 @@ class ParallelReadsTest {
 
   @Test
   void onlySoManySnapshotsAreOpen() {
-    for (int i = 0; i < 3 * ParallelReads.MAX_STARTED; i++) {
+    for (int i = 0; i < 3 * Readers.MAX_STARTED_BATCHES; i++) {
       sendBatch("GET k");
     }
 
-    assertThat(rig.batchReaders).hasSize(ParallelReads.MAX_STARTED);
-    assertThat(releaseReaders()).hasSize(3 * ParallelReads.MAX_STARTED);
-    assertThat(parallelCount()).isEqualTo(3 * ParallelReads.MAX_STARTED);
+    assertThat(rig.batchReaders).hasSize(Readers.MAX_STARTED_BATCHES);
+    assertThat(releaseReaders()).hasSize(3 * Readers.MAX_STARTED_BATCHES);
+    assertThat(parallelCount()).isEqualTo(3 * Readers.MAX_STARTED_BATCHES);
   }
 
   @Test
   void onlyLargeBatchesOfWarmReadsGoToTheReaders() {
     rig.parallelReads = Policy.COLD_OR_LARGE;
 
-    sendBatch(
-        Collections.nCopies(ParallelReads.MIN_LARGE_READS - 1, "GET k").toArray(String[]::new));
+    sendBatch(Collections.nCopies(Readers.MIN_LARGE_READS - 1, "GET k").toArray(String[]::new));
     assertThat(rig.batchReaders).isEmpty();
 
-    sendBatch(Collections.nCopies(ParallelReads.MIN_LARGE_READS, "GET k").toArray(String[]::new));
+    sendBatch(Collections.nCopies(Readers.MIN_LARGE_READS, "GET k").toArray(String[]::new));
     assertThat(rig.batchReaders).hasSize(1);
   }
 

@@ -9,7 +9,9 @@ import heartwood.server.command.CommandSpec;
 import heartwood.server.command.DataServer;
 import heartwood.server.net.BoundedCapture;
 import heartwood.server.replication.EntryProposal.Tries;
-import heartwood.server.replication.ForwardOutcomes.Outcome;
+import heartwood.server.replication.apply.ForwardOutcomes.Outcome;
+import heartwood.server.replication.apply.Origin;
+import heartwood.server.replication.apply.WatchedCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +102,7 @@ class BlockedRetryTest {
         new EntryProposal(
             List.of(leader.batch("c LPUSH q a")), List.of(both), 0, 2, 1000, 42, outcome -> {}));
     assertThat(origin.outcomeOf(second)).isEqualTo(Outcome.OPEN);
-    follower.state.forwardOutcomes().onApplied(2);
+    follower.beginTerm(2);
 
     assertThat(origin.outcomeOf(first)).isEqualTo(Outcome.EXECUTED);
     assertThat(first.reply())
@@ -114,7 +116,7 @@ class BlockedRetryTest {
     WatchedCommand pop = watchPop();
 
     follower.state.load(leader.store);
-    follower.state.forwardOutcomes().onApplied(2);
+    follower.beginTerm(2);
 
     assertThat(origin.outcomeOf(pop)).isEqualTo(Outcome.UNKNOWN);
   }

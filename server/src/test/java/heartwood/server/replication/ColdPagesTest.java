@@ -9,6 +9,7 @@ import heartwood.server.command.Moment;
 import heartwood.server.command.transaction.QueuedCommand;
 import heartwood.server.command.transaction.TransactionCommands;
 import heartwood.server.command.transaction.TransactionRequest;
+import heartwood.server.replication.read.Readers;
 import heartwood.storage.StorageException;
 import heartwood.storage.Table;
 import heartwood.storage.Tables;
@@ -130,7 +131,7 @@ class ColdPagesTest {
         moment);
     turnCold();
 
-    replica.state.executeReads(batch);
+    replica.read(batch);
 
     assertThat(hinted).hasSize(2).isSubsetOf(lookedUp);
   }
@@ -197,7 +198,7 @@ class ColdPagesTest {
 
   @Test
   void readsGoToReadersWhileTheyWaitForTheDisk() {
-    replica.policy = ParallelReads.Policy.COLD;
+    replica.policy = Readers.Policy.COLD;
     read("c GET a");
     assertThat(replica.readers).isEmpty();
     isCold = true;
@@ -214,12 +215,12 @@ class ColdPagesTest {
       replica.write(1000, "c SET other 5");
       read("c GET a");
     }
-    assertThat(handedOver).isEqualTo(ColdPages.WARM_LOOKUPS);
+    assertThat(handedOver).isEqualTo(Readers.WARM_LOOKUPS);
   }
 
   @Test
   void aColdReaderAnnouncesItsRows() {
-    replica.policy = ParallelReads.Policy.ALWAYS;
+    replica.policy = Readers.Policy.ALWAYS;
     isCold = true;
     for (int i = 0; i < 2; i++) {
       read(READS);
@@ -231,7 +232,7 @@ class ColdPagesTest {
 
   @Test
   void aReaderThatFailsStopsTheNodeAndClosesItsSnapshot() {
-    replica.policy = ParallelReads.Policy.ALWAYS;
+    replica.policy = Readers.Policy.ALWAYS;
     read("c GET a");
     isBroken = true;
 
@@ -239,7 +240,7 @@ class ColdPagesTest {
 
     assertThat(replica.failures).singleElement().isInstanceOf(StorageException.class);
     assertThat(replica.takeAnswers()).isEmpty();
-    replica.state.endLongReads();
+    replica.state.reads().stopReaders();
     replica.store.close(); // Throws if a reader is open.
   }
 
@@ -256,7 +257,7 @@ class ColdPagesTest {
 
   private List<String> read(String... operations) {
     lookedUp.clear();
-    replica.state.executeReads(replica.batch(operations));
+    replica.read(replica.batch(operations));
     return replica.takeAnswers();
   }
 

@@ -66,7 +66,7 @@ class EntryRepliesTest {
 
   @Test
   void readsBeforeTheFirstEntryAreRefused() {
-    replica.state.executeReads(replica.batch("a GET k"));
+    replica.read(replica.batch("a GET k"));
 
     assertThat(replica.answers)
         .containsExactly("a -LOADING Redis is loading the dataset in memory");
@@ -78,7 +78,7 @@ class EntryRepliesTest {
     replica.takeAnswers();
     List<String> clients = IntStream.range(0, 800).mapToObj(i -> "c" + i).toList();
 
-    replica.state.executeReads(
+    replica.read(
         replica.batch(clients.stream().map(each -> each + " GET k").toArray(String[]::new)));
 
     assertThat(replica.takeAnswers())

@@ -3,6 +3,9 @@ package heartwood.server.replication;
 import static heartwood.server.replication.Replica.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import heartwood.server.replication.read.Reads;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The log's time, which decides what has expired. */
@@ -21,7 +24,7 @@ class EntryTimeTest {
     replica.write(NOON - 60_000, "a SET l 1 EX 10");
 
     assertThat(replica.state.stampMillis()).isEqualTo(NOON);
-    replica.state.executeReads(replica.batch("b PEXPIRETIME l"));
+    replica.read(replica.batch("b PEXPIRETIME l"));
     assertThat(replica.takeAnswers()).endsWith("b :" + (NOON + 10_000));
   }
 
@@ -31,7 +34,7 @@ class EntryTimeTest {
     replica.lead(entry(NOON + 100));
 
     assertThat(replica.state.stampMillis()).isEqualTo(NOON + 100);
-    replica.state.executeReads(replica.batch("b GET k"));
+    replica.read(replica.batch("b GET k"));
     assertThat(replica.takeAnswers()).endsWith("b $-1");
     assertThat(replica.timeRequests).isZero();
   }
@@ -42,15 +45,28 @@ class EntryTimeTest {
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
 
-    replica.state.executeReads(replica.batch("b GET l", "b =+PONG", "b GET k", "c GET l"));
-    replica.state.executeReads(replica.batch("d GET l"));
+    replica.read(replica.batch("b GET l", "b =+PONG", "b GET k", "c GET l"));
+    replica.read(replica.batch("d GET l"));
     assertThat(replica.takeAnswers()).containsExactly("b $1 1", "b +PONG");
     assertThat(replica.timeRequests).isEqualTo(1);
-    assertThat(replica.state.answeredOfFirstWaiting()).isEqualTo(2);
+    assertThat(replica.state.reads().isTimeWanted()).isTrue();
 
     replica.lead(entry(NOON + 100));
     assertThat(replica.takeAnswers()).containsExactly("b $-1", "c $1 1", "d $1 1");
-    assertThat(replica.state.pollWaiting()).isNull();
+    assertThat(replica.state.reads().isTimeWanted()).isFalse();
+  }
+
+  @Test
+  void waitingBatchesFailFromTheirFirstUnansweredRead() {
+    replica.write(NOON, "a SET k 1 PX 100");
+    replica.clockMillis = NOON + 100;
+    replica.read(replica.batch("b GET l", "b =+PONG", "b GET k"));
+    replica.read(replica.batch("d GET l"));
+    List<Integer> failedFrom = new ArrayList<>();
+
+    replica.state.reads().failAwaitingTime((batch, from) -> failedFrom.add(from));
+
+    assertThat(failedFrom).containsExactly(2, 0);
   }
 
   @Test
@@ -59,7 +75,7 @@ class EntryTimeTest {
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
 
-    replica.state.executeReads(replica.batch("b HGET h g", "b EXISTS h", "b HLEN h"));
+    replica.read(replica.batch("b HGET h g", "b EXISTS h", "b HLEN h"));
     assertThat(replica.takeAnswers()).containsExactly("b $1 2", "b :1");
     assertThat(replica.timeRequests).isEqualTo(1);
 
@@ -72,7 +88,7 @@ class EntryTimeTest {
     replica.write(NOON, "a SET k 1 PX 100");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
-    replica.state.executeReads(replica.batch("b GET k"));
+    replica.read(replica.batch("b GET k"));
 
     replica.lead(entry(NOON + 99));
     assertThat(replica.takeAnswers()).isEmpty();
@@ -88,7 +104,7 @@ class EntryTimeTest {
     replica.write(NOON, "a SET k 1 PX 100", "a SET l 1 PX 200");
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
-    replica.state.executeReads(replica.batch("b GET k", "b GET l"));
+    replica.read(replica.batch("b GET k", "b GET l"));
 
     replica.clockMillis = NOON + 300;
     replica.lead(entry(NOON + 100));
@@ -103,7 +119,7 @@ class EntryTimeTest {
     replica.takeAnswers();
     replica.clockMillis = NOON + 100;
 
-    replica.state.executeStale(replica.batch("b GET k", "b =+PONG"));
+    replica.state.reads().execute(replica.batch("b GET k", "b =+PONG"), Reads.Mode.STALE);
 
     assertThat(replica.answers).containsExactly("b $1 1", "b +PONG");
     assertThat(replica.timeRequests).isZero();

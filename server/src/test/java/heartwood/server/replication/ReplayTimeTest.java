@@ -60,7 +60,7 @@ class ReplayTimeTest implements Preloader {
   @Test
   void writesAskForAPreloadButReadsDoNot() {
     isCold = true;
-    replica.state.executeReads(replica.batch("c MGET a b c d e f g h"));
+    replica.read(replica.batch("c MGET a b c d e f g h"));
     assertThat(reportedReads).isZero();
     long before = diskReads;
 

@@ -1,6 +1,7 @@
 package heartwood.server.replication;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.raft.message.EntryKind;
 import heartwood.raft.message.LogEntry;
@@ -11,6 +12,9 @@ import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
+import heartwood.server.replication.read.Readers;
+import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.server.types.DataCommands;
@@ -46,7 +50,7 @@ final class Replica {
   private final Map<String, TestClient> clients = new HashMap<>();
   final List<Runnable> readers = new ArrayList<>();
   final List<Throwable> failures = new ArrayList<>();
-  ParallelReads.Policy policy = ParallelReads.Policy.NEVER;
+  Readers.Policy policy = Readers.Policy.NEVER;
   long clockMillis;
   int timeRequests;
   private long index;
@@ -87,16 +91,16 @@ final class Replica {
             observer,
             counters,
             atLeastMillis -> timeRequests++,
-            new LongReads(
+            new Readers(
+                longRead -> {
+                  longRead.run();
+                  assertThat(failures).isEmpty();
+                },
+                readers::add,
                 Runnable::run,
-                Runnable::run,
-                replies,
-                counters,
                 () -> Long.MAX_VALUE,
-                failure -> {
-                  throw new AssertionError(failure);
-                }),
-            new ParallelReads.Readers(readers::add, Runnable::run, () -> policy, failures::add));
+                () -> policy,
+                failures::add));
     index = state.appliedIndex();
   }
 
@@ -170,5 +174,13 @@ final class Replica {
     List<String> taken = List.copyOf(answers);
     answers.clear();
     return taken;
+  }
+
+  void read(CommandBatch batch) {
+    state.reads().execute(batch, Reads.Mode.LEADER);
+  }
+
+  void beginTerm(long term) {
+    state.apply(new LogEntry(++index, term, EntryKind.NOOP, new byte[0]), null);
   }
 }

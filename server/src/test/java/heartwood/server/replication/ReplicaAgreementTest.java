@@ -85,7 +85,7 @@ class ReplicaAgreementTest {
     assertThat(leader.answers)
         .containsExactly("a +OK", "a -ERR internal error", "a $3 old", "a +OK");
     assertThat(follower.state.digest()).isEqualTo(leader.state.digest());
-    follower.state.executeReads(follower.batch("b GET k", "b GET l"));
+    follower.read(follower.batch("b GET k", "b GET l"));
     assertThat(follower.answers).containsExactly("b $3 old", "b $5 after");
   }
 

@@ -125,7 +125,7 @@ class ReplicaAuthorsTest {
   }
 
   private String lastOf(String key) {
-    follower.state.executeReads(follower.batch("reader HISTORY " + key + " COUNT 1 WITHAUTHOR"));
+    follower.read(follower.batch("reader HISTORY " + key + " COUNT 1 WITHAUTHOR"));
     return follower.takeAnswers().get(0);
   }
 }

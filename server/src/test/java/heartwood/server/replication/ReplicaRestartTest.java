@@ -31,7 +31,7 @@ class ReplicaRestartTest {
     lasting.lead(next);
 
     assertThat(restarted.state.digest()).isEqualTo(lasting.state.digest());
-    restarted.state.executeReads(restarted.batch("b GET k", "b EXISTS h"));
+    restarted.read(restarted.batch("b GET k", "b EXISTS h"));
     assertThat(restarted.answers).containsExactly("b $1 2", "b :0");
   }
 
@@ -62,7 +62,7 @@ class ReplicaRestartTest {
     assertThat(replica.state.revision()).isEqualTo(ahead.state.revision());
     assertThat(replica.state.stampMillis()).isEqualTo(NOON + 5_000);
     replica.takeAnswers();
-    replica.state.executeReads(replica.batch("b GET k"));
+    replica.read(replica.batch("b GET k"));
     assertThat(replica.answers).containsExactly("b $1 1");
   }
 

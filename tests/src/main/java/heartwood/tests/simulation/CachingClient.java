@@ -9,7 +9,7 @@ import heartwood.server.command.CommandExecutor;
 import heartwood.server.keyspace.CommandContext;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.net.BoundedCapture;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.types.DataTypes;
 import heartwood.server.version.Feature;
 import heartwood.simulation.SimClient;

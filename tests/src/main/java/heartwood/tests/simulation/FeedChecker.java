@@ -3,7 +3,7 @@ package heartwood.tests.simulation;
 import static heartwood.simulation.SimulationFailure.require;
 
 import heartwood.server.keyspace.history.ChangeId;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.storage.Past;
 import heartwood.storage.Row;
 import java.nio.ByteBuffer;

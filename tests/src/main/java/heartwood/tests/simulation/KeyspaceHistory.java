@@ -7,7 +7,7 @@ import heartwood.raft.message.LogEntry;
 import heartwood.server.command.Arguments;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.EntryFormat;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.simulation.SimNode;
 import java.util.ArrayList;
 import java.util.Arrays;

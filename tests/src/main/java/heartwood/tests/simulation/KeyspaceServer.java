@@ -14,7 +14,7 @@ import heartwood.raft.node.Proposal;
 import heartwood.raft.node.RaftNode;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.keyspace.job.Jobs;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.version.ClusterVersion;
 import heartwood.simulation.FaultPlan;
 import heartwood.simulation.SimCrash;
@@ -376,7 +376,7 @@ final class KeyspaceServer extends SimSnapshots implements SimServer {
         () -> node.id() + " does not go back to " + snapshot + " from " + appliedIndex());
     node.maybeCrash("before install");
     byte[] bytes = take(snapshot);
-    state().endLongReads();
+    state().reads().stopReaders();
     state().store().close();
     tables = TablesFile.decode(bytes);
     isStateLost = false;

@@ -5,7 +5,7 @@ import static heartwood.simulation.SimulationFailure.require;
 import heartwood.raft.message.Configuration;
 import heartwood.raft.message.NodeId;
 import heartwood.server.dispatch.client.ErrorReplies;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import heartwood.server.version.Feature;
 import heartwood.simulation.SimNode;
 import heartwood.simulation.SimRandom;

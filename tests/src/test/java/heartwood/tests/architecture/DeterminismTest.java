@@ -51,17 +51,17 @@ class DeterminismTest {
    */
   private static final Set<String> MEASURE_DURATIONS =
       Set.of(
-          "heartwood.server.replication.BatchReads",
+          "heartwood.server.replication.read.BatchReads",
           "heartwood.server.replication.BatchReplies",
           "heartwood.server.replication.CommandBatch",
           "heartwood.server.replication.EntryProposal",
-          "heartwood.server.replication.FeedReaders",
-          "heartwood.server.replication.LongRead",
-          "heartwood.server.replication.LongReads",
-          "heartwood.server.replication.PreparedReads",
-          "heartwood.server.replication.PubSubRequests",
-          "heartwood.server.replication.ReadLimit",
-          "heartwood.server.replication.ReplicatedKeyspace",
+          "heartwood.server.replication.apply.FeedReaders",
+          "heartwood.server.replication.read.LongRead",
+          "heartwood.server.replication.read.LongReads",
+          "heartwood.server.replication.read.PreparedReads",
+          "heartwood.server.replication.read.PubSubRequests",
+          "heartwood.server.replication.read.ReadLimit",
+          "heartwood.server.replication.apply.ReplicatedKeyspace",
           "heartwood.server.replication.SlicedWrite",
           "heartwood.storage.version.CheckpointThread");
 

@@ -7,7 +7,7 @@ import heartwood.server.dispatch.client.WaitedKey;
 import heartwood.server.dispatch.consensus.BatchCompletion;
 import heartwood.server.dispatch.consensus.WritePath;
 import heartwood.server.replication.CommandBatch;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

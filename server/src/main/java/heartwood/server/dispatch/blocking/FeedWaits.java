@@ -3,8 +3,8 @@ package heartwood.server.dispatch.blocking;
 import heartwood.server.dispatch.client.DispatchedClient;
 import heartwood.server.dispatch.client.ErrorReplies;
 import heartwood.server.dispatch.consensus.ReadPath;
-import heartwood.server.replication.FeedReader;
-import heartwood.server.replication.FeedReaders;
+import heartwood.server.replication.apply.FeedReader;
+import heartwood.server.replication.apply.FeedReaders;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 

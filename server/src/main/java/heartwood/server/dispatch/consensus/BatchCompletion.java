@@ -13,9 +13,9 @@ import heartwood.server.leadership.LeadershipView;
 import heartwood.server.replication.Client;
 import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.NoResult;
-import heartwood.server.replication.ReplicatedKeyspace;
 import heartwood.server.replication.Replies;
 import heartwood.server.replication.SlicedWrite;
+import heartwood.server.replication.read.Reads;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.ErrorCounts;
 import java.util.ArrayList;
@@ -24,54 +24,41 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers operations that were not applied, with either "not executed" or "unknown". Confined to
- * the apply thread, which also answers all other operations, so replies stay in order.
+ * Ends the operations that no applied entry answers. A batch of reads waits for its turn here, and
+ * then goes to {@link Reads}. Failed operations are answered with "not executed" or "unknown", or
+ * go back to their clients. Requests to the raft loop get their replies here too. Confined to the
+ * apply thread, which also answers all other operations, so replies stay in order.
  */
 public final class BatchCompletion {
-  private final ReplicatedKeyspace state;
+  private final Reads reads;
   private final Replies replies;
   private final CommandObserver observer;
   private final LeadershipView leadership;
   private final KeyPositions keys = new KeyPositions();
 
   public BatchCompletion(
-      ReplicatedKeyspace state,
-      Replies replies,
-      CommandObserver observer,
-      LeadershipView leadership) {
-    this.state = state;
+      Reads reads, Replies replies, CommandObserver observer, LeadershipView leadership) {
+    this.reads = reads;
     this.replies = replies;
     this.observer = observer;
     this.leadership = leadership;
   }
 
-  /** Runs the reads. Must be called at a point where they are linearizable. */
-  void execute(CommandBatch batch) {
-    batch.endInTurn(() -> state.executeReads(batch));
+  /** Runs the reads, after the earlier batches of their event loop. */
+  public void read(CommandBatch batch, Reads.Mode mode) {
+    batch.endInTurn(() -> reads.execute(batch, mode));
     replies.flush(); // This also sends replies that waited for this batch.
-  }
-
-  /** Like {@link #execute}, but on a follower, which relies on its leader to advance log time. */
-  void executeAtFollower(CommandBatch batch) {
-    batch.endInTurn(() -> state.executeReadsAtFollower(batch));
-    replies.flush();
-  }
-
-  /** Runs the reads on the present state of this node. */
-  public void executeStale(CommandBatch batch) {
-    batch.endInTurn(() -> state.executeStale(batch));
-    replies.flush();
   }
 
   /** The reads were not run: this node's state may be older than their clients accept. */
   void tooStale(CommandBatch batch) {
-    batch.endInTurn(() -> state.refuseStale(() -> refuseAll(batch, ErrorReplies.TOO_STALE)));
+    batch.endInTurn(() -> reads.refuseStale(() -> refuseAll(batch, ErrorReplies.TOO_STALE)));
     replies.flush();
   }
 
   /** The reads were not run. */
   void readsNotExecuted(CommandBatch batch) {
-    batch.endInTurn(() -> state.refuseReads(batch, () -> answer(batch, 0, false)));
+    batch.endInTurn(() -> reads.refuse(batch, () -> answer(batch, 0, false)));
     replies.flush();
   }
 
@@ -150,11 +137,7 @@ public final class BatchCompletion {
 
   /** Fails the reads that wait for log time, because no entry could advance it. */
   void timeStandsStill() {
-    int from = state.answeredOfFirstWaiting();
-    for (CommandBatch batch = state.pollWaiting(); batch != null; batch = state.pollWaiting()) {
-      answer(batch, from, false);
-      from = 0;
-    }
+    reads.failAwaitingTime((batch, from) -> answer(batch, from, false));
     replies.flush();
   }
 

@@ -4,6 +4,7 @@ import heartwood.raft.node.NodeClock;
 import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.read.Reads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -79,7 +80,7 @@ public final class BoundedStaleness {
   /** Runs the reads once the leader has said how old the state is. Raft loop. */
   public void read(CommandBatch batch) {
     askLeader(
-        () -> ends.executeStale(batch),
+        () -> ends.read(batch, Reads.Mode.STALE),
         () -> {
           refused.add(batch.count());
           apply.execute(() -> ends.tooStale(batch));

@@ -4,6 +4,7 @@ import heartwood.raft.node.RaftNode;
 import heartwood.raft.node.ReadRequest;
 import heartwood.server.leadership.LeaderWait;
 import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.read.Reads;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -30,7 +31,7 @@ public final class ReadPath {
   private static final int MAX_QUICK_READS = 64;
 
   /** Work for the apply thread, once this node has applied everything that was committed. */
-  private interface Reads {
+  private interface Work {
     void run(boolean isLeader);
 
     /** No leader said in time what is committed. */
@@ -41,7 +42,7 @@ public final class ReadPath {
     int count();
   }
 
-  private record Asked(Reads reads, long sinceNanos) {}
+  private record Asked(Work work, long sinceNanos) {}
 
   /**
    * @param isWanted whether followers may answer reads themselves
@@ -67,14 +68,10 @@ public final class ReadPath {
   /** Takes a batch of reads. */
   public void read(CommandBatch batch) {
     take(
-        new Reads() {
+        new Work() {
           @Override
           public void run(boolean isLeader) {
-            if (isLeader) {
-              ends.execute(batch);
-            } else {
-              ends.executeAtFollower(batch);
-            }
+            ends.read(batch, isLeader ? Reads.Mode.LEADER : Reads.Mode.FOLLOWER);
           }
 
           @Override
@@ -100,7 +97,7 @@ public final class ReadPath {
    */
   public void catchUp(Runnable onDone, Runnable onFailed) {
     take(
-        new Reads() {
+        new Work() {
           @Override
           public void run(boolean isLeader) {
             onDone.run();
@@ -123,8 +120,8 @@ public final class ReadPath {
         });
   }
 
-  private void take(Reads reads) {
-    Asked asked = new Asked(reads, leaderWait.nowNanos());
+  private void take(Work work) {
+    Asked asked = new Asked(work, leaderWait.nowNanos());
     if (!parked.isEmpty()) {
       parked.addLast(asked);
     } else {
@@ -151,7 +148,7 @@ public final class ReadPath {
         new ReadRequest() {
           @Override
           public void ready() {
-            asked.reads().run(isLeader);
+            asked.work().run(isLeader);
           }
 
           @Override
@@ -161,19 +158,19 @@ public final class ReadPath {
 
           @Override
           public boolean isQuick() {
-            return asked.reads().isQuick();
+            return asked.work().isQuick();
           }
 
           @Override
           public int count() {
-            return asked.reads().count();
+            return asked.work().count();
           }
         });
   }
 
   private void park(Asked asked) {
     if (leaderWait.isOver(asked.sinceNanos())) {
-      apply.execute(asked.reads()::fail);
+      apply.execute(asked.work()::fail);
     } else {
       parked.addLast(asked);
     }

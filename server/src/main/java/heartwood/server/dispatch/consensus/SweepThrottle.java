@@ -1,6 +1,6 @@
 package heartwood.server.dispatch.consensus;
 
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.ReplicatedKeyspace;
 
 /**
  * Decides when the next sweep may start. Removing rows needs disk space before it frees any: until

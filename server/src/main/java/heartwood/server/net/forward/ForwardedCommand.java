@@ -16,7 +16,7 @@ import heartwood.server.replication.CommandBatch;
 import heartwood.server.replication.CommandHeader;
 import heartwood.server.replication.NoResult;
 import heartwood.server.replication.Ticket;
-import heartwood.server.replication.WatchedCommand;
+import heartwood.server.replication.apply.WatchedCommand;
 import heartwood.server.report.CommandObserver;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;

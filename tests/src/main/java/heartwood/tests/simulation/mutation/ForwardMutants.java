@@ -6,8 +6,8 @@ import java.util.List;
 /** Mutants of forwarding: how a follower recovers from a lost reply. Stateless. */
 final class ForwardMutants {
   private static final String SERVER = "server/src/main/java/heartwood/server/";
-  private static final String ORIGIN = SERVER + "replication/Origin.java";
-  private static final String OUTCOMES = SERVER + "replication/ForwardOutcomes.java";
+  private static final String ORIGIN = SERVER + "replication/apply/Origin.java";
+  private static final String OUTCOMES = SERVER + "replication/apply/ForwardOutcomes.java";
   private static final String DISPATCHER = SERVER + "dispatch/LoopDispatcher.java";
   private static final String CLIENT = SERVER + "net/forward/ForwardingClient.java";
 

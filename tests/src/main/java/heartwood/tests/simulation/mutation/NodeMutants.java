@@ -10,9 +10,9 @@ import java.util.List;
 final class NodeMutants {
   private static final String ENGINE = "server/engine/src/main/java/heartwood/server/";
   private static final String SERVER = "server/src/main/java/heartwood/server/";
-  private static final String STATE = SERVER + "replication/ReplicatedKeyspace.java";
+  private static final String STATE = SERVER + "replication/apply/ReplicatedKeyspace.java";
   private static final String PRESENT = SERVER + "replication/CurrentState.java";
-  private static final String BATCH_READS = SERVER + "replication/BatchReads.java";
+  private static final String BATCH_READS = SERVER + "replication/read/BatchReads.java";
   private static final String BLOCKED = SERVER + "dispatch/blocking/BlockedClients.java";
   private static final String WRITE_PATH = SERVER + "dispatch/consensus/WritePath.java";
   private static final String PROPOSALS =
@@ -52,7 +52,8 @@ final class NodeMutants {
             "a read is overtaken by a later write",
             WRITE_PATH,
             "open.addLast(batch);",
-            "if (rides) { apply.execute(() -> ends.execute(batch)); return; }"
+            "if (rides) { apply.execute(() -> ends.read(batch,"
+                + " heartwood.server.replication.read.Reads.Mode.LEADER)); return; }"
                 + " open.addLast(batch);"),
         node(
             "a refusal overtakes an answer",
@@ -61,7 +62,7 @@ final class NodeMutants {
             "if (own.size() > 1000) {\n        applyLater(fromIndex, index, own);"),
         node(
             "a read that fails overtakes one that waits",
-            SERVER + "replication/WaitingReads.java",
+            SERVER + "replication/read/ReadsAwaitingTime.java",
             "add(new Waiting(batch, 0, false, null, refusal));",
             "refusal.run();"),
         node(

@@ -6,7 +6,7 @@ import java.util.List;
 /** Mutants of the reads that run on reader threads. Stateless. */
 final class ReaderMutants {
   private static final String SERVER = "server/src/main/java/heartwood/server/";
-  private static final String PREPARED = SERVER + "replication/PreparedReads.java";
+  private static final String PREPARED = SERVER + "replication/read/PreparedReads.java";
 
   private ReaderMutants() {}
 

@@ -5,7 +5,7 @@
  * <p>Begin with {@link heartwood.server.command.feed.FeedRead}, which collects one reply. {@link
  * heartwood.server.command.feed.FeedWatch} finds the blocked readers that a new change concerns.
  * Both run on the apply thread, in slices that an {@link heartwood.server.command.feed.Effort}
- * limits; {@code replication.FeedReaders} schedules them. This package knows neither Raft nor
+ * limits; {@code replication.apply.FeedReaders} schedules them. This package knows neither Raft nor
  * Netty.
  */
 @NullMarked

@@ -1,0 +1,106 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.RevisionMeter;
+import heartwood.server.keyspace.limit.MemoryBounds;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.version.ClusterVersion;
+import heartwood.server.version.Feature;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * How far this node has applied the log. The apply thread updates it, and any thread may read it.
+ */
+public final class AppliedView {
+  /** The last applied revision, and the stamp of its entry. Neither ever decreases. */
+  public record Point(long revision, long stampMillis) {}
+
+  private static final long UNBORN = -1;
+
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile Point present = new Point(0, 0);
+  private volatile long incarnation = UNBORN;
+  private volatile RevisionGaps gaps = RevisionGaps.NONE;
+  private volatile int clusterVersion;
+  private volatile long budgetBytes = RevisionMeter.DEFAULT_BUDGET_BYTES;
+  private volatile SharedLimit.Values sharedLimits = SharedLimit.Values.DEFAULT;
+
+  public Point present() {
+    return present;
+  }
+
+  /** The cluster's {@link Keyspace#incarnation}; -1 before its first entry. */
+  public long incarnation() {
+    return incarnation;
+  }
+
+  public RevisionGaps gaps() {
+    return gaps;
+  }
+
+  /** Whether the state exists. The first entry of a cluster creates it. */
+  public boolean isBorn() {
+    return incarnation != UNBORN;
+  }
+
+  /** The version by which entries are applied: see {@link ClusterVersion}. */
+  public int clusterVersion() {
+    return clusterVersion;
+  }
+
+  public boolean has(Feature feature) {
+    return feature.isIn(clusterVersion);
+  }
+
+  /** The memory that one command may hold: see {@link RevisionMeter}. */
+  public long budgetBytes() {
+    return budgetBytes;
+  }
+
+  /** The size of the largest command that this node and all other members can take. */
+  public long maxCommandBytes() {
+    return has(Feature.COMMAND_BUDGET)
+        ? Math.min(MemoryBounds.MAX_COMMAND_BYTES, budgetBytes / MemoryBounds.BUDGET_PER_COMMAND)
+        : MemoryBounds.MAX_COMMAND_BYTES;
+  }
+
+  public SharedLimit.Values sharedLimits() {
+    return sharedLimits;
+  }
+
+  void setSharedLimits(SharedLimit.Values ofState) {
+    sharedLimits = ofState;
+  }
+
+  void setBudgetBytes(long ofState) {
+    budgetBytes = ofState;
+  }
+
+  void setClusterVersion(int ofState) {
+    clusterVersion = ofState;
+  }
+
+  void setIncarnation(long ofState, RevisionGaps gapsOfState) {
+    gaps = gapsOfState;
+    incarnation = ofState;
+  }
+
+  void set(long revision, long stampMillis) {
+    present = new Point(revision, stampMillis);
+    listeners.forEach(Runnable::run);
+  }
+
+  /**
+   * Calls the listeners without a new entry, so that held commands are tried again. Apply thread.
+   */
+  public void announce() {
+    listeners.forEach(Runnable::run);
+  }
+
+  /** The listener is called on the apply thread after each entry. */
+  public void onProgress(Runnable listener) {
+    listeners.add(listener);
+  }
+}

@@ -1,0 +1,110 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.keyspace.KeyEventFlags;
+import heartwood.server.keyspace.KeyspaceEvents;
+import heartwood.server.keyspace.event.DestructiveWrites;
+import heartwood.server.keyspace.event.KeyspaceChanges;
+import heartwood.server.keyspace.event.KeyspaceEvent;
+import heartwood.server.keyspace.event.WrittenKeys;
+import heartwood.server.replication.CurrentState;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The listeners of committed revisions. They stay when a snapshot replaces the state. Confined to
+ * the apply thread.
+ */
+public final class CommitListeners {
+  private final CurrentState state;
+  private final WrittenKeys writtenKeys = new WrittenKeys();
+  private KeyspaceEvent.@Nullable Listener events;
+  private KeyspaceChanges.@Nullable Listener changes;
+  private KeyEventFlags flags = KeyEventFlags.NONE;
+  private Consumer<KeyEventFlags> onFlags = shared -> {};
+  private volatile Consumer<DestructiveWrites.Undo> undone = undo -> {};
+  private volatile DestructiveListener destructive = (total, user, revision, stampMillis) -> {};
+
+  /** Gets the flushes, rewinds and purges that this node applies. Called on the apply thread. */
+  @FunctionalInterface
+  public interface DestructiveListener {
+    void onApplied(DestructiveWrites.Total total, String user, long revision, long stampMillis);
+  }
+
+  CommitListeners(CurrentState state) {
+    this.state = state;
+  }
+
+  void onLoaded() {
+    state.keyspace().events().listener(events);
+    state.keyspace().changes().listener(changes);
+    state.keyspace().changes().recordIn(writtenKeys);
+    if (changes != null) {
+      changes.onAllChanged(); // A snapshot does not say what has changed.
+    }
+    followFlags();
+  }
+
+  /** The keys that entries write, for waking blocked clients. Any thread. */
+  public WrittenKeys writtenKeys() {
+    return writtenKeys;
+  }
+
+  /** Sets the listener for changed keys. Must be called before any entry is applied. */
+  public void onChangedKeys(KeyspaceChanges.Listener listener) {
+    changes = listener;
+    state.keyspace().changes().listener(listener);
+  }
+
+  /** Sets the listener for the events of revisions that are committed from now on. */
+  public void onEvents(KeyspaceEvent.Listener listener) {
+    events = listener;
+    state.keyspace().events().listener(listener);
+  }
+
+  /**
+   * Sets which keyspace notifications are collected.
+   *
+   * @param initial the flags to use until CONFIG SET has set a value for all nodes
+   * @param listener gets the value that all nodes share, now and whenever it changes
+   */
+  public void onNotificationFlags(KeyEventFlags initial, Consumer<KeyEventFlags> listener) {
+    flags = initial;
+    onFlags = listener;
+    followFlags();
+  }
+
+  /** Sets the listener for flushes, rewinds and purges. Any thread. */
+  public void onDestructiveWrites(DestructiveListener listener) {
+    destructive = listener;
+  }
+
+  /** Sets the listener for completed rewinds of whole databases. Any thread. */
+  public void onUndo(Consumer<DestructiveWrites.Undo> listener) {
+    undone = listener;
+  }
+
+  /** Called after each write, with the number of its user. */
+  void reportDestructiveWrites(int user) {
+    List<DestructiveWrites.Total> totals = state.keyspace().destructiveWrites().take();
+    for (int i = 0; i < totals.size(); i++) {
+      String name = state.users().numbered(user).name();
+      destructive.onApplied(totals.get(i), name, state.revision(), state.stampMillis());
+    }
+    DestructiveWrites.Undo undo = state.keyspace().destructiveWrites().takeUndo();
+    if (undo != null) {
+      undone.accept(undo);
+    }
+  }
+
+  /** Called after each write, which may have changed the flags. */
+  void followFlags() {
+    KeyspaceEvents current = state.keyspace().events();
+    KeyEventFlags shared = current.shared();
+    if (shared != null && !shared.equals(flags)) {
+      flags = shared;
+      onFlags.accept(shared);
+    }
+    current.want(flags.published());
+  }
+}

@@ -1,0 +1,307 @@
+package heartwood.server.replication.apply;
+
+import static java.util.Objects.requireNonNull;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.CommandException;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.feed.CursorAge;
+import heartwood.server.command.feed.Effort;
+import heartwood.server.command.feed.FeedRead;
+import heartwood.server.command.feed.FeedWatch;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.Rights;
+import heartwood.server.replication.BatchReplies;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.types.stream.FeedArguments;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves this node's readers of the change feed from its own state, whether it leads or follows.
+ * Confined to the apply thread, except where a method says any thread.
+ *
+ * <pre>
+ *   add ─► start ─► ready ──► answered
+ *                    ▲  │ nothing to read
+ *                    │  ▼
+ *                   watch      until a change matches, the cursor ages, or the timeout
+ * </pre>
+ *
+ * <p>The work is done in slices of about a millisecond: one after each entry, and further ones as
+ * tasks of their own. So readers never hold up the log for long, and a write that concerns no
+ * reader wakes no thread.
+ */
+public final class FeedReaders {
+  /** While unfinished replies hold more than this, they are finished one by one. */
+  private static final long MAX_UNFINISHED_BYTES = 8 << 20;
+
+  private static final int UNITS_A_TURN = 50;
+  private static final int UNITS_A_RIGHTS_CHECK = 10;
+
+  /** The result of a reader's turn. */
+  private enum Turn {
+    ANSWERED,
+    UNFINISHED,
+    WAITS,
+    REAL_KEY
+  }
+
+  private final CurrentState state;
+  private final BatchReplies replies;
+  private final CommandTable table;
+  private final LongSupplier clockMillis;
+  private final Map<Client, FeedReader> all = new ConcurrentHashMap<>();
+  private final ArrayDeque<FeedReader> ready = new ArrayDeque<>();
+  private final FeedWatch<FeedReader> watch = new FeedWatch<>();
+
+  /** Readers whose earlier replies fill their share of the memory. */
+  private final List<FeedReader> stalled = new ArrayList<>();
+
+  private @Nullable Executor apply;
+  private boolean isSliceScheduled;
+  private long unfinishedBytes;
+  private volatile int blockedCount;
+  private volatile long firstDeadlineNanos = FeedReader.FOR_EVER;
+
+  FeedReaders(
+      CurrentState state, BatchReplies replies, CommandTable table, LongSupplier clockMillis) {
+    this.state = state;
+    this.replies = replies;
+    this.table = table;
+    this.clockMillis = clockMillis;
+  }
+
+  /** Sets the executor of the apply thread. Must be called before the first reader is added. */
+  public void attachTo(Executor newApply) {
+    apply = newApply;
+  }
+
+  /** Registers a reader. {@link #start} or {@link #fail} must follow. Any thread. */
+  public void add(FeedReader reader) {
+    all.put(reader.client(), reader);
+  }
+
+  /** A client's unanswered read, or null. Any thread. */
+  public @Nullable FeedReader of(Client client) {
+    return all.get(client);
+  }
+
+  /** Any thread. */
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** How many readers wait for a change. Any thread. */
+  public int blockedCount() {
+    return blockedCount;
+  }
+
+  /** Whether {@link #sweep} may find a wait that has timed out. Any thread. */
+  public boolean isTimeoutDue(long nowNanos) {
+    return nowNanos >= firstDeadlineNanos;
+  }
+
+  /** Begins a read, once this node has applied everything that was committed when it arrived. */
+  public void start(FeedReader reader) {
+    ready.addLast(reader);
+    runSlice();
+  }
+
+  /** Answers a reader with an error, unless it is answered already. */
+  public void fail(FeedReader reader, String error) {
+    if (!reader.isDone) {
+      watch.remove(reader);
+      end(reader);
+      replies.reject(reader.batch, 0, error);
+      blockedCount = watch.count();
+      replies.flush();
+    }
+  }
+
+  /** Answers all blocked readers with an error. */
+  public void failBlocked(String error) {
+    watch.readers().forEach(reader -> fail(reader, error));
+  }
+
+  /** Ends a reader's wait as its timeout would. */
+  public void timeOut(FeedReader reader) {
+    reader.mayWait = false;
+    wake(reader);
+    runSlice();
+  }
+
+  private void wake(FeedReader reader) {
+    if (watch.remove(reader)) {
+      ready.addLast(reader);
+    }
+  }
+
+  /** Finds timeouts, aged cursors and disconnected clients. To be called regularly. */
+  public void sweep(long nowNanos) {
+    ready.addAll(stalled);
+    stalled.clear();
+    long first = FeedReader.FOR_EVER;
+    if (watch.count() > 0) {
+      CursorAge.Limits limits = CursorAge.Limits.of(state.reading(), clockMillis.getAsLong());
+      for (FeedReader reader : watch.readers()) {
+        reader.mayWait &= nowNanos < reader.deadlineNanos;
+        if (!reader.mayWait
+            || reader.client().isGone()
+            || requireNonNull(reader.read).hasNews(limits)) {
+          wake(reader);
+        } else {
+          first = Math.min(first, reader.deadlineNanos);
+        }
+      }
+    }
+    firstDeadlineNanos = first;
+    runSlice();
+  }
+
+  /** Called after each entry. The caller flushes the replies. */
+  void onApplied() {
+    if (watch.count() > 0) {
+      work();
+    }
+  }
+
+  private void runSlice() {
+    work();
+    replies.flush();
+  }
+
+  private void work() {
+    boolean hasPassed =
+        watch.count() == 0 || watch.advance(state.reading(), new Effort(), ready::addLast);
+    Effort effort = new Effort();
+    while (!ready.isEmpty() && !effort.isSpent()) {
+      serve(ready.removeFirst(), effort);
+    }
+    if (blockedCount != watch.count()) {
+      blockedCount = watch.count();
+    }
+    if ((!hasPassed || !ready.isEmpty()) && !isSliceScheduled) {
+      isSliceScheduled = true;
+      requireNonNull(apply)
+          .execute(
+              () -> {
+                isSliceScheduled = false;
+                runSlice();
+              });
+    }
+  }
+
+  private void serve(FeedReader reader, Effort effort) {
+    if (reader.isDone) {
+      return;
+    }
+    if (reader.client().isGone()) {
+      end(reader);
+      return;
+    }
+    if (!replies.unobserved().hasRoom(reader.client())) {
+      stalled.add(reader);
+      return;
+    }
+    effort.spend(UNITS_A_TURN);
+    long begin = System.nanoTime();
+    long heldBefore = reader.heldBytes();
+    Turn turn = takeTurn(reader, effort, replies.begin(reader.batch, 0));
+    unfinishedBytes += reader.heldBytes() - heldBefore;
+    if (turn == Turn.ANSWERED) {
+      end(reader);
+      replies.end(reader.batch, 0, reader.args, begin);
+      reader.onAnswered.run();
+      return;
+    }
+    replies.cancel();
+    if (turn == Turn.REAL_KEY) {
+      end(reader);
+      reader.onRealKey.run();
+    } else if (turn == Turn.WAITS) {
+      watch.add(reader, requireNonNull(reader.read), state.revision());
+      firstDeadlineNanos = Math.min(firstDeadlineNanos, reader.deadlineNanos);
+    } else if (unfinishedBytes > MAX_UNFINISHED_BYTES) {
+      ready.addFirst(reader);
+    } else {
+      ready.addLast(reader);
+    }
+  }
+
+  /** Reads as a command does, so that a failure becomes an error reply. */
+  private Turn takeTurn(FeedReader reader, Effort effort, ReplySink reply) {
+    Turn[] turn = {Turn.ANSWERED};
+    if (!state.isInitialized()) {
+      reply.error(CurrentState.LOADING);
+      return turn[0];
+    }
+    state
+        .executor()
+        .read(
+            (args, present, sink) -> turn[0] = read(reader, present, effort, sink),
+            reader.args,
+            reader.batch.database(0),
+            state.store().read(),
+            new CommandContext(state.stampMillis(), 0, state.revision()),
+            reply);
+    return turn[0];
+  }
+
+  private Turn read(FeedReader reader, Keyspace present, Effort effort, ReplySink reply) {
+    FeedRead read = reader.read;
+    if (read == null) {
+      if (present.find(reader.name).exists()) {
+        // A blocked read is checked only when it is served, which would reveal the write.
+        require(state.rightsOf(reader.batch, 0), reader);
+        return Turn.REAL_KEY;
+      }
+      read = new FeedRead(reader.name, FeedArguments.parse(reader.args), present, table);
+      reader.read = read;
+    }
+    if (!read.collect(present, readableKeys(reader, effort), effort)) {
+      return Turn.UNFINISHED;
+    }
+    CursorAge.Limits limits = CursorAge.Limits.of(present, clockMillis.getAsLong());
+    if (reader.mayWait && !read.hasNews(limits)) {
+      return Turn.WAITS;
+    }
+    read.reply(limits, reply);
+    return Turn.ANSWERED;
+  }
+
+  private static void require(Rights rights, FeedReader reader) {
+    String refusal = rights.refusal(reader.args, Rights.Place.TOPLEVEL);
+    if (refusal != null) {
+      throw new CommandException(refusal);
+    }
+  }
+
+  /** The rights are looked up at each turn, because they may change during a wait. */
+  private Predicate<byte[]> readableKeys(FeedReader reader, Effort effort) {
+    Rights rights = state.rightsOf(reader.batch, 0).inFeed();
+    require(rights, reader);
+    if (rights.mayReadAnyKey(reader.args)) {
+      return key -> true;
+    }
+    return key -> {
+      effort.spend(UNITS_A_RIGHTS_CHECK);
+      return rights.mayRead(reader.args, key);
+    };
+  }
+
+  private void end(FeedReader reader) {
+    reader.isDone = true;
+    unfinishedBytes -= reader.heldBytes();
+    all.remove(reader.client(), reader);
+  }
+}

@@ -1,0 +1,91 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.script.ScriptBodies;
+import heartwood.server.keyspace.statistics.KeyspaceSizes;
+import heartwood.server.keyspace.statistics.TtlSampler;
+import heartwood.server.replication.CurrentState;
+import heartwood.storage.Past;
+import heartwood.storage.version.VersionedStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Figures about the keyspace, for INFO. The apply thread updates them, and any thread may read. */
+public final class KeyspaceStatistics {
+  private final CurrentState state;
+  private final LongSupplier clockMillis;
+  private final TtlSampler ttlSampler = new TtlSampler();
+  private volatile List<KeyspaceSizes> sizes = List.of();
+  private volatile Map<Integer, Long> averageTtls = Map.of();
+  private volatile long scriptCount;
+  private volatile int authorCount;
+  private volatile boolean isImporting;
+  private volatile HorizonPoint horizon = HorizonPoint.BEGINNING;
+
+  KeyspaceStatistics(CurrentState state, LongSupplier clockMillis) {
+    this.state = state;
+    this.clockMillis = clockMillis;
+  }
+
+  /** The number of keys in each database after the last entry. */
+  public List<KeyspaceSizes> sizes() {
+    return sizes;
+  }
+
+  /** The estimated average remaining time of the expiring keys of a database. */
+  public long averageTtlMillis(int database) {
+    return averageTtls.getOrDefault(database, 0L);
+  }
+
+  /** The oldest moment that could be read at the last {@link #sample}. */
+  public HorizonPoint horizon() {
+    return horizon;
+  }
+
+  /** The number of scripts after the last entry. */
+  public long scriptCount() {
+    return scriptCount;
+  }
+
+  /** The number of authors that history referred to after the last entry. */
+  public int authorCount() {
+    return authorCount;
+  }
+
+  /** Whether an import was running after the last entry. */
+  public boolean isImporting() {
+    return isImporting;
+  }
+
+  void countKeys() {
+    isImporting = state.keyspace().importMode().isOn();
+    scriptCount = new ScriptBodies(state.keyspace()).count();
+    authorCount = state.isInitialized() ? state.keyspace().authors().size() : 0;
+    sizes = state.isInitialized() ? KeyspaceSizes.of(state.reading(), sizes) : List.of();
+  }
+
+  /** Updates {@link #averageTtlMillis} and {@link #horizon}. Called regularly. */
+  public void sample() {
+    VersionedStore store = state.store();
+    store.refresh();
+    Past past = store.past();
+    horizon =
+        new HorizonPoint(
+            past.horizon(),
+            past.stampOf(past.horizon()),
+            past.writtenBytes(store.applied().revision()) - past.writtenBytes(past.horizon()),
+            state.isInitialized() ? past.stampOf(Math.max(1, past.horizon())) : 0);
+    if (!state.isInitialized()) {
+      return;
+    }
+    Keyspace keyspace = state.reading();
+    long nowMillis = Math.max(state.stampMillis(), clockMillis.getAsLong());
+    Map<Integer, Long> averages = new HashMap<>();
+    for (KeyspaceSizes each : sizes) {
+      averages.put(each.database(), ttlSampler.sample(keyspace, each.database(), nowMillis));
+    }
+    averageTtls = Map.copyOf(averages);
+  }
+}

@@ -1,0 +1,514 @@
+package heartwood.server.replication.apply;
+
+import heartwood.raft.core.SplitMix64;
+import heartwood.raft.message.EntryKind;
+import heartwood.raft.message.LogEntry;
+import heartwood.raft.message.MalformedException;
+import heartwood.raft.node.DigestRing;
+import heartwood.raft.node.Proposal;
+import heartwood.raft.node.StateMachine;
+import heartwood.resp.ReplySink;
+import heartwood.resp.RespVersion;
+import heartwood.server.command.Arguments;
+import heartwood.server.command.BlockedRetry;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.KeyspaceCommand;
+import heartwood.server.command.SilentSink;
+import heartwood.server.command.acl.UserWrites;
+import heartwood.server.command.acl.Users;
+import heartwood.server.command.once.OnceExecutor;
+import heartwood.server.command.script.ScriptFlags;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceToken;
+import heartwood.server.keyspace.RevisionGaps;
+import heartwood.server.keyspace.Rights;
+import heartwood.server.keyspace.author.Author;
+import heartwood.server.keyspace.settings.SharedLimit;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.pubsub.MessageExchange;
+import heartwood.server.replication.BatchReplies;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.replication.EntryNames;
+import heartwood.server.replication.EntryProposal;
+import heartwood.server.replication.Replies;
+import heartwood.server.replication.ScheduledRetry;
+import heartwood.server.replication.SlicedWrite;
+import heartwood.server.replication.read.Readers;
+import heartwood.server.replication.read.Reads;
+import heartwood.server.report.CommandObserver;
+import heartwood.storage.Applied;
+import heartwood.storage.WriteTxn;
+import heartwood.storage.version.VersionedStore;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state machine: runs the commands of each entry on the keyspace, and the reads between them.
+ * Confined to the apply thread, except {@link #durableIndex} and the methods that say "any thread".
+ *
+ * <p>Every command in the log gets one revision, even if it changes nothing. So revisions are the
+ * same on every node. Time is the stamp of the last entry, never the clock.
+ */
+public final class ReplicatedKeyspace implements StateMachine {
+  private static final Logger logger = LoggerFactory.getLogger(ReplicatedKeyspace.class);
+
+  private static final long ROOM_CHECK_NANOS = 1_000_000;
+  private static final int SECRET_BYTES = 16;
+  private static final LongSupplier CPU_CLOCK =
+      ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
+
+  private final CommandTable table;
+  private final BatchReplies replies;
+  private final KeyspaceCounters counters;
+  private final CurrentState state;
+  private final Reads reads;
+  private final Sweeper sweeper;
+  private final KeyspaceStatistics statistics;
+  private final BlockedExecution blocking;
+  private final FeedReaders feeds;
+  private final CommitListeners listeners;
+  private final Arguments arguments = new Arguments();
+  private final ReplySink nobody = new SilentSink();
+  private final ReplySink nobodyInResp3 = new SilentSink(RespVersion.RESP3);
+  private final DigestRing digests = new DigestRing();
+  private final AppliedView applied = new AppliedView();
+
+  private final OnceExecutor once = new OnceExecutor();
+  private final BlockedRetry retry;
+  private final ForwardOutcomes forwardOutcomes;
+
+  /** How many writes of clients the present entry has applied. */
+  private int writeCount;
+
+  /** The names of the present entry's clients. */
+  private final EntryNames names = new EntryNames();
+
+  /** The blocked clients that the present entry has answered. */
+  private final Set<ScheduledRetry> served = new HashSet<>();
+
+  private byte[] configuration;
+
+  /** No command gets a later revision: see {@link #applyUpTo}. */
+  private long lastRevision = Long.MAX_VALUE;
+
+  /**
+   * @param timeIsWanted requests an entry with this stamp or a later one; called on the apply
+   *     thread
+   */
+  public ReplicatedKeyspace(
+      VersionedStore store,
+      CommandTable table,
+      Replies replies,
+      LongSupplier clockMillis,
+      CommandObserver observer,
+      KeyspaceCounters counters,
+      LongConsumer timeIsWanted,
+      Readers readers) {
+    this.table = table;
+    this.retry = new BlockedRetry(table);
+    this.replies = new BatchReplies(replies, observer, table);
+    this.counters = counters;
+    this.state = new CurrentState(store, new Users(table));
+    this.reads =
+        new Reads(state, table, this.replies, counters, clockMillis, timeIsWanted, readers);
+    this.forwardOutcomes = new ForwardOutcomes(state, reads);
+    this.sweeper = new Sweeper(state, clockMillis);
+    this.statistics = new KeyspaceStatistics(state, clockMillis);
+    this.blocking = new BlockedExecution(state, reads, this.replies);
+    this.feeds = new FeedReaders(state, this.replies, table, clockMillis);
+    this.listeners = new CommitListeners(state);
+    this.configuration = new byte[0];
+    load(store);
+  }
+
+  /** Loads the state of a store: at the start, and after a snapshot was installed. */
+  public void load(VersionedStore newStore) {
+    Applied stored = state.load(newStore);
+    state.keyspace().calls(replies.calls());
+    state.keyspace().writer().countIn(counters.busiestKeys());
+    listeners.onLoaded();
+    sweeper.onLoaded();
+    configuration = stored.configuration();
+    digests.put(stored.index(), stored.digest());
+    applied.setClusterVersion(newStore.rules());
+    applied.setBudgetBytes(state.keyspace().meter().budgetBytes());
+    applied.setSharedLimits(SharedLimit.Values.read(newStore.read()));
+    if (state.isInitialized()) {
+      applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
+    }
+    applied.set(stored.revision(), stored.stamp());
+    reads.onLoaded();
+    forwardOutcomes.onSnapshot(stored.term());
+    statistics.countKeys();
+  }
+
+  /** Connects the state with pub/sub. To be called before it applies or reads anything. */
+  public void attachTo(MessageExchange exchange) {
+    reads.attachTo(exchange);
+    applied.onProgress(() -> exchange.advanceTo(state.revision()));
+    exchange.advanceTo(state.revision());
+  }
+
+  @Override
+  public long appliedIndex() {
+    return state.appliedIndex();
+  }
+
+  @Override
+  public long appliedTerm() {
+    return state.store().applied().term();
+  }
+
+  @Override
+  public long durableIndex() {
+    return state.store().durable().index();
+  }
+
+  @Override
+  public DigestRing digests() {
+    return digests;
+  }
+
+  @Override
+  public void requestDurable() {
+    state.store().requestCheckpoint();
+  }
+
+  public VersionedStore store() {
+    return state.store();
+  }
+
+  /** Any thread. */
+  public Users users() {
+    return state.users();
+  }
+
+  public Reads reads() {
+    return reads;
+  }
+
+  public Sweeper sweeper() {
+    return sweeper;
+  }
+
+  public KeyspaceStatistics statistics() {
+    return statistics;
+  }
+
+  public BlockedExecution blocking() {
+    return blocking;
+  }
+
+  public FeedReaders feeds() {
+    return feeds;
+  }
+
+  public CommitListeners listeners() {
+    return listeners;
+  }
+
+  public long digest() {
+    return state.store().digest();
+  }
+
+  public long stampMillis() {
+    return state.stampMillis();
+  }
+
+  public long revision() {
+    return state.revision();
+  }
+
+  /** How far this node has applied the log. Any thread. */
+  public AppliedView applied() {
+    return applied;
+  }
+
+  /** What became of the writes that this node has forwarded. Any thread. */
+  public ForwardOutcomes forwardOutcomes() {
+    return forwardOutcomes;
+  }
+
+  @Override
+  public void apply(LogEntry entry, @Nullable Proposal proposal) {
+    awaitRoom();
+    LongSupplier replayClock = replayClock();
+    long began = replayClock.getAsLong();
+    if (entry.kind() == EntryKind.COMMANDS) {
+      EntryProposal own = (EntryProposal) proposal;
+      EntryFormat.requireIntact(entry.payload());
+      reads.withReadAhead(entry.payload(), own, () -> applyCommands(entry, own));
+    } else if (entry.kind() == EntryKind.CONFIGURATION) {
+      configuration = entry.payload();
+    }
+    VersionedStore store = state.store();
+    store.addReplayNanos(replayClock.getAsLong() - began); // It moves only this node's checkpoints.
+    store.applied(
+        new Applied(
+            entry.index(),
+            entry.term(),
+            state.revision(),
+            state.stampMillis(),
+            store.digest(),
+            configuration));
+    digests.put(entry.index(), store.digest());
+    reads.onChanged();
+    statistics.countKeys(); // Before the replies, so that INFO shows a client its own writes.
+    applied.set(state.revision(), state.stampMillis());
+    reads.onApplied();
+    feeds.onApplied();
+    forwardOutcomes.onApplied(entry.term());
+    replies.flush();
+    if (proposal != null) {
+      ((EntryProposal) proposal).blocked().forEach(each -> each.tried(served.contains(each)));
+      ((EntryProposal) proposal).followUps().forEach(Runnable::run);
+    }
+  }
+
+  /**
+   * Measures what an entry would take in a replay. That shares the processors with no client, and
+   * waits for few pages if the state can be preloaded. Counting these waits would make checkpoints
+   * small, which writes more pages for each row.
+   */
+  private LongSupplier replayClock() {
+    return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;
+  }
+
+  /** Applies an entry of a backup without the commands and expiries that follow a revision. */
+  void applyUpTo(LogEntry entry, long revision) {
+    lastRevision = revision;
+    apply(entry, null);
+    lastRevision = Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean isUnburdened() {
+    return !mustWait(0) && !reads.hasWaiting();
+  }
+
+  /** Blocks while the overlays are full, or too far ahead of the running checkpoint. */
+  private void awaitRoom() {
+    VersionedStore store = state.store();
+    store.refresh(); // A checkpoint that has ended frees its overlay, and the next one may begin.
+    if (!mustWait(0)) {
+      return;
+    }
+    long began = System.nanoTime();
+    long waitedNanos;
+    do {
+      LockSupport.parkNanos(
+          store.isFull() ? ROOM_CHECK_NANOS : Math.min(ROOM_CHECK_NANOS, store.writeDelayNanos()));
+      store.refresh();
+      waitedNanos = System.nanoTime() - began;
+    } while (mustWait(waitedNanos));
+    counters.onCheckpointWait(waitedNanos);
+  }
+
+  private boolean mustWait(long waitedNanos) {
+    VersionedStore store = state.store();
+    return store.isFull() || store.writeDelayNanos() > waitedNanos;
+  }
+
+  private void applyCommands(LogEntry entry, @Nullable EntryProposal proposal) {
+    byte[] payload = entry.payload();
+    state.moveTo(EntryFormat.stampMillis(payload));
+    long seed = EntryFormat.seed(payload);
+    raiseVersion(EntryFormat.version(payload));
+    if (!state.isInitialized()) {
+      initialize(seed);
+    } else if (EntryFormat.renewsIncarnation(payload)) {
+      renewIncarnation(seed);
+    }
+    Keyspace keyspace = state.keyspace();
+    long storedBefore = keyspace.writer().storedItemCount();
+    long expiredBefore = keyspace.writer().expiredKeyCount();
+    long expiredFieldsBefore = keyspace.writer().expiredFieldCount();
+    int offset = EntryFormat.commandsOffset(payload);
+    if (EntryFormat.setsBudget(payload)) {
+      setBudget(EntryFormat.budgetBytes(payload));
+    }
+    int commandsEnd = names.beginEntry(payload);
+    retry.beginEntry();
+    once.beginEntry();
+    if (proposal == null) {
+      int count = EntryFormat.commandCount(payload);
+      for (int i = 0; i < count && state.revision() < lastRevision; i++) {
+        offset = write(payload, offset, seed, nobody);
+      }
+    } else {
+      writeCount = 0;
+      served.clear();
+      offset = tryBlocked(proposal, payload, offset, seed);
+      for (CommandBatch batch : proposal.batches()) {
+        offset = applyBatch(proposal, batch, payload, offset, seed);
+      }
+    }
+    boolean isStopped = state.revision() >= lastRevision;
+    if (offset != commandsEnd && !isStopped) {
+      throw new MalformedException(
+          "entry " + entry + ": commands end at " + offset + " (expected: " + commandsEnd + ")");
+    }
+    long storedItems = keyspace.writer().storedItemCount() - storedBefore;
+    sweeper.endEntry(EntryFormat.isSweep(payload) && !isStopped, storedItems, seed, lastRevision);
+    applied.setSharedLimits(SharedLimit.Values.read(state.store().read()));
+    counters.onExpired(
+        keyspace.writer().expiredKeyCount() - expiredBefore,
+        keyspace.writer().expiredFieldCount() - expiredFieldsBefore);
+  }
+
+  private void setBudget(long bytes) {
+    WriteTxn txn = state.store().write(state.nextRevision());
+    state.keyspace().meter().writeBudget(txn, bytes);
+    txn.commit();
+    txn.close();
+    applied.setBudgetBytes(bytes);
+    logger.info("command budget set budgetMb={}", bytes >> 20);
+  }
+
+  private void raiseVersion(int version) {
+    if (version > state.store().rules()) {
+      state.store().takeRules(version);
+      applied.setClusterVersion(version);
+      logger.info("cluster version raised clusterVersion={}", version);
+    }
+  }
+
+  /**
+   * Creates the state. The seed of the cluster's first entry determines the secret with which keys
+   * are hashed.
+   */
+  private void initialize(long seed) {
+    SplitMix64 random = new SplitMix64(seed);
+    byte[] secret =
+        ByteBuffer.allocate(SECRET_BYTES)
+            .putLong(random.nextLong())
+            .putLong(random.nextLong())
+            .array();
+    WriteTxn txn = state.store().write(state.nextRevision());
+    Keyspace.initialize(txn, secret, Keyspace.DEFAULT_DATABASES);
+    txn.commit();
+    txn.close();
+    state.loadKeyspace();
+    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
+  }
+
+  /** After a recovery, the cluster must not reuse the numbers of revisions that were lost. */
+  private void renewIncarnation(long seed) {
+    RevisionGaps.Gap gap = RevisionGaps.draw(state.revision(), seed);
+    WriteTxn txn = state.store().write(state.nextRevisionAfter(gap));
+    state.keyspace().writeNewIncarnation(txn, seed, gap);
+    txn.commit();
+    txn.close();
+    state.loadKeyspace();
+    applied.setIncarnation(state.keyspace().incarnation(), state.keyspace().gaps());
+  }
+
+  private int applyBatch(
+      EntryProposal proposal, CommandBatch batch, byte[] payload, int start, long seed) {
+    int offset = start;
+    for (int i = 0; i < batch.count(); i++) {
+      if (!batch.isWrite(i)) {
+        if (batch.isRead(i)) {
+          reads.executeOne(batch, i);
+        } else {
+          replies.ready(batch, i);
+        }
+      } else {
+        reads.beforeWriteOf(batch.client(i));
+        long begin = System.nanoTime();
+        ReplySink reply = replies.begin(batch, i);
+        offset = write(payload, offset, seed, reply);
+        SlicedWrite sliced = batch.sliced();
+        if (sliced == null) {
+          replies.end(batch, i, arguments, begin);
+        } else {
+          sliced.onApplied(state, replies, begin);
+        }
+        writeCount++;
+        offset = tryBlocked(proposal, payload, offset, seed);
+      }
+    }
+    return offset;
+  }
+
+  /** Runs the commands of blocked clients that follow the last write in the entry. */
+  private int tryBlocked(EntryProposal proposal, byte[] payload, int start, long seed) {
+    int offset = start;
+    for (ScheduledRetry blocked : proposal.triesAfter(writeCount)) {
+      long begin = System.nanoTime();
+      ReplySink reply = replies.begin(blocked.batch(), 0);
+      offset = write(payload, offset, seed, reply);
+      if (retry.isDone()) {
+        replies.endWaiting(blocked.batch(), begin);
+        served.add(blocked);
+      } else {
+        replies.cancel();
+      }
+    }
+    return offset;
+  }
+
+  private int write(byte[] payload, int offset, long seed, ReplySink reply) {
+    int id = CommandHeader.commandId(payload, offset);
+    int end = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
+    CommandSpec spec = table.byId(id);
+    if (spec == null) {
+      throw new MalformedException("command id " + id + " is unknown to this version");
+    }
+    boolean isRetry = BlockedRetry.is(spec);
+    ReplySink kept = null;
+    if (isRetry && BlockedRetry.isFence(arguments)) {
+      forwardOutcomes.onFence(BlockedRetry.ticket(arguments));
+    } else if (reply == nobody) {
+      long ticket =
+          isRetry ? BlockedRetry.ticket(arguments) : CommandHeader.origin(payload, offset);
+      kept = forwardOutcomes.beginWrite(ticket);
+    }
+    int user = CommandHeader.user(payload, offset);
+    Rights rights = users().rightsOf(user, replies.calls().caller(), state.store().rules());
+    Author author = new Author(users().numbered(user).name(), names.next());
+    long revision = state.nextRevision();
+    replies.calls().onRevision(revision);
+    KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
+    OnceToken token = CommandHeader.token(payload, offset);
+    boolean isResp3 = CommandHeader.protocol(payload, offset) == RespVersion.RESP3;
+    ReplySink sink = reply == nobody && isResp3 ? nobodyInResp3 : reply;
+    state
+        .executor()
+        .write(
+            token == null ? command : once.guard(command, user, token),
+            arguments,
+            CommandHeader.database(payload, offset),
+            state.store().write(revision, spec.id()),
+            new CommandContext(state.stampMillis(), seed, revision).as(rights).by(author),
+            kept == null ? sink : kept);
+    if (kept != null) {
+      forwardOutcomes.endWrite(spec, !isRetry || retry.isDone());
+    }
+    if (UserWrites.is(spec)) {
+      state.loadUsers();
+    }
+    listeners.followFlags();
+    listeners.reportDestructiveWrites(user);
+    reads.onChanged();
+    return end;
+  }
+
+  /** See {@link ScriptFlags#find}. */
+  public ScriptFlags scriptFlags(CommandSpec command, byte[] subject) {
+    return ScriptFlags.find(command, subject, state.reading());
+  }
+}

@@ -1,0 +1,112 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.keyspace.history.Pins;
+import heartwood.server.keyspace.job.Jobs;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.storage.Past;
+import heartwood.storage.Store;
+
+/**
+ * Moves the horizon forward. The horizon is the oldest revision that can be read. It depends only
+ * on the settings, the pins, the jobs and the stamp of an entry, so it is the same on every node.
+ * Confined to the apply thread.
+ */
+final class Retention {
+  /**
+   * An entry just to move the horizon is worth it when the horizon can move by this fraction of the
+   * retention.
+   */
+  private static final int PARTS = 64;
+
+  private static final long LEAST_STEP_MILLIS = 100;
+
+  private final Store store;
+
+  Retention(Store store) {
+    this.store = store;
+  }
+
+  HistorySettings settings() {
+    return HistorySettings.read(store.read());
+  }
+
+  /**
+   * Moves the horizon after an entry's commands were applied, as far as the entry's stamp allows.
+   */
+  void apply(long stampMillis) {
+    store.raiseHorizon(horizonAt(settings(), stampMillis));
+  }
+
+  private long horizonAt(HistorySettings settings, long stampMillis) {
+    if (settings.isOff()) {
+      return Long.MAX_VALUE;
+    }
+    Past past = store.past();
+    long horizon = keeping(stampMillis - settings.retentionMillis(), settings.maxBytes());
+    long pinned =
+        Math.min(lowestPinned(settings, stampMillis), Jobs.lowestPinned(store.read(), stampMillis));
+    return Math.min(horizon, endOfEntry(past, pinned));
+  }
+
+  /** The horizon that keeps the versions since a time, but at most some bytes; 0 is no limit. */
+  private long keeping(long sinceMillis, long maxBytes) {
+    long horizon = store.past().revisionAt(sinceMillis);
+    return maxBytes > 0 ? Math.max(horizon, store.past().revisionKeeping(maxBytes)) : horizon;
+  }
+
+  /**
+   * The lowest revision that pins keep, or Long.MAX_VALUE. A pin keeps the history of all keys, so
+   * only an administrator's does that without a bound. The others keep twice history-max-bytes,
+   * which leaves a rewind space for its own writes.
+   */
+  private long lowestPinned(HistorySettings settings, long stampMillis) {
+    long ofAdmins = Long.MAX_VALUE;
+    long ofOthers = Long.MAX_VALUE;
+    for (Pins.Pin pin : Pins.all(store.read(), stampMillis)) {
+      if (pin.isOfAdmin()) {
+        ofAdmins = Math.min(ofAdmins, pin.revision());
+      } else {
+        ofOthers = Math.min(ofOthers, pin.revision());
+      }
+    }
+    if (ofOthers >= ofAdmins) {
+      return ofAdmins;
+    }
+    long bound =
+        keeping(
+            stampMillis - settings.retentionMillis() - Pins.MAX_EXTRA_MILLIS,
+            2 * Math.min(settings.maxBytes(), Long.MAX_VALUE / 2));
+    return Math.min(ofAdmins, Math.max(ofOthers, bound));
+  }
+
+  /**
+   * The last revision of an entry, at or before a given revision. Key counts are stored once per
+   * entry, and counts within an entry need those of the entry before.
+   */
+  private static long endOfEntry(Past past, long revision) {
+    if (revision == Long.MAX_VALUE || revision < past.horizon()) {
+      return revision;
+    }
+    long stampMillis = past.stampOf(revision);
+    return past.revisionAt(stampMillis) == revision ? revision : past.revisionAt(stampMillis - 1);
+  }
+
+  /** Whether an entry just to move the horizon is worth it now. */
+  boolean wantsEntry(long clockMillis) {
+    HistorySettings settings = settings();
+    Past past = store.past();
+    long now = past.horizon();
+    long then = horizonAt(settings, clockMillis);
+    if (settings.isOff() || then <= now) {
+      return false; // With history off, every entry moves the horizon.
+    }
+    long bytes = past.writtenBytes(then) - past.writtenBytes(now);
+    // The clock counts too. Otherwise the last writes before a silence would wait for a later
+    // entry.
+    long expiredUntil = Math.max(past.stampOf(then), clockMillis - settings.retentionMillis());
+    long millis = expiredUntil - past.stampOf(now);
+    long step = Math.max(LEAST_STEP_MILLIS, settings.retentionMillis() / PARTS);
+    return bytes > 0
+        && (millis >= step || (settings.maxBytes() > 0 && bytes >= settings.maxBytes() / PARTS));
+  }
+}

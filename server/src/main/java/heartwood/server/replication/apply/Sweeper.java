@@ -1,0 +1,175 @@
+package heartwood.server.replication.apply;
+
+import heartwood.server.command.RevisionCauses;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.ExpirySweep;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.keyspace.OnceTokens;
+import heartwood.server.keyspace.job.Jobs;
+import heartwood.server.keyspace.settings.HistorySettings;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.version.Feature;
+import heartwood.storage.Past;
+import heartwood.storage.WriteTxn;
+import java.util.function.LongSupplier;
+
+/**
+ * Cleans up at the end of each entry: removes expired keys and the rows of deleted values, and
+ * moves the horizon.
+ *
+ * <p>The leader logs one sweep entry at a time, and many writes may come between two of them. So an
+ * entry also cleans up in proportion to what it has stored. Otherwise heavy writes could leave more
+ * behind than the sweeps remove, until the disk is full.
+ *
+ * <p>Confined to the apply thread, except for the methods that say "any thread".
+ */
+public final class Sweeper {
+  /** The rows of deleted values that any entry may remove. */
+  private static final int SWEEP_ROWS = 256;
+
+  /** The rows of deleted values that a sweep entry may remove. */
+  private static final int SWEEP_ENTRY_ROWS = 2048;
+
+  /** The most expired keys and fields that one revision removes. */
+  private static final int SWEEP_ITEMS = 1000;
+
+  /** How many items an entry may remove for each key or element that it has stored. */
+  private static final int SHARE_PER_ITEM = 2;
+
+  /** Sweep entries keep up with entries that store fewer items. */
+  private static final int MIN_STORED_ITEMS = 8;
+
+  /** The largest share of one entry. */
+  private static final int MAX_SHARE = 64 * SWEEP_ITEMS;
+
+  private final CurrentState state;
+  private final LongSupplier clockMillis;
+  private Retention retention;
+  private volatile HistorySettings historySettings = HistorySettings.DEFAULT;
+  private volatile boolean isSweepUnfinished;
+
+  /** A horizon at which all authors were in use, or -1. They stay so until it moves. */
+  private long horizonOfAuthors = -1;
+
+  Sweeper(CurrentState state, LongSupplier clockMillis) {
+    this.state = state;
+    this.clockMillis = clockMillis;
+    retention = new Retention(state.store());
+  }
+
+  void onLoaded() {
+    retention = new Retention(state.store());
+    historySettings = retention.settings();
+    isSweepUnfinished = false;
+    horizonOfAuthors = -1;
+  }
+
+  /**
+   * @param isSweep whether the leader logged the entry for a sweep, which removes more
+   * @param storedItems how many keys and elements the entry has stored
+   * @param lastRevision nothing expires in a later revision; for a restore to that revision
+   */
+  void endEntry(boolean isSweep, long storedItems, long seed, long lastRevision) {
+    long timestampMillis = state.stampMillis();
+    boolean usedAllItems = isSweep && sweepExpired(SWEEP_ITEMS, seed) == SWEEP_ITEMS;
+    int share = shareOf(storedItems);
+    for (int left = share; left > 0 && state.revision() < lastRevision; left -= SWEEP_ITEMS) {
+      if (!hasExpired(timestampMillis)) {
+        break;
+      }
+      sweepExpired(Math.min(left, SWEEP_ITEMS), seed);
+    }
+    historySettings = retention.settings();
+    boolean isHistoryOff = historySettings.isOff();
+    if (isSweep || isHistoryOff) {
+      retention.apply(timestampMillis);
+    }
+    // Counts and cleaning at the end of an entry get a revision of their own.
+    WriteTxn txn = state.store().write(state.nextRevision());
+    if (isSweep) {
+      Jobs.sweep(txn, timestampMillis);
+      OnceTokens.sweep(txn, timestampMillis);
+      state.keyspace().authors().sweep(txn, state.store().past(), SWEEP_ENTRY_ROWS);
+    }
+    int rows = Math.max(share, isSweep ? SWEEP_ENTRY_ROWS : SWEEP_ROWS);
+    state.keyspace().endEntry(txn, rows, forgotten());
+    txn.commit();
+    txn.close();
+    if (isHistoryOff) {
+      retention.apply(timestampMillis);
+    }
+    if (isSweep) {
+      isSweepUnfinished =
+          usedAllItems
+              || hasDead()
+              || hasUnusedAuthors()
+              || OnceTokens.hasExpired(state.store().read(), timestampMillis);
+    }
+  }
+
+  private int shareOf(long storedItems) {
+    return storedItems >= MIN_STORED_ITEMS && state.keyspace().has(Feature.PROPORTIONAL_SWEEP)
+        ? (int) Math.min(MAX_SHARE, SHARE_PER_ITEM * storedItems)
+        : 0;
+  }
+
+  private int sweepExpired(int items, long seed) {
+    long revision = state.nextRevision();
+    Keyspace keyspace = state.keyspace();
+    keyspace.begin(
+        state.store().write(revision, RevisionCauses.EXPIRED),
+        new CommandContext(state.stampMillis(), seed, revision));
+    int swept = new ExpirySweep(keyspace).run(items);
+    keyspace.commit();
+    return swept;
+  }
+
+  /**
+   * Whether an entry would have something to sweep: rows of deleted values or authors that the
+   * horizon has passed, keys or fields that have expired by the clock, abandoned jobs, expired
+   * tokens, or versions that are older than the retention.
+   */
+  public boolean wantsSweep() {
+    long now = clockMillis.getAsLong();
+    return state.isInitialized()
+        && (hasDead()
+            || hasUnusedAuthors()
+            || hasExpired(now)
+            || Jobs.hasAbandoned(state.store().read(), now)
+            || OnceTokens.hasExpired(state.store().read(), now)
+            || retention.wantsEntry(now));
+  }
+
+  private boolean hasExpired(long millis) {
+    return !state.keyspace().importMode().isOn()
+        && state.reading().databases().nextExpiry() <= millis;
+  }
+
+  private boolean hasDead() {
+    return state.reading().hasDead(forgotten());
+  }
+
+  private boolean hasUnusedAuthors() {
+    Past past = state.store().past();
+    if (past.horizon() != horizonOfAuthors && state.keyspace().authors().hasUnused(past)) {
+      return true;
+    }
+    horizonOfAuthors = past.horizon();
+    return false;
+  }
+
+  /** No readable moment contains a value that was deleted before this revision. */
+  private long forgotten() {
+    return state.store().past().horizon() + 1;
+  }
+
+  /** Whether the last sweep has left work for another one. Any thread. */
+  public boolean isSweepUnfinished() {
+    return isSweepUnfinished;
+  }
+
+  /** The history settings after the last entry. Any thread. */
+  public HistorySettings historySettings() {
+    return historySettings;
+  }
+}

@@ -1,0 +1,135 @@
+package heartwood.server.replication.read;
+
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.Replies;
+import heartwood.server.report.NodeStatistics.LongReadCounts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Runs reads of very many rows on other threads, because on the apply thread they would delay every
+ * client. Each read has a snapshot of the state. Confined to the apply thread, except the counts.
+ *
+ * <p>Invariant: every read outside {@code unanswered} has closed its snapshot.
+ */
+final class LongReads {
+  static final String TOO_MANY =
+      "BUSY too many long reads are waiting, the command was not executed";
+
+  private final Readers readers;
+  private final Replies replies;
+  private final KeyspaceCounters counters;
+  private final Set<LongRead> unanswered = new LinkedHashSet<>();
+
+  /** The number of unanswered reads of each client that has any. */
+  private final Map<Client, Integer> counts = new HashMap<>();
+
+  private Runnable onAnswered = () -> {};
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger running = new AtomicInteger();
+  private final LongAdder begun = new LongAdder();
+
+  LongReads(Readers readers, Replies replies, KeyspaceCounters counters) {
+    this.readers = readers;
+    this.replies = replies;
+    this.counters = counters;
+  }
+
+  /**
+   * @param listener run on the apply thread when a read was answered
+   */
+  void onAnswered(Runnable listener) {
+    onAnswered = listener;
+  }
+
+  /** Whether this client has an unanswered read. */
+  boolean isReading(Client client) {
+    return !counts.isEmpty() && counts.containsKey(client);
+  }
+
+  /** Whether no more reads can be added. The caller then answers {@link #TOO_MANY}. */
+  boolean isFull() {
+    return waiting.get() >= Readers.MAX_WAITING_LONG_READS;
+  }
+
+  /** The limits for a read that begins to wait now. */
+  ReadLimit limit(Client client) {
+    return new ReadLimit(client, System.nanoTime(), readers.longReadMaxMillis().getAsLong());
+  }
+
+  /** Adds a read, which runs and is answered later. */
+  void add(LongRead read) {
+    unanswered.add(read);
+    counts.merge(read.client(), 1, Integer::sum);
+    waiting.incrementAndGet();
+    readers.forLongReads().execute(() -> run(read));
+  }
+
+  /** Called on a reader thread. */
+  private void run(LongRead read) {
+    if (!read.tryBegin()) {
+      return;
+    }
+    waiting.decrementAndGet();
+    running.incrementAndGet();
+    begun.increment();
+    try {
+      read.run(counters, replies::isFull);
+    } catch (RuntimeException | Error failure) {
+      readers.onFailure().accept(failure);
+      return;
+    } finally {
+      running.decrementAndGet();
+    }
+    readers.apply().execute(() -> answer(read));
+  }
+
+  private void answer(LongRead read) {
+    if (end(read)) {
+      onAnswered.run();
+    }
+  }
+
+  private boolean end(LongRead read) {
+    boolean isUnanswered = unanswered.remove(read);
+    if (isUnanswered) {
+      counts.computeIfPresent(read.client(), (client, count) -> count == 1 ? null : count - 1);
+      if (read.isSilent()) {
+        read.reply().clear();
+      }
+      replies.end(read.reply());
+    }
+    return isUnanswered;
+  }
+
+  /**
+   * Ends all reads with an error, and blocks until no thread reads the store. Called before the
+   * store is closed.
+   */
+  void endAll() {
+    List<LongRead> runningStill = new ArrayList<>();
+    for (LongRead read : List.copyOf(unanswered)) {
+      if (read.tryBegin()) {
+        waiting.decrementAndGet();
+        read.refuse(ReadLimit.REPLACED);
+        end(read); // Waiting reads must not start, because the store will close.
+      } else {
+        read.end();
+        runningStill.add(read);
+      }
+    }
+    runningStill.forEach(LongRead::awaitLetGo); // This thread answers them later.
+  }
+
+  /** Any thread. */
+  LongReadCounts counts() {
+    return new LongReadCounts(running.get(), waiting.get(), begun.sum());
+  }
+}

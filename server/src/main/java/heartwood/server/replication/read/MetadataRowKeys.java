@@ -1,0 +1,78 @@
+package heartwood.server.replication.read;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CarriedCommands;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.spec.KeyPositions;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryFormat;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Collects the raw keys of the metadata rows that commands will look up. It skips what it cannot
+ * understand, because the command itself reports that. Confined to the thread of its keyspace.
+ */
+final class MetadataRowKeys {
+  /** Bounds the memory of the list, and of the pages that are requested at once. */
+  private static final int MAX_KEYS = 16_384;
+
+  /** A longer key is not worth a copy. */
+  private static final int MAX_KEY_BYTES = 1024;
+
+  private final Keyspace keyspace;
+  private final KeyPositions positions = new KeyPositions();
+  private final List<byte[]> rowKeys = new ArrayList<>();
+
+  MetadataRowKeys(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  void addReads(CommandBatch batch) {
+    for (int i = 0; i < batch.count(); i++) {
+      if (batch.isRead(i)) {
+        add(batch.spec(i), batch.arguments(i), batch.database(i));
+      }
+    }
+  }
+
+  /** Adds the commands of an intact entry. */
+  void addWrites(byte[] payload, CommandTable table) {
+    Arguments arguments = new Arguments();
+    int offset = EntryFormat.commandsOffset(payload);
+    for (int left = EntryFormat.commandCount(payload); left > 0; left--) {
+      int end = arguments.decode(payload, CommandHeader.argumentsOffset(payload, offset));
+      CommandSpec spec = table.byId(CommandHeader.commandId(payload, offset));
+      if (spec != null) {
+        add(spec, arguments, CommandHeader.database(payload, offset));
+      }
+      offset = end;
+    }
+  }
+
+  private void add(CommandSpec spec, Arguments arguments, int database) {
+    CarriedCommands carried = spec.carried();
+    if (carried != null) {
+      carried.forEach(arguments, this::add);
+      return;
+    }
+    if (database >= keyspace.databases().count()
+        || !spec.accepts(arguments.count())
+        || !spec.findKeys(arguments, positions)) {
+      return;
+    }
+    for (int i = 0; i < positions.count() && rowKeys.size() < MAX_KEYS; i++) {
+      int key = positions.position(i);
+      if (key < arguments.count() && arguments.length(key) <= MAX_KEY_BYTES) {
+        rowKeys.add(keyspace.rowKey(database, arguments.bytes(key)));
+      }
+    }
+  }
+
+  List<byte[]> list() {
+    return rowKeys;
+  }
+}

@@ -1,0 +1,41 @@
+package heartwood.server.replication.read;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The threads that read beside the apply thread, and their limits. Immutable.
+ *
+ * @param forBatches must run no long reads, because all later batches would wait for those
+ * @param longReadMaxMillis the longest time that a long read may take, including its wait
+ * @param onFailure called on a reader after a failure that must stop the node; no reply follows
+ */
+public record Readers(
+    Executor forLongReads,
+    Executor forBatches,
+    Executor apply,
+    LongSupplier longReadMaxMillis,
+    Supplier<Policy> policy,
+    Consumer<Throwable> onFailure) {
+  /** Bounds the open snapshots with their LMDB reader slots, and the memory of prepared replies. */
+  public static final int MAX_STARTED_BATCHES = 16;
+
+  /** With fewer reads, a batch saves less time than its snapshot and two thread switches cost. */
+  public static final int MIN_LARGE_READS = 48;
+
+  /** Reads stay with the readers until so many lookups in a row have not waited for the disk. */
+  public static final int WARM_LOOKUPS = 1000;
+
+  /** Each waiting read holds memory and one of LMDB's reader slots. */
+  public static final int MAX_WAITING_LONG_READS = 512;
+
+  /** Which batches go to the readers. A batch is cold if recent reads have waited for the disk. */
+  public enum Policy {
+    NEVER,
+    COLD,
+    COLD_OR_LARGE,
+    ALWAYS
+  }
+}

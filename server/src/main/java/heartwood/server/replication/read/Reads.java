@@ -1,0 +1,184 @@
+package heartwood.server.replication.read;
+
+import heartwood.resp.ReplySink;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.keyspace.statistics.KeyspaceCounters;
+import heartwood.server.pubsub.MessageExchange;
+import heartwood.server.replication.BatchReplies;
+import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.CurrentState;
+import heartwood.server.replication.EntryProposal;
+import heartwood.server.report.NodeStatistics.LongReadCounts;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The entry point for reads of the state. Confined to the apply thread, except where noted. */
+public final class Reads {
+  /** Why a batch may run now. */
+  public enum Mode {
+    /** This node has confirmed that it leads, and has applied the read index. */
+    LEADER,
+    /** This node has applied a read index from its leader. */
+    FOLLOWER,
+    /** The clients accept a state that is out of date. Such reads never wait for log time. */
+    STALE
+  }
+
+  private final CurrentState state;
+  private final BatchReplies replies;
+  private final LongReads longReads;
+  private final BatchReads batchReads;
+  private final ReadsAwaitingTime awaitingTime;
+  private final ColdPages coldPages;
+  private final ParallelReads parallelReads;
+  private final Set<StateView> views = ConcurrentHashMap.newKeySet();
+
+  public Reads(
+      CurrentState state,
+      CommandTable table,
+      BatchReplies replies,
+      KeyspaceCounters counters,
+      LongSupplier clockMillis,
+      LongConsumer timeIsWanted,
+      Readers readers) {
+    this.state = state;
+    this.replies = replies;
+    longReads = new LongReads(readers, replies.unobserved(), counters);
+    batchReads = new BatchReads(state, replies, counters, longReads, clockMillis);
+    awaitingTime = new ReadsAwaitingTime(state, batchReads, replies, clockMillis, timeIsWanted);
+    coldPages = new ColdPages(state, table);
+    parallelReads =
+        new ParallelReads(
+            readers, state, batchReads, replies.unobserved(), coldPages, awaitingTime);
+  }
+
+  /** Runs a batch of reads, after the batches before it. */
+  public void execute(CommandBatch batch, Mode mode) {
+    parallelReads.add(
+        batch,
+        mode == Mode.STALE,
+        prepared -> {
+          if (prepared == null) {
+            coldPages.read(batch, () -> answer(batch, mode, null));
+          } else {
+            answer(batch, mode, prepared);
+          }
+          replies.flush();
+        });
+  }
+
+  private void answer(CommandBatch batch, Mode mode, @Nullable PreparedReads prepared) {
+    if (mode != Mode.STALE) {
+      awaitingTime.execute(batch, mode == Mode.FOLLOWER, prepared);
+      return;
+    }
+    for (int i = 0; i < batch.count(); i++) {
+      if (!batch.isRead(i)) {
+        replies.ready(batch, i);
+      } else if (!batchReads.tryAnswer(batch, i, prepared)) {
+        batchReads.read(batch, i, true);
+      }
+    }
+  }
+
+  /** Answers a batch of reads without running it, after the reads that were already waiting. */
+  public void refuse(CommandBatch batch, Runnable refusal) {
+    refuseStale(() -> awaitingTime.refuse(batch, refusal));
+  }
+
+  /** Like {@link #refuse}, for a batch that would not have waited for the log's time. */
+  public void refuseStale(Runnable refusal) {
+    parallelReads.addRefusal(
+        () -> {
+          refusal.run();
+          replies.flush();
+        });
+  }
+
+  /** Whether reads wait for an entry that moves the log's time forward. Any thread. */
+  public boolean isTimeWanted() {
+    return awaitingTime.isTimeWanted();
+  }
+
+  /** Gives up each batch that waits for log time, from its first unanswered operation on. */
+  public void failAwaitingTime(ObjIntConsumer<CommandBatch> failure) {
+    awaitingTime.failAll(failure);
+  }
+
+  /** Any thread. */
+  public LongReadCounts longReadCounts() {
+    return longReads.counts();
+  }
+
+  /**
+   * Opens the current state for another thread, between two entries.
+   *
+   * @param check runs regularly on that thread while it reads, and may throw
+   */
+  public StateView openView(Runnable check) {
+    StateView view = new StateView(state, check, views::remove);
+    views.add(view);
+    return view;
+  }
+
+  /** Ends the reads on other threads, before the store is closed. */
+  public void stopReaders() {
+    longReads.endAll();
+    parallelReads.endAll();
+    views.forEach(StateView::end);
+  }
+
+  // ---- For the state machine ----
+
+  /** Lets batches hold PUBLISH and the other commands that involve all nodes. */
+  public void attachTo(MessageExchange exchange) {
+    batchReads.attachTo(exchange);
+  }
+
+  /** Runs a read at its place in an entry, or for a blocked client. It waits for no log time. */
+  public void executeOne(CommandBatch batch, int operation) {
+    batchReads.read(batch, operation, false);
+  }
+
+  /** Runs a read in an entry's format, without counting it. Returns false if it is a long read. */
+  public boolean tryReadNow(CommandSpec spec, byte[] command, ReplySink reply) {
+    return batchReads.tryReadNow(spec, command, reply);
+  }
+
+  /** Runs an intact entry. While pages are cold, it first requests those of the entry's keys. */
+  public void withReadAhead(byte[] payload, @Nullable EntryProposal proposal, Runnable entry) {
+    coldPages.apply(payload, proposal, entry);
+  }
+
+  /** Runs a client's reads that wait for memory, so that they do not see its write. */
+  public void beforeWriteOf(Client client) {
+    batchReads.awaitingMemory().runAllOf(client);
+  }
+
+  /** The state or its horizon has changed. */
+  public void onChanged() {
+    batchReads.forgetPast();
+  }
+
+  /** An entry was applied, which may have moved the log's time. */
+  public void onApplied() {
+    awaitingTime.onApplied();
+  }
+
+  /** The state was replaced. Reads that wait for memory may run on the new one. */
+  public void onLoaded() {
+    batchReads.forgetPast();
+    batchReads.awaitingMemory().runWhatMay();
+  }
+
+  /** Whether any read waits for log time or for memory. */
+  public boolean hasWaiting() {
+    return isTimeWanted() || !batchReads.awaitingMemory().isEmpty();
+  }
+}

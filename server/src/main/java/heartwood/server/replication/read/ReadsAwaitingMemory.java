@@ -1,0 +1,120 @@
+package heartwood.server.replication.read;
+
+import heartwood.server.replication.Client;
+import heartwood.server.replication.CommandBatch;
+import heartwood.server.replication.DeferredReply;
+import heartwood.server.replication.Replies;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads that wait until their client has received its earlier replies. Replies can be a thousand
+ * times larger than the requests, so without this wait they could fill the memory. Confined to the
+ * apply thread, which never blocks.
+ *
+ * <p>A late read sees the state at the time when it runs. That is correct, because a read may take
+ * effect at any moment before its answer. Two rules keep the order. First, reads of one client run
+ * in the order in which they were sent, so all reads after a late one are late, too. Second, a read
+ * must not see a later write of its client. So before such a write runs, {@link #runAllOf} runs the
+ * waiting reads, even if there is no room. {@link Replies#defer} keeps the replies in order.
+ */
+final class ReadsAwaitingMemory {
+  /** Runs a read and ends its reply. */
+  interface Runner {
+    void run(Late read);
+  }
+
+  /**
+   * A read that waits.
+   *
+   * @param isStale whether remaining times are counted from this node's clock
+   */
+  record Late(CommandBatch batch, int operation, boolean isStale, DeferredReply reply) {}
+
+  private final Replies replies;
+  private final LongReads longReads;
+  private final Runner runner;
+  private final Map<Client, Deque<Late>> waiting = new LinkedHashMap<>();
+
+  ReadsAwaitingMemory(Replies replies, LongReads longReads, Runner runner) {
+    this.replies = replies;
+    this.longReads = longReads;
+    this.runner = runner;
+    replies.onRoom(this::runWhatMay);
+    longReads.onAnswered(this::runWhatMay);
+  }
+
+  /** Whether a read of this client must wait, for earlier reads or for room. */
+  boolean mustWait(Client client) {
+    if (!waiting.isEmpty() && waiting.containsKey(client)) {
+      return true;
+    }
+    if (mayRun(client)) {
+      return false;
+    }
+    // Register before the second check, or a reply received in between would be missed.
+    replies.awaitRoom();
+    return !mayRun(client);
+  }
+
+  /**
+   * Whether a read of this client may run now. The size of a long read's reply is unknown until
+   * that read has ended, so later reads wait for it.
+   */
+  private boolean mayRun(Client client) {
+    return replies.hasRoom(client) && !longReads.isReading(client);
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  void add(CommandBatch batch, int operation, boolean isStale) {
+    Client client = batch.client(operation);
+    DeferredReply reply = replies.defer(client, batch.version(operation));
+    waiting
+        .computeIfAbsent(client, key -> new ArrayDeque<>())
+        .addLast(new Late(batch, operation, isStale, reply));
+  }
+
+  /** Runs the reads of clients that have room again, in turns. */
+  void runWhatMay() {
+    boolean hasRun = true;
+    while (hasRun && !waiting.isEmpty()) {
+      replies.awaitRoom();
+      hasRun = false;
+      List<Client> clients = new ArrayList<>(waiting.keySet());
+      for (Client client : clients) {
+        if (client.isGone() || mayRun(client)) {
+          runFirst(client);
+          hasRun = true;
+        }
+      }
+    }
+  }
+
+  /**
+   * Runs all waiting reads of a client whose next operation is a write, so that they do not see it.
+   */
+  void runAllOf(Client client) {
+    while (!waiting.isEmpty() && waiting.containsKey(client)) {
+      runFirst(client);
+    }
+  }
+
+  private void runFirst(Client client) {
+    Deque<Late> reads = waiting.get(client);
+    if (reads == null) {
+      return;
+    }
+    Late read = reads.removeFirst();
+    if (reads.isEmpty()) {
+      waiting.remove(client);
+    }
+    runner.run(read);
+  }
+}

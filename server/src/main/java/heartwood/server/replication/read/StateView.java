@@ -1,0 +1,62 @@
+package heartwood.server.replication.read;
+
+import heartwood.server.command.CommandException;
+import heartwood.server.keyspace.CommandContext;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.replication.CurrentState;
+import java.util.function.Consumer;
+
+/**
+ * The state at one revision, with its history, for work that takes minutes. The apply thread opens
+ * it. One other thread reads it, and must close it. Until then, the store can reuse no pages.
+ */
+public final class StateView implements AutoCloseable {
+  private static final int ROWS_A_CHECK = 256;
+
+  private final Runnable check;
+  private final Consumer<StateView> onClosed;
+  private final ReaderSnapshot snapshot;
+  private final CommandContext context;
+  private volatile boolean isEnded;
+  private int rows;
+
+  /**
+   * @param check runs regularly while rows are read, and may throw to end the reading
+   */
+  StateView(CurrentState state, Runnable check, Consumer<StateView> onClosed) {
+    this.check = check;
+    this.onClosed = onClosed;
+    snapshot = new ReaderSnapshot(state, state.store().snapshot(this::onRow));
+    context = new CommandContext(state.stampMillis(), 0, state.revision());
+  }
+
+  /** Begins to read. A read throws a {@link CommandException} if the store must be closed. */
+  public Keyspace begin() {
+    snapshot.keyspace().begin(snapshot.rows(), context);
+    return snapshot.keyspace();
+  }
+
+  private void onRow() {
+    if (++rows % ROWS_A_CHECK == 0) {
+      if (isEnded) {
+        throw new CommandException(ReadLimit.REPLACED);
+      }
+      check.run();
+    }
+  }
+
+  /** Makes the reader stop, and blocks until it has closed this view. Apply thread. */
+  void end() {
+    isEnded = true;
+    snapshot.awaitClosed();
+  }
+
+  @Override
+  public void close() {
+    try {
+      snapshot.close();
+    } finally {
+      onClosed.accept(this);
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package heartwood.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** A client has not taken its replies: its reads wait, and everything keeps its order. */
+class ReadsAwaitingMemoryTest {
+  private final DispatchRig rig = new DispatchRig().lead();
+  private final ScriptedClient client = rig.client();
+  private final ScriptedClient other = rig.client();
+
+  private String ask(String command) {
+    other.heard.clear();
+    other.send(command);
+    rig.settle();
+    return other.heard.get(0);
+  }
+
+  @Test
+  void readsAreDeferredUntilTheClientConsumesEarlierReplies() {
+    ask("SET k 1");
+    rig.replies.full(client, true);
+    client.send("GET k", "TIME", "STRLEN k", "NO SUCH", "GET k");
+    rig.settle();
+    assertThat(client.heard).isEmpty();
+    assertThat(ask("GET k")).as("nobody else waits").isEqualTo("$1 1");
+
+    rig.replies.full(client, false);
+    rig.settle();
+    assertThat(client.heard).hasSize(5);
+    assertThat(client.heard.get(0)).isEqualTo("$1 1");
+    assertThat(client.heard.get(1)).startsWith("-ERR internal error");
+    assertThat(client.heard.get(2)).isEqualTo(":1");
+    assertThat(client.heard.get(3)).startsWith("-ERR unknown command 'NO'");
+    assertThat(client.heard.get(4)).isEqualTo("$1 1");
+  }
+
+  @Test
+  void aReadDoesNotSeeWhatItsClientWroteAfterIt() {
+    client.send("SET k 1");
+    rig.replies.full(client, true);
+    client.send("GET k", "SET k 2", "GET k");
+    rig.settle();
+    assertThat(client.heard).containsExactly("+OK", "$1 1", "+OK");
+
+    rig.replies.full(client, false);
+    rig.settle();
+    assertThat(client.heard).containsExactly("+OK", "$1 1", "+OK", "$1 2");
+  }
+
+  /** What is told without being run has its place too. */
+  @Test
+  void laterErrorDoesNotOvertakeADeferredRead() {
+    ask("SET k 1");
+    rig.replies.full(client, true);
+    client.send("GET k");
+    rig.settle();
+    rig.isPeerUp = false;
+    rig.leaderWaitMillis = 0;
+    client.send("STRLEN k");
+    rig.settle();
+    rig.follow();
+    assertThat(client.heard).isEmpty();
+
+    rig.replies.full(client, false);
+    rig.settle();
+    assertThat(client.heard).hasSize(2);
+    assertThat(client.heard.get(0)).isEqualTo("$1 1");
+    assertThat(client.heard.get(1)).startsWith("-MOVED");
+  }
+
+  @Test
+  void deferredReadCanAlsoBeALongRead() {
+    StringBuilder fill = new StringBuilder("HSET big");
+    for (int i = 0; i < 2000; i++) {
+      fill.append(" f").append(i).append(" v");
+    }
+    ask(fill.toString());
+    rig.replies.full(client, true);
+    client.send("HGETALL big", "HKEYS big", "HLEN big");
+    rig.settle();
+    assertThat(rig.longReads().begun()).isZero();
+
+    rig.replies.full(client, false);
+    rig.settle();
+    assertThat(client.heard).hasSize(3);
+    assertThat(client.heard.get(0)).startsWith("*4000 ");
+    assertThat(client.heard.get(1)).startsWith("*2000 ");
+    assertThat(client.heard.get(2)).isEqualTo(":2000");
+  }
+
+  @Test
+  void deferredReadsOfADisconnectedClientAreDropped() {
+    rig.replies.full(client, true);
+    client.send("GET k", "GET k");
+    rig.settle();
+    client.isGone = true;
+    rig.replies.full(other, false); // Somebody has taken something.
+    rig.settle();
+    assertThat(client.heard).isEmpty();
+    assertThat(client.unansweredCount()).isZero();
+  }
+
+  /** Replies to these cannot wait: few are on their way until their size is known. */
+  @Test
+  void newClientStartsWithASmallWindowOfNonDeferrableCommands() {
+    rig.isDiskStuck = true;
+    client.send("SET k 1");
+    for (int i = 0; i < 100; i++) {
+      client.send("GET k");
+    }
+    rig.settle();
+    assertThat(client.unansweredCount()).isLessThan(10);
+    other.send("SET j 1", "SET j 2", "SET j 3", "SET j 4", "SET j 5", "SET j 6", "SET j 7");
+    rig.settle();
+    assertThat(other.unansweredCount()).as("what is answered with OK").isEqualTo(7);
+
+    rig.isDiskStuck = false;
+    rig.settle();
+    assertThat(client.heard).hasSize(101).endsWith("$1 1");
+  }
+}
