@@ -298,7 +298,7 @@ final class NodeCore {
             data.log(),
             ListenAddress.hasPeers(config.current()),
             engine::clusterVersion));
-    PubSubCommands.register(table, engine.exchange().hub());
+    PubSubCommands.register(table, engine.exchange().registry());
     BackupCommands.register(table, backups);
     DefragCommand.register(table, defrag::tryBegin);
     TrackingCommands.register(table, engine.trackingTable(), network.clients());
@@ -321,10 +321,10 @@ final class NodeCore {
     data.noteServing();
     await(threads.raft(), engine::beginLeaderWait);
     diskSpace.start();
-    diskSpace.repeat(quota::look);
-    diskSpace.repeat(checkpoints::look);
-    diskSpace.repeat(defrag::look);
-    diskSpace.repeat(data.files()::look);
+    diskSpace.repeat(quota::refresh);
+    diskSpace.repeat(checkpoints::refresh);
+    diskSpace.repeat(defrag::refresh);
+    diskSpace.repeat(data.files()::refresh);
     scrub.start();
     awaitVersionIfAlone();
     network.listen(self, config.current());
@@ -376,7 +376,7 @@ final class NodeCore {
     notifications.tick();
     network.tick();
     backups.tick(network.clients());
-    contacts.look(network.transport()::isConnected);
+    contacts.refresh(network.transport()::isConnected);
     transfer.giveWay(diskSpace.isLow());
   }
 

@@ -25,7 +25,7 @@ final class NotificationFeed {
   private final LeadershipView leadership;
   private final RaftNode node;
   private final LiveConfig config;
-  private final NotificationPublisher events;
+  private final NotificationPublisher publisher;
 
   private boolean isAsked;
 
@@ -39,7 +39,7 @@ final class NotificationFeed {
     this.leadership = leadership;
     this.node = node;
     this.config = config;
-    events =
+    publisher =
         new NotificationPublisher(
             exchange, state::revision, config.get(Directives.NOTIFY_KEYSPACE_EVENTS));
   }
@@ -53,7 +53,7 @@ final class NotificationFeed {
 
   /** Apply thread. */
   private void take(KeyEventFlags flags) {
-    events.flags(flags);
+    publisher.flags(flags);
     try {
       config.set(Map.of(KeyEventFlags.NAME, flags.toString()));
     } catch (ConfigChangeException e) {
@@ -71,7 +71,7 @@ final class NotificationFeed {
         new ReadRequest() {
           @Override
           public void ready() {
-            state.listeners().onEvents(events);
+            state.listeners().onEvents(publisher);
           }
 
           @Override

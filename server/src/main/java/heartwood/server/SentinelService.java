@@ -76,7 +76,7 @@ final class SentinelService {
    * @param node the node's services, with the client registry of the sentinel port
    */
   void register(NodeServices node) {
-    PubSubCommands.registerSubscribing(service.commands(), service.hub());
+    PubSubCommands.registerSubscribing(service.commands(), service.registry());
     NodeCommands.registerAtSentinel(service.commands(), node, choice);
   }
 
@@ -85,7 +85,7 @@ final class SentinelService {
     IsolationDetector.Disconnect which = isolation.tick(present);
     network.setSentinelIsolated(isolation.isIsolated());
     maybeDisconnect(which);
-    if (choice.look(configuration)) {
+    if (choice.refresh(configuration)) {
       network.transport().sendGossip();
     }
     NodeId node = choice.node();
@@ -113,7 +113,9 @@ final class SentinelService {
     String payload =
         String.join(
             " ", config.get(Directives.SENTINEL_MASTER_NAME), plainAddress(from), plainAddress(to));
-    service.hub().deliver(new Message(false, SWITCH, payload.getBytes(StandardCharsets.UTF_8)));
+    service
+        .registry()
+        .deliver(new Message(false, SWITCH, payload.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static String plainAddress(Member member) {

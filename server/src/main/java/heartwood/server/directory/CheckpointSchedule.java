@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /**
  * Decides how much a node writes between two checkpoints: lets the overlay and the log grow with
  * the data, limits the replay after a crash, and checkpoints and trims the log when the node is
- * idle. One thread calls {@link #look}; any thread may call the rest.
+ * idle. One thread calls {@link #refresh}; any thread may call the rest.
  */
 public final class CheckpointSchedule {
   private final Supplier<ServerConfig> config;
@@ -47,7 +47,7 @@ public final class CheckpointSchedule {
   }
 
   /** Called about twice a second. */
-  public void look() {
+  public void refresh() {
     VersionedStore present = store.get();
     int replaySeconds = config.get().get(Directives.REPLAY_MAX_SECONDS);
     present.limitOverlays(overlayBytes.getAsLong(), TimeUnit.SECONDS.toNanos(replaySeconds));

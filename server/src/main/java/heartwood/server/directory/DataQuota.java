@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Enforces {@code max-data-bytes}: above it, a leader refuses commands that add data. It does so
  * before it logs them, because the size of the state differs a little between nodes. One thread
- * calls {@link #look}; the other methods are thread-safe.
+ * calls {@link #refresh}; the other methods are thread-safe.
  *
  * <p>Only pages in the state's file count. Writes in memory take more space than they will on disk,
  * so they would cause refusals that the next checkpoint proves wrong. If they might reach the
@@ -46,7 +46,7 @@ public final class DataQuota {
   }
 
   /** Measures the state. */
-  public void look() {
+  public void refresh() {
     long bytes = storedBytes.getAsLong();
     if (bytes > 0) { // Otherwise a snapshot is replacing the file.
       dataBytes = bytes;

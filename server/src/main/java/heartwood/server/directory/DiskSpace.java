@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class DiskSpace implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(DiskSpace.class);
 
-  private static final long LOOK_MILLIS = 500;
-  private static final long SHORTEST_LOOK_MILLIS = 10;
+  private static final long REFRESH_MILLIS = 500;
+  private static final long MIN_REFRESH_MILLIS = 10;
 
   /**
    * The write speed of a fast disk, used to schedule the next check. The less room there is above
@@ -54,7 +54,7 @@ public final class DiskSpace implements AutoCloseable {
    * The number of checks in which disk usage must not grow before a checkpoint is requested. While
    * the disk fills up, a checkpoint might take the last free space.
    */
-  private static final int STEADY_LOOKS = 4;
+  private static final int STEADY_REFRESHES = 4;
 
   /** The part of the mark that must be free outside the state's file. */
   private static final int RESERVE = 8;
@@ -81,7 +81,7 @@ public final class DiskSpace implements AutoCloseable {
   private long lastFreeBytes = Long.MAX_VALUE;
 
   /** The number of checks since the disk last became fuller. Confined to the thread. */
-  private int steadyLooks;
+  private int steadyRefreshes;
 
   /**
    * @param minFreeBytes the mark, or 0 for none
@@ -124,26 +124,26 @@ public final class DiskSpace implements AutoCloseable {
           }
         },
         0,
-        LOOK_MILLIS,
+        REFRESH_MILLIS,
         TimeUnit.MILLISECONDS);
   }
 
   private void lookAgainAndAgain() {
-    long millis = LOOK_MILLIS;
+    long millis = REFRESH_MILLIS;
     try {
-      long spareBytes = look(DiskFault.freeBytes(directory));
-      millis = isLow() ? LOOK_MILLIS : spareBytes / MAX_BYTES_PER_MILLI;
+      long spareBytes = refresh(DiskFault.freeBytes(directory));
+      millis = isLow() ? REFRESH_MILLIS : spareBytes / MAX_BYTES_PER_MILLI;
     } catch (RuntimeException | Error e) { // Without a next check, a refusal would never end.
       logger.warn("disk space check failed, will retry dir={}", directory, e);
     }
     thread.schedule(
         this::lookAgainAndAgain,
-        Math.max(SHORTEST_LOOK_MILLIS, Math.min(LOOK_MILLIS, millis)),
+        Math.max(MIN_REFRESH_MILLIS, Math.min(REFRESH_MILLIS, millis)),
         TimeUnit.MILLISECONDS);
   }
 
   /** Updates the status from the given free disk space, and returns the room above the mark. */
-  long look(long freeDiskBytes) {
+  long refresh(long freeDiskBytes) {
     long mark = minFreeBytes.getAsLong();
     boolean wasLow = isLow();
     long wanted = wasLow ? mark + mark / MARGIN : mark;
@@ -154,9 +154,9 @@ public final class DiskSpace implements AutoCloseable {
     boolean isLow = mark > 0 && (freeBytes < reserve(mark) || roomBytes < wanted);
     isTight = freeDiskBytes < TIGHT * mark;
     whyLow = isLow ? why(freeDiskBytes, mapBytes, state.reusableBytes(), mark) : null;
-    steadyLooks = freeBytes < lastFreeBytes ? 0 : steadyLooks + 1;
+    steadyRefreshes = freeBytes < lastFreeBytes ? 0 : steadyRefreshes + 1;
     lastFreeBytes = freeBytes;
-    if (isLow && steadyLooks >= STEADY_LOOKS && roomBytes >= mark / RESERVE) {
+    if (isLow && steadyRefreshes >= STEADY_REFRESHES && roomBytes >= mark / RESERVE) {
       freePages.run(); // With less room than required above, the checkpoint itself might not fit.
     }
     long spareBytes = Math.min(roomBytes - mark, freeBytes - reserve(mark));

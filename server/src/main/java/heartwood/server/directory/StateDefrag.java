@@ -82,7 +82,7 @@ public final class StateDefrag implements AutoCloseable {
       long reservedBytes = minFreeBytes.getAsLong() + store.get().overlayLimitBytes();
       freedBytes = files.defragment(reservedBytes, progress);
       await(files::closeFormerFiles, progress);
-      look();
+      refresh();
       logger.info(
           "defragmentation finished node={} freedBytes={} durationMs={}",
           node,
@@ -130,7 +130,7 @@ public final class StateDefrag implements AutoCloseable {
   }
 
   /** Measures the free pages and the progress. Called regularly. */
-  public void look() {
+  public void refresh() {
     DefragProgress progress;
     synchronized (this) {
       progress = running;

@@ -82,7 +82,7 @@ public final class StateFiles implements AutoCloseable {
             "the state is blank: it has no record of an applied index");
       }
       tables.open(VersionedStore.CURRENT_TABLE); // Its size counts for the replay already.
-      preload.look();
+      preload.refresh();
       VersionedStore opened =
           VersionedStore.open(
               tables, Keyspace.rowKinds(), overlayBytes(), durableLogIndex, preload);
@@ -182,8 +182,8 @@ public final class StateFiles implements AutoCloseable {
   }
 
   /** Checks whether the state's file fits into memory. Called regularly. */
-  public void look() {
-    preload.look();
+  public void refresh() {
+    preload.refresh();
   }
 
   /** The remaining room in the state's file. Never blocks. */

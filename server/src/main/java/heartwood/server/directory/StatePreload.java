@@ -61,7 +61,7 @@ final class StatePreload implements Preloader {
   }
 
   /** Measures the file and the memory. Called regularly. */
-  void look() {
+  void refresh() {
     long bytes = file.get().usedBytes();
     fileBytes = bytes;
     isPossible = bytes > 0 && bytes <= cacheBytes.getAsLong();

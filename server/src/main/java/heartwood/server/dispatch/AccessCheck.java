@@ -38,27 +38,27 @@ public final class AccessCheck {
   private final Logins logins;
   private final Users users;
   private final AppliedView applied;
-  private final LeaderWait clock;
+  private final LeaderWait leaderWait;
   private final HeldClients held;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final TransactionPath transactions;
   private final UserChangePath changes;
 
   AccessCheck(
       Logins logins,
       AppliedView applied,
-      LeaderWait clock,
+      LeaderWait leaderWait,
       HeldClients held,
-      LocalReplies answers,
+      LocalReplies localReplies,
       TransactionPath transactions,
       UserChangePath changes) {
     this.changes = changes;
     this.logins = logins;
     this.users = logins.users();
     this.applied = applied;
-    this.clock = clock;
+    this.leaderWait = leaderWait;
     this.held = held;
-    this.answers = answers;
+    this.localReplies = localReplies;
     this.transactions = transactions;
   }
 
@@ -88,8 +88,8 @@ public final class AccessCheck {
     Standing standing = logins.spread().standing();
     boolean isAboutNode = spec.action() instanceof OnConnection && !isLogin;
     if (standing == Standing.UNINITIALIZED || (standing == Standing.BEHIND && !isAboutNode)) {
-      long waitMillis = Math.max(MIN_WAIT_MILLIS, clock.maxMillis());
-      if (client.userState().waitNanos(clock.nowNanos())
+      long waitMillis = Math.max(MIN_WAIT_MILLIS, leaderWait.maxMillis());
+      if (client.userState().waitNanos(leaderWait.nowNanos())
           < TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
         held.holdBriefly(client);
         return Outcome.HELD;
@@ -134,7 +134,7 @@ public final class AccessCheck {
       return null;
     }
     return users.table().isLater(client.userNumber())
-        ? answers.giveBack(client, spec)
+        ? localReplies.giveBack(client, spec)
         : check(client, spec, request);
   }
 

@@ -44,8 +44,8 @@ public final class Admission {
 
   private final CommandTable table;
   private final AppliedView applied;
-  private final PendingBytes backlog;
-  private final LocalReplies answers;
+  private final PendingBytes pendingBytes;
+  private final LocalReplies localReplies;
   private final TransactionPath transactions;
   private final ClientPause pause;
   private final LeadershipView leadership;
@@ -57,14 +57,14 @@ public final class Admission {
       AppliedView applied,
       ClientPause pause,
       LeadershipView leadership,
-      PendingBytes backlog,
+      PendingBytes pendingBytes,
       AccessCheck access,
-      LocalReplies answers,
+      LocalReplies localReplies,
       TransactionPath transactions) {
     this.table = table;
     this.applied = applied;
-    this.backlog = backlog;
-    this.answers = answers;
+    this.pendingBytes = pendingBytes;
+    this.localReplies = localReplies;
     this.transactions = transactions;
     this.pause = pause;
     this.leadership = leadership;
@@ -82,7 +82,7 @@ public final class Admission {
     boolean isOverLimit =
         unanswered >= MAX_UNANSWERED
             || client.inFlight().bytes() >= MAX_UNANSWERED_BYTES
-            || (unanswered > 0 && backlog.isCrowded());
+            || (unanswered > 0 && pendingBytes.isCrowded());
     boolean isBehindAnother =
         client.inFlight().hasReturned() || client.isAsking() || client.isWaitingForElements();
     return isOverLimit
@@ -106,7 +106,7 @@ public final class Admission {
     ClientState state = client.state();
     if (spec == null) {
       client.transaction().spoil();
-      return answers.error(
+      return localReplies.error(
           client, state.isAuthenticated() ? commands.unknown(request) : ErrorReplies.NO_AUTH);
     }
     Outcome early = access.awaitUsers(client, spec, request);
@@ -140,8 +140,8 @@ public final class Admission {
     boolean isDiscard = isWord(request, "discard");
     Outcome outcome =
         isDiscard
-            ? answers.ok(client)
-            : answers.error(client, isExec ? TransactionPath.ABORTED : MULTI_REFUSED);
+            ? localReplies.ok(client)
+            : localReplies.error(client, isExec ? TransactionPath.ABORTED : MULTI_REFUSED);
     if (outcome == Outcome.TAKEN && (isExec || isDiscard)) {
       client.refusedMulti().end();
     }
@@ -223,10 +223,10 @@ public final class Admission {
    */
   private Outcome refuseForVersion(DispatchedClient client, CommandSpec spec, Request request) {
     if (client.isForwarded()) {
-      return answers.giveBack(client, spec);
+      return localReplies.giveBack(client, spec);
     }
     client.transaction().spoil();
-    Outcome outcome = answers.reject(client, spec, ErrorReplies.needsVersion(spec));
+    Outcome outcome = localReplies.reject(client, spec, ErrorReplies.needsVersion(spec));
     if (outcome == Outcome.TAKEN && isWord(request, "multi")) {
       client.refusedMulti().begin(System.nanoTime());
     }

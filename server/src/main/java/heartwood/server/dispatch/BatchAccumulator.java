@@ -18,8 +18,8 @@ final class BatchAccumulator {
   private CommandBatch reads = new CommandBatch();
   private CommandBatch boundedReads = new CommandBatch();
   private CommandBatch localReads = new CommandBatch();
-  private final ReadReplyOrder readLine = new ReadReplyOrder();
-  private final ReadReplyOrder boundedReadLine = new ReadReplyOrder();
+  private final ReadReplyOrder readOrder = new ReadReplyOrder();
+  private final ReadReplyOrder boundedReadOrder = new ReadReplyOrder();
   private boolean isHandOverDue;
 
   BatchAccumulator(LoopThreads threads, Routes routes) {
@@ -60,7 +60,7 @@ final class BatchAccumulator {
     if (localReads.count() > 0) {
       CommandBatch batch = localReads;
       localReads = new CommandBatch();
-      threads.apply().execute(() -> routes.ends().read(batch, Reads.Mode.STALE));
+      threads.apply().execute(() -> routes.completion().read(batch, Reads.Mode.STALE));
     }
     // This is decided here and not on the raft loop, because an empty batch stays with this loop.
     boolean hasLog = log.count() > 0;
@@ -76,11 +76,11 @@ final class BatchAccumulator {
       log = new CommandBatch();
     }
     if (hasReads) {
-      reads.join(readLine);
+      reads.join(readOrder);
       reads = new CommandBatch();
     }
     if (hasBoundedReads) {
-      boundedReads.join(boundedReadLine);
+      boundedReads.join(boundedReadOrder);
       boundedReads = new CommandBatch();
     }
     threads

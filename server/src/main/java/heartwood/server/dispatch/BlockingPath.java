@@ -31,7 +31,7 @@ final class BlockingPath {
   private final Routes routes;
   private final CommandObserver observer;
   private final LeaderWait leaderWait;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final HeldClients held;
   private final Forwarding forwarding;
 
@@ -40,14 +40,14 @@ final class BlockingPath {
       CommandObserver observer,
       LeaderWait leaderWait,
       LoopThreads threads,
-      LocalReplies answers,
+      LocalReplies localReplies,
       HeldClients held,
       Forwarding forwarding) {
     this.threads = threads;
     this.routes = routes;
     this.observer = observer;
     this.leaderWait = leaderWait;
-    this.answers = answers;
+    this.localReplies = localReplies;
     this.held = held;
     this.forwarding = forwarding;
   }
@@ -67,7 +67,7 @@ final class BlockingPath {
     try {
       asked = read(spec, arguments);
     } catch (CommandException e) {
-      return answers.reject(client, spec, e.reply());
+      return localReplies.reject(client, spec, e.reply());
     }
     long now = leaderWait.nowNanos();
     client
@@ -104,7 +104,7 @@ final class BlockingPath {
       DispatchedClient client, CommandSpec spec, Request request, TransactionPath.Route route) {
     BlockedState wait = client.blocked();
     if (wait.ending == Ending.ERROR) {
-      return answers.error(client, ErrorReplies.UNBLOCKED);
+      return localReplies.error(client, ErrorReplies.UNBLOCKED);
     }
     Arguments arguments = Arguments.from(request);
     long restMillis = wait.restMillis(leaderWait.nowNanos());

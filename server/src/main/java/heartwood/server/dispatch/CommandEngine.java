@@ -68,7 +68,7 @@ public final class CommandEngine {
   private final NodeClock clock;
   private final EngineThreads threads;
   private final DispatchSettings settings;
-  private final FreeSpace room;
+  private final FreeSpace freeSpace;
   private final LeadershipView leadership;
   private final LeaderWait leaderWait;
   private final LogClock logClock;
@@ -78,9 +78,9 @@ public final class CommandEngine {
   private final Logins logins;
   private final MessageExchange exchange;
   private final TrackingTable trackingTable;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
   private final WritePath writes;
-  private final SweepThrottle sweepPace;
+  private final SweepThrottle sweepThrottle;
 
   private RaftNode node;
   private Routes routes;
@@ -110,7 +110,7 @@ public final class CommandEngine {
       NodeClock clock,
       EngineThreads threads,
       DispatchSettings settings,
-      FreeSpace room,
+      FreeSpace freeSpace,
       long seed,
       Consumer<Throwable> onStateFailure) {
     this.self = self;
@@ -119,7 +119,7 @@ public final class CommandEngine {
     this.clock = clock;
     this.threads = threads;
     this.settings = settings;
-    this.room = room;
+    this.freeSpace = freeSpace;
     leadership = new LeadershipView(clock.monotonicNanos());
     leaderWait = new LeaderWait(clock, settings.leaderWaitMillis());
     pause = new ClientPause(clock::monotonicNanos);
@@ -148,16 +148,16 @@ public final class CommandEngine {
     leadership.onChange(this::maybeInvalidateAll);
     logClock.reached(state.stampMillis());
     state.applied().onProgress(() -> logClock.reached(state.applied().present().stampMillis()));
-    ends = new BatchCompletion(state.reads(), replies, observer, leadership);
+    completion = new BatchCompletion(state.reads(), replies, observer, leadership);
     writes =
         new WritePath(
             threads.apply(),
             logClock::millis,
             () -> state.store().isFull(),
             state.applied()::clusterVersion,
-            ends,
+            completion,
             seed);
-    sweepPace = new SweepThrottle(state);
+    sweepThrottle = new SweepThrottle(state);
     node = null;
     routes = null;
     logTimeAdvancer = null;
@@ -193,10 +193,11 @@ public final class CommandEngine {
     Executor raftLoop = threads.raftLoop();
     Executor apply = threads.apply();
     BlockedClients blocked =
-        new BlockedClients(newNode, raftLoop, apply, ends, writes, state, table);
+        new BlockedClients(newNode, raftLoop, apply, completion, writes, state, table);
     writes.attachTo(newNode, blocked);
     logTimeAdvancer =
-        new LogTimeAdvancer(newNode, writes, apply, ends, state.reads()::isTimeWanted, leaderWait);
+        new LogTimeAdvancer(
+            newNode, writes, apply, completion, state.reads()::isTimeWanted, leaderWait);
     upgrade =
         new ClusterUpgrade(
             self,
@@ -206,22 +207,23 @@ public final class CommandEngine {
             settings.maxClusterVersion(),
             settings.maxBudgetBytes(),
             clock::monotonicNanos);
-    ReadPath reads = new ReadPath(newNode, apply, ends, settings.readsAtFollowers(), leaderWait);
+    ReadPath reads =
+        new ReadPath(newNode, apply, completion, settings.readsAtFollowers(), leaderWait);
     routes =
         new Routes(
             writes,
             reads,
             new BoundedStaleness(
-                newNode, clock, raftLoop, apply, ends, settings.maxStalenessMillis()),
-            new ReplicationWaits(newNode, self, clock, raftLoop, apply, ends),
+                newNode, clock, raftLoop, apply, completion, settings.maxStalenessMillis()),
+            new ReplicationWaits(newNode, self, clock, raftLoop, apply, completion),
             blocked,
             new FeedWaits(state.feeds(), reads, apply, clock.monotonicNanos()),
             new SliceQueue(
                 table.requireId(SlicedRewind.SLICE),
                 step -> raftLoop.execute(() -> writes.submit(step)),
-                room::refusal),
-            new MembershipRequests(newNode, self, apply, ends),
-            ends,
+                freeSpace::refusal),
+            new MembershipRequests(newNode, self, apply, completion),
+            completion,
             state.applied());
   }
 
@@ -232,13 +234,13 @@ public final class CommandEngine {
 
   /** Makes the dispatcher for an event loop. */
   public LoopDispatcher dispatcher(
-      Executor loop, Forwarding forwarding, ReplyScratch scratch, PendingBytes backlog) {
+      Executor loop, Forwarding forwarding, ReplyScratch scratch, PendingBytes pendingBytes) {
     return new LoopDispatcher(
         this,
         new LoopThreads(loop, threads.raftLoop(), threads.apply()),
         forwarding,
         scratch,
-        backlog);
+        pendingBytes);
   }
 
   /**
@@ -277,12 +279,12 @@ public final class CommandEngine {
   }
 
   FreeSpace freeSpace() {
-    return room;
+    return freeSpace;
   }
 
   /** On the apply thread, so it runs after the last sweep. */
   private void maybeSweep() {
-    boolean wantsSweep = sweepPace.tryBegin(room.isTight().getAsBoolean());
+    boolean wantsSweep = sweepThrottle.tryBegin(freeSpace.isTight().getAsBoolean());
     threads
         .raftLoop()
         .execute(
@@ -296,7 +298,7 @@ public final class CommandEngine {
 
   /** To be called about once a second, on any thread. */
   public void sample() {
-    logClock.look();
+    logClock.refresh();
     threads.apply().execute(state.statistics()::sample);
   }
 

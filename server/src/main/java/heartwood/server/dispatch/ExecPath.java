@@ -38,19 +38,19 @@ final class ExecPath {
       "ERR A script cannot follow AUTH as another user inside a transaction";
 
   private final TransactionCommands internal;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final LocalCommands local;
   private final TrackingPath tracking;
   private final TransactionPath.Route route;
 
   ExecPath(
       CommandTable table,
-      LocalReplies answers,
+      LocalReplies localReplies,
       LocalCommands local,
       TrackingPath tracking,
       TransactionPath.Route route) {
     this.internal = TransactionCommands.of(table);
-    this.answers = answers;
+    this.localReplies = localReplies;
     this.local = local;
     this.tracking = tracking;
     this.route = route;
@@ -92,7 +92,7 @@ final class ExecPath {
         mayRun = mayRunAfterAuth(client, command);
       }
       if (!mayRun) {
-        command.reply(answers.takeBegun());
+        command.reply(localReplies.takeBegun());
       }
     }
     state.logIn(login);
@@ -109,7 +109,7 @@ final class ExecPath {
    */
   private boolean mayRunAfterAuth(DispatchedClient client, QueuedCommand command) {
     if (command.spec().has(CommandTrait.RUNS_SCRIPT)) {
-      answers.begin(client).error(SCRIPT_AFTER_AUTH);
+      localReplies.begin(client).error(SCRIPT_AFTER_AUTH);
       return false;
     }
     return local.mayRunQueued(client, command.arguments());
@@ -169,11 +169,11 @@ final class ExecPath {
       return Outcome.HELD;
     }
     if (result == NO_REPLIES) { // No internal command has stood for EXEC.
-      answers.begin(client);
-      answers.ran(client, exec, Arguments.of(exec.name()), 0);
+      localReplies.begin(client);
+      localReplies.ran(client, exec, Arguments.of(exec.name()), 0);
     }
     if (!client.isSilent()) {
-      answers.send(client, reply.toByteArray(), reply.size());
+      localReplies.send(client, reply.toByteArray(), reply.size());
     }
     return Outcome.TAKEN;
   }
@@ -185,15 +185,15 @@ final class ExecPath {
         continue;
       }
       if (command.spec().action() instanceof InTransaction) {
-        answers.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
-        answers.ran(client, command.spec(), command.arguments(), 0);
+        localReplies.begin(client).ok(); // UNWATCH: EXEC forgets the keys anyway.
+        localReplies.ran(client, command.spec(), command.arguments(), 0);
       } else if (isDependedOn(command.spec())) {
         local.tryRun(client, command.spec(), command.arguments()); // The plan has allowed it.
       } else if (!local.tryRunQueued(client, command.spec(), command.arguments())) {
         return false;
       }
       client.heldWork().drop();
-      command.reply(answers.takeBegun());
+      command.reply(localReplies.takeBegun());
     }
     return true;
   }

@@ -34,26 +34,26 @@ final class FeedPath {
 
   private final Routes routes;
   private final CommandObserver observer;
-  private final LeaderWait clock;
+  private final LeaderWait leaderWait;
   private final TrackingTable trackingTable;
   private final LoopThreads threads;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final HeldClients held;
 
   FeedPath(
       Routes routes,
       CommandObserver observer,
-      LeaderWait clock,
+      LeaderWait leaderWait,
       TrackingTable trackingTable,
       LoopThreads threads,
-      LocalReplies answers,
+      LocalReplies localReplies,
       HeldClients held) {
     this.routes = routes;
     this.observer = observer;
-    this.clock = clock;
+    this.leaderWait = leaderWait;
     this.trackingTable = trackingTable;
     this.threads = threads;
-    this.answers = answers;
+    this.localReplies = localReplies;
     this.held = held;
   }
 
@@ -72,9 +72,9 @@ final class FeedPath {
     try {
       wait = parser == null ? null : parser.read(arguments);
     } catch (CommandException e) {
-      return answers.reject(client, spec, e.reply());
+      return localReplies.reject(client, spec, e.reply());
     }
-    long now = clock.nowNanos();
+    long now = leaderWait.nowNanos();
     client.inFlight().enter(Lane.WAIT, CommandBatch.commandBytes(request));
     if (wait != null) {
       client.blocked().beginForElements(now, wait.timeoutMillis());
@@ -87,7 +87,7 @@ final class FeedPath {
             batch,
             wait != null,
             deadlineNanos(wait, now),
-            () -> routes.ends().giveBack(List.of(batch)),
+            () -> routes.completion().giveBack(List.of(batch)),
             invalidation(client, spec, arguments));
     threads.raftLoop().execute(() -> routes.feeds().add(reader));
     return Outcome.TAKEN;

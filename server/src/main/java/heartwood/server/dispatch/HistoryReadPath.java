@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 final class HistoryReadPath {
   private final CommandTable table;
   private final LeadershipView leadership;
-  private final LeaderWait clock;
+  private final LeaderWait leaderWait;
   private final SlotRules slots;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final BatchAccumulator accumulator;
   private final HeldClients held;
   private final Forwarding forwarding;
@@ -42,18 +42,18 @@ final class HistoryReadPath {
   HistoryReadPath(
       CommandTable table,
       LeadershipView leadership,
-      LeaderWait clock,
+      LeaderWait leaderWait,
       HistoryReadRouting routing,
       SlotRules slots,
-      LocalReplies answers,
+      LocalReplies localReplies,
       BatchAccumulator accumulator,
       HeldClients held,
       Forwarding forwarding) {
     this.table = table;
     this.leadership = leadership;
-    this.clock = clock;
+    this.leaderWait = leaderWait;
     this.slots = slots;
-    this.answers = answers;
+    this.localReplies = localReplies;
     this.accumulator = accumulator;
     this.held = held;
     this.forwarding = forwarding;
@@ -66,24 +66,24 @@ final class HistoryReadPath {
     try {
       asked = HistoryRead.parse(table, spec, request);
     } catch (CommandException e) {
-      return answers.reject(client, spec, e.reply());
+      return localReplies.reject(client, spec, e.reply());
     }
     String refusal = Admission.refusal(client, asked.spec(), asked.request().count());
     return refusal == null
         ? checkSlots(client, asked)
-        : answers.reject(client, asked.spec(), refusal);
+        : localReplies.reject(client, asked.spec(), refusal);
   }
 
   /** Takes any command of a frozen connection. */
   Outcome frozen(DispatchedClient client, Moment frozenAt, CommandSpec spec, Request request) {
     if (!spec.isRead()) {
-      return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
+      return localReplies.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
     HistoryRead asked;
     try {
       asked = HistoryRead.of(frozenAt, spec, request);
     } catch (CommandException e) {
-      return answers.reject(client, spec, e.reply());
+      return localReplies.reject(client, spec, e.reply());
     }
     return checkSlots(client, asked);
   }
@@ -91,7 +91,7 @@ final class HistoryReadPath {
   private Outcome checkSlots(DispatchedClient client, HistoryRead asked) {
     boolean hasSlots = asked.hasCommand() && !client.isProxied();
     return hasSlots && slots.commonSlot(asked.spec(), asked.request()) == SlotRules.CROSS
-        ? answers.reject(client, asked.spec(), ErrorReplies.CROSS_SLOT)
+        ? localReplies.reject(client, asked.spec(), ErrorReplies.CROSS_SLOT)
         : read(client, asked);
   }
 
@@ -145,12 +145,12 @@ final class HistoryReadPath {
       return add(client, rides ? Lane.LOG : Lane.READ, asked, moment);
     }
     if (client.isForwarded()) {
-      return endWait(client, answers.giveBack(client, asked.spec()));
+      return endWait(client, localReplies.giveBack(client, asked.spec()));
     }
     if (!present.isKnown()) {
       return held.tryHoldForLeader(client, present)
           ? Outcome.HELD
-          : answers.reject(client, asked.spec(), ErrorReplies.NO_LEADER);
+          : localReplies.reject(client, asked.spec(), ErrorReplies.NO_LEADER);
     }
     if (!client.inFlight().canEnter(Lane.FORWARD)
         || !client.inFlight().backpressure().allowsAnother()) {
@@ -185,7 +185,7 @@ final class HistoryReadPath {
 
   private Outcome await(
       DispatchedClient client, HistoryRead asked, String error, AppliedView.Point reached) {
-    if (client.blocked().momentWaitNanos(clock.nowNanos())
+    if (client.blocked().momentWaitNanos(leaderWait.nowNanos())
         >= TimeUnit.MILLISECONDS.toNanos(routing.waitMillis(asked))) {
       return reject(client, asked, error);
     }
@@ -194,7 +194,7 @@ final class HistoryReadPath {
   }
 
   private Outcome reject(DispatchedClient client, HistoryRead asked, String error) {
-    return endWait(client, answers.reject(client, asked.spec(), error));
+    return endWait(client, localReplies.reject(client, asked.spec(), error));
   }
 
   private static Outcome endWait(DispatchedClient client, Outcome outcome) {

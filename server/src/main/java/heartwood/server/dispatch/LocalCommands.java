@@ -28,17 +28,21 @@ final class LocalCommands {
 
   private final Users users;
   private final SlotRules slots;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final HeldClients held;
-  private final HistoryReadPath past;
+  private final HistoryReadPath historyReads;
 
   LocalCommands(
-      Users users, SlotRules slots, LocalReplies answers, HeldClients held, HistoryReadPath past) {
+      Users users,
+      SlotRules slots,
+      LocalReplies localReplies,
+      HeldClients held,
+      HistoryReadPath historyReads) {
     this.users = users;
     this.slots = slots;
-    this.answers = answers;
+    this.localReplies = localReplies;
     this.held = held;
-    this.past = past;
+    this.historyReads = historyReads;
   }
 
   /** Runs a command and sends its reply, after resolving the moment that it names. */
@@ -49,7 +53,7 @@ final class LocalCommands {
     if (spec.hasKeys()
         && !client.isProxied()
         && slots.commonSlot(spec, request) == SlotRules.CROSS) {
-      return answers.reject(client, spec, ErrorReplies.CROSS_SLOT);
+      return localReplies.reject(client, spec, ErrorReplies.CROSS_SLOT);
     }
     Arguments args = Arguments.from(request);
     try {
@@ -58,11 +62,11 @@ final class LocalCommands {
       if (moment != null) {
         EncodedReply result = client.query().end();
         if (result == null) {
-          return past.ask(client, moment);
+          return historyReads.ask(client, moment);
         }
         String error = result.error();
         if (error != null) {
-          return answers.reject(client, spec, error);
+          return localReplies.reject(client, spec, error);
         }
         List<EncodedReply> found = result.elements();
         client
@@ -70,14 +74,14 @@ final class LocalCommands {
             .resolved(new Moment.Resolved(found.get(0).integer(), found.get(1).integer()));
       }
     } catch (CommandException e) {
-      return answers.reject(client, spec, e.reply());
+      return localReplies.reject(client, spec, e.reply());
     }
     if (!tryRun(client, spec, args)) {
       return Outcome.HELD;
     }
     // Confirmations of subscriptions are pushes, which CLIENT REPLY does not switch off.
-    if (!client.isSilent() || (spec.has(CommandFlag.PUBSUB) && !answers.isBegunAnError())) {
-      answers.sendBegun(client);
+    if (!client.isSilent() || (spec.has(CommandFlag.PUBSUB) && !localReplies.isBegunAnError())) {
+      localReplies.sendBegun(client);
     }
     return Outcome.TAKEN;
   }
@@ -93,7 +97,7 @@ final class LocalCommands {
   boolean mayRunQueued(DispatchedClient client, Arguments args) {
     String denial = users.rightsOf(client.userNumber(), client).refusal(args, Rights.Place.MULTI);
     if (denial != null) {
-      answers.begin(client).error(denial);
+      localReplies.begin(client).error(denial);
     }
     return denial == null;
   }
@@ -106,10 +110,10 @@ final class LocalCommands {
     if (!mayRunQueued(client, args)) {
       return false;
     }
-    spec.run(args, client.connection(), answers.begin(client));
-    boolean hasFailed = answers.isBegunAnError();
+    spec.run(args, client.connection(), localReplies.begin(client));
+    boolean hasFailed = localReplies.isBegunAnError();
     if (hasFailed) {
-      answers.ran(client, spec, args, 0);
+      localReplies.ran(client, spec, args, 0);
     }
     return !hasFailed;
   }
@@ -121,16 +125,16 @@ final class LocalCommands {
   boolean tryRun(DispatchedClient client, CommandSpec spec, Arguments args) {
     long begin = System.nanoTime();
     try {
-      spec.run(args, client.connection(), answers.begin(client));
+      spec.run(args, client.connection(), localReplies.begin(client));
     } catch (HeldException later) {
       held.holdBriefly(client);
       return false;
     } catch (RuntimeException e) {
       logger.error("command failed command={}", spec, e);
-      answers.begin(client).error(ErrorReplies.INTERNAL);
+      localReplies.begin(client).error(ErrorReplies.INTERNAL);
     }
     client.state().resolved(null);
-    answers.ran(client, spec, args, System.nanoTime() - begin);
+    localReplies.ran(client, spec, args, System.nanoTime() - begin);
     return true;
   }
 

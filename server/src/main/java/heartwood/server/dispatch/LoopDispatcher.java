@@ -60,13 +60,13 @@ public final class LoopDispatcher implements Dispatcher {
   private final Routes routes;
   private final FreeSpace space;
   private final Forwarding forwarding;
-  private final PendingBytes backlog;
+  private final PendingBytes pendingBytes;
 
   private final BatchAccumulator accumulator;
   private final HeldClients held;
   private final SlotRules slots;
-  private final LocalReplies answers;
-  private final HistoryReadPath past;
+  private final LocalReplies localReplies;
+  private final HistoryReadPath historyReads;
   private final TrackingPath tracking;
   private final TransactionPath transactions;
   private final BlockingPath blocking;
@@ -87,7 +87,7 @@ public final class LoopDispatcher implements Dispatcher {
       LoopThreads threads,
       Forwarding forwarding,
       ReplyScratch scratch,
-      PendingBytes backlog) {
+      PendingBytes pendingBytes) {
     this.threads = threads;
     this.table = engine.table();
     this.observer = engine.observer();
@@ -96,36 +96,61 @@ public final class LoopDispatcher implements Dispatcher {
     this.routes = engine.routes();
     this.space = engine.freeSpace();
     this.forwarding = forwarding;
-    this.backlog = backlog;
+    this.pendingBytes = pendingBytes;
     this.logins = engine.logins();
     AppliedView applied = routes.applied();
     DispatchSettings settings = engine.settings();
     accumulator = new BatchAccumulator(threads, routes);
     held = new HeldClients(threads.loop(), leadership, applied, leaderWait);
     slots = new SlotRules(settings.allowsCrossSlot());
-    answers = new LocalReplies(scratch, accumulator, observer);
+    localReplies = new LocalReplies(scratch, accumulator, observer);
     HistoryReadRouting routing =
         new HistoryReadRouting(applied, engine.logClock()::millis, settings.momentWaitMillis());
-    past =
+    historyReads =
         new HistoryReadPath(
-            table, leadership, leaderWait, routing, slots, answers, accumulator, held, forwarding);
+            table,
+            leadership,
+            leaderWait,
+            routing,
+            slots,
+            localReplies,
+            accumulator,
+            held,
+            forwarding);
     tracking = new TrackingPath(table, engine.trackingTable(), leadership);
-    blocking = new BlockingPath(routes, observer, leaderWait, threads, answers, held, forwarding);
+    blocking =
+        new BlockingPath(routes, observer, leaderWait, threads, localReplies, held, forwarding);
     feeds =
-        new FeedPath(routes, observer, leaderWait, engine.trackingTable(), threads, answers, held);
+        new FeedPath(
+            routes, observer, leaderWait, engine.trackingTable(), threads, localReplies, held);
     sliced = new SlicedPath(table, engine::jobLimits, routes, threads);
-    local = new LocalCommands(logins.users(), slots, answers, held, past);
-    ExecPath exec = new ExecPath(table, answers, local, tracking, this::route);
+    local = new LocalCommands(logins.users(), slots, localReplies, held, historyReads);
+    ExecPath exec = new ExecPath(table, localReplies, local, tracking, this::route);
     transactions =
         new TransactionPath(
-            table, space, applied, leadership, slots, answers, exec, backlog, this::route);
+            table,
+            space,
+            applied,
+            leadership,
+            slots,
+            localReplies,
+            exec,
+            pendingBytes,
+            this::route);
     exemptions = new ScriptExemptions(engine.state(), space, threads.apply());
-    userChanges = new UserChangePath(table, logins, leaderWait, answers, held, this::route);
+    userChanges = new UserChangePath(table, logins, leaderWait, localReplies, held, this::route);
     AccessCheck access =
-        new AccessCheck(logins, applied, leaderWait, held, answers, transactions, userChanges);
+        new AccessCheck(logins, applied, leaderWait, held, localReplies, transactions, userChanges);
     admission =
         new Admission(
-            table, applied, engine.pause(), leadership, backlog, access, answers, transactions);
+            table,
+            applied,
+            engine.pause(),
+            leadership,
+            pendingBytes,
+            access,
+            localReplies,
+            transactions);
   }
 
   /** Takes a decoded command of a client, or holds it: then the client must dispatch it again. */
@@ -183,7 +208,7 @@ public final class LoopDispatcher implements Dispatcher {
     client.onCommand(spec);
     if (!client.ticket().isValidIn(client.inFlight().term())) {
       // The client's node may already have concluded from its log that the command never runs.
-      return answers.giveBack(client, spec);
+      return localReplies.giveBack(client, spec);
     }
     if (admission.isPaused(client, spec, request, exemptions)) {
       held.holdForRetry(client);
@@ -204,12 +229,12 @@ public final class LoopDispatcher implements Dispatcher {
       return userChanges.take(client, spec, action, request);
     }
     if (spec.action() instanceof ReadPast) {
-      return past.at(client, spec, request);
+      return historyReads.at(client, spec, request);
     }
     tracking.beforeRead(client, spec, request);
     Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null) {
-      return past.frozen(client, frozenAt, spec, request);
+      return historyReads.frozen(client, frozenAt, spec, request);
     }
     return FeedPath.takes(client, spec, request)
         ? feeds.take(client, spec, request)
@@ -241,8 +266,8 @@ public final class LoopDispatcher implements Dispatcher {
     if (LocalReplies.mustWait(client) || client.inFlight().hasReturned()) {
       return Outcome.HELD;
     }
-    answers.begin(client).error(message);
-    answers.sendBegun(client);
+    localReplies.begin(client).error(message);
+    localReplies.sendBegun(client);
     return Outcome.TAKEN;
   }
 
@@ -254,7 +279,7 @@ public final class LoopDispatcher implements Dispatcher {
     if (slot == SlotRules.CROSS) {
       return reject(client, spec, ErrorReplies.CROSS_SLOT);
     }
-    if (spec.isWrite() && backlog.isFull()) {
+    if (spec.isWrite() && pendingBytes.isFull()) {
       return reject(client, spec, ErrorReplies.OVERLOADED);
     }
     Leadership present = leadership.present();
@@ -262,7 +287,7 @@ public final class LoopDispatcher implements Dispatcher {
       return lead(client, spec, request);
     }
     if (client.isForwarded()) {
-      return answers.giveBack(client, spec);
+      return localReplies.giveBack(client, spec);
     }
     boolean isWaiting = spec.mayWait(request);
     boolean mayBeStale = !client.isAsking() && !client.transaction().hasWatched() && !isWaiting;
@@ -461,7 +486,7 @@ public final class LoopDispatcher implements Dispatcher {
   }
 
   private Outcome reject(DispatchedClient client, CommandSpec spec, String message) {
-    return answers.reject(client, spec, message);
+    return localReplies.reject(client, spec, message);
   }
 
   // ---- Commands that came back ----
@@ -480,7 +505,7 @@ public final class LoopDispatcher implements Dispatcher {
         return Outcome.HELD;
       }
       if (made != null) {
-        answers.send(client, made, made.length);
+        localReplies.send(client, made, made.length);
       }
       return Outcome.TAKEN;
     }
@@ -499,10 +524,10 @@ public final class LoopDispatcher implements Dispatcher {
                 return blocking.takeAgain(client, spec, request, this::route);
               }
               if (asked != null) {
-                return past.read(client, asked);
+                return historyReads.read(client, asked);
               }
               return spec.action() instanceof ReadPast
-                  ? past.at(client, spec, request)
+                  ? historyReads.at(client, spec, request)
                   : route(client, spec, request);
             });
   }
@@ -528,12 +553,12 @@ public final class LoopDispatcher implements Dispatcher {
 
   /** Whether all commands that were taken are answered. */
   public boolean isIdle() {
-    return backlog.bytes() == 0 && returningCount == 0;
+    return pendingBytes.bytes() == 0 && returningCount == 0;
   }
 
   @Override
-  public PendingBytes backlog() {
-    return backlog;
+  public PendingBytes pendingBytes() {
+    return pendingBytes;
   }
 
   @Override

@@ -22,7 +22,7 @@ import heartwood.server.replication.apply.AppliedView;
  * @param feeds takes reads of the change feed
  * @param slices takes the later steps of REWIND
  * @param membership takes requests to change the membership
- * @param ends answers commands that are not applied
+ * @param completion answers commands that are not applied
  * @param applied reports how far this node has applied the log
  */
 record Routes(
@@ -34,5 +34,5 @@ record Routes(
     FeedWaits feeds,
     SliceQueue slices,
     MembershipRequests membership,
-    BatchCompletion ends,
+    BatchCompletion completion,
     AppliedView applied) {}

@@ -22,13 +22,13 @@ import heartwood.server.tracking.TrackingTable;
 final class TrackingPath {
   private final TrackingTable trackingTable;
   private final LeadershipView leadership;
-  private final AttributedCommands signed;
+  private final AttributedCommands attributed;
   private final KeyPositions keys = new KeyPositions();
 
   TrackingPath(CommandTable table, TrackingTable trackingTable, LeadershipView leadership) {
     this.trackingTable = trackingTable;
     this.leadership = leadership;
-    this.signed = AttributedCommands.of(table);
+    this.attributed = AttributedCommands.of(table);
   }
 
   /** To be called before a command is sent on its way. A second call changes nothing. */
@@ -55,12 +55,12 @@ final class TrackingPath {
     return tracking.isOn()
         && !client.isForwarded()
         && ((tracking.isNoLoop() && spec.isWrite()) || tracksScript(client, spec))
-        && signed.canSign(spec);
+        && attributed.canSign(spec);
   }
 
   /** Whether a read must run on this node, because its script's keys are tracked as it runs. */
   boolean mustReadHere(DispatchedClient client, CommandSpec spec) {
-    return spec == signed.reading() || (spec.isRead() && mustSign(client, spec));
+    return spec == attributed.reading() || (spec.isRead() && mustSign(client, spec));
   }
 
   private static boolean tracksScript(DispatchedClient client, CommandSpec spec) {
@@ -84,7 +84,7 @@ final class TrackingPath {
 
   /** The command that carries a signed one. */
   CommandSpec carrierOf(CommandSpec spec) {
-    return signed.carrierOf(spec);
+    return attributed.carrierOf(spec);
   }
 
   Request sign(DispatchedClient client, CommandSpec spec, Request request) {

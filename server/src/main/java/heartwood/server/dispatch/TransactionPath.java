@@ -65,11 +65,11 @@ final class TransactionPath {
 
   private final CommandSpec versions;
   private final CommandSpec versionsSince;
-  private final LocalReplies answers;
+  private final LocalReplies localReplies;
   private final FreeSpace space;
   private final SlotRules slots;
   private final LeadershipView leadership;
-  private final PendingBytes backlog;
+  private final PendingBytes pendingBytes;
   private final AppliedView applied;
   private final Route route;
   private final ExecPath exec;
@@ -80,9 +80,9 @@ final class TransactionPath {
       AppliedView applied,
       LeadershipView leadership,
       SlotRules slots,
-      LocalReplies answers,
+      LocalReplies localReplies,
       ExecPath exec,
-      PendingBytes backlog,
+      PendingBytes pendingBytes,
       Route route) {
     this.versions = TransactionCommands.of(table).versions();
     this.versionsSince = table.get(InternalCommand.WATCH_VERSIONS_SINCE);
@@ -90,8 +90,8 @@ final class TransactionPath {
     this.applied = applied;
     this.leadership = leadership;
     this.slots = slots;
-    this.answers = answers;
-    this.backlog = backlog;
+    this.localReplies = localReplies;
+    this.pendingBytes = pendingBytes;
     this.route = route;
     this.exec = exec;
   }
@@ -142,40 +142,40 @@ final class TransactionPath {
     Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null
         && (step == Step.MULTI || step == Step.WATCH || step == Step.WATCH_SINCE)) {
-      return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
+      return localReplies.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
     return switch (step) {
       case MULTI -> {
         if (transaction.isOpen()) {
-          yield answers.reject(client, spec, "ERR MULTI calls can not be nested");
+          yield localReplies.reject(client, spec, "ERR MULTI calls can not be nested");
         }
         transaction.begin();
-        yield answers.ok(client, spec, request);
+        yield localReplies.ok(client, spec, request);
       }
       case EXEC -> {
         if (!transaction.isSpoiled()) {
-          yield answers.reject(client, spec, "ERR EXEC without MULTI");
+          yield localReplies.reject(client, spec, "ERR EXEC without MULTI");
         }
         transaction.end();
-        yield answers.reject(client, spec, ABORTED);
+        yield localReplies.reject(client, spec, ABORTED);
       }
       case DISCARD -> {
         if (!transaction.isOpen()) {
-          yield answers.reject(client, spec, "ERR DISCARD without MULTI");
+          yield localReplies.reject(client, spec, "ERR DISCARD without MULTI");
         }
         transaction.end();
-        yield answers.ok(client, spec, request);
+        yield localReplies.ok(client, spec, request);
       }
       case WATCH, WATCH_SINCE ->
           transaction.isOpen()
-              ? answers.reject(client, spec, "ERR WATCH inside MULTI is not allowed")
+              ? localReplies.reject(client, spec, "ERR WATCH inside MULTI is not allowed")
               : watch(client, spec, step == Step.WATCH_SINCE, request);
       case UNWATCH -> {
         if (transaction.isOpen()) {
           yield queue(client, spec, request);
         }
         transaction.unwatch();
-        yield answers.ok(client, spec, request);
+        yield localReplies.ok(client, spec, request);
       }
     };
   }
@@ -185,7 +185,7 @@ final class TransactionPath {
     boolean isExec = spec.action() instanceof InTransaction action && action.step() == Step.EXEC;
     if (!isExec) {
       client.transaction().spoil();
-      return answers.reject(client, spec, refusal);
+      return localReplies.reject(client, spec, refusal);
     }
     String reason = refusal.startsWith("ERR ") ? refusal.substring(4) : refusal;
     return refuseWhole(client, spec, "EXECABORT Transaction discarded because of: " + reason);
@@ -196,7 +196,7 @@ final class TransactionPath {
       return Outcome.HELD;
     }
     end(client);
-    return answers.reject(client, exec, error);
+    return localReplies.reject(client, exec, error);
   }
 
   // ---- WATCH ----
@@ -212,11 +212,11 @@ final class TransactionPath {
       }
       return refusal == null
           ? route.ask(client, isSince ? versionsSince : versions, request)
-          : answers.reject(client, spec, refusal);
+          : localReplies.reject(client, spec, refusal);
     }
     String error = result.error();
     if (error != null) {
-      return answers.reject(client, spec, error);
+      return localReplies.reject(client, spec, error);
     }
     List<EncodedReply> revisions = result.elements();
     int first = request.count() - revisions.size();
@@ -225,12 +225,13 @@ final class TransactionPath {
       client
           .transaction()
           .watch(
-              new WatchedKey(client.database(), key, revisions.get(i - first).integer()), backlog);
+              new WatchedKey(client.database(), key, revisions.get(i - first).integer()),
+              pendingBytes);
     }
     if (isSince) {
       client.transaction().onWatchedSince();
     }
-    return answers.ok(client);
+    return localReplies.ok(client);
   }
 
   // ---- The queue ----
@@ -244,10 +245,10 @@ final class TransactionPath {
     String refusal = refusal(client, spec, request, slot);
     if (refusal != null) {
       client.transaction().spoil();
-      return answers.reject(client, spec, refusal);
+      return localReplies.reject(client, spec, refusal);
     }
-    client.transaction().add(spec, request, slot, backlog);
-    return answers.queued(client);
+    client.transaction().add(spec, request, slot, pendingBytes);
+    return localReplies.queued(client);
   }
 
   private @Nullable String refusal(
@@ -269,7 +270,7 @@ final class TransactionPath {
     if (bytes > applied.maxCommandBytes()) {
       return ErrorReplies.TOO_LARGE;
     }
-    return backlog.isQueueFull() ? ErrorReplies.OVERLOADED : null;
+    return pendingBytes.isQueueFull() ? ErrorReplies.OVERLOADED : null;
   }
 
   /** The slot of a command's keys. Slots do not apply to clients of the proxy port. */

@@ -36,22 +36,22 @@ final class UserChangePath {
 
   private final CommandTable table;
   private final Logins logins;
-  private final LeaderWait clock;
-  private final LocalReplies answers;
+  private final LeaderWait leaderWait;
+  private final LocalReplies localReplies;
   private final HeldClients held;
   private final TransactionPath.Route route;
 
   UserChangePath(
       CommandTable table,
       Logins logins,
-      LeaderWait clock,
-      LocalReplies answers,
+      LeaderWait leaderWait,
+      LocalReplies localReplies,
       HeldClients held,
       TransactionPath.Route route) {
     this.table = table;
     this.logins = logins;
-    this.clock = clock;
-    this.answers = answers;
+    this.leaderWait = leaderWait;
+    this.localReplies = localReplies;
     this.held = held;
     this.route = route;
   }
@@ -81,7 +81,7 @@ final class UserChangePath {
       DispatchedClient client, CommandSpec spec, ChangeUsers action, Request request) {
     Moment frozenAt = client.state().frozenAt();
     if (frozenAt != null) {
-      return answers.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
+      return localReplies.reject(client, spec, ErrorReplies.frozen(frozenAt, spec));
     }
     Arguments change = client.userState().change;
     try {
@@ -90,7 +90,7 @@ final class UserChangePath {
         client.userState().change = change;
       }
     } catch (CommandException e) {
-      return answers.reject(client, spec, e.reply());
+      return localReplies.reject(client, spec, e.reply());
     } catch (HeldException later) {
       held.holdBriefly(client);
       return Outcome.HELD;
@@ -113,7 +113,7 @@ final class UserChangePath {
       // NOPERM shows that another client has logged the users first.
       return error == null || error.startsWith("NOPERM")
           ? null
-          : answers.reject(client, spec, error);
+          : localReplies.reject(client, spec, error);
     }
     Arguments load = UserWrites.loadRequest(logins.spread().configuredUsers(), true, logins);
     Outcome outcome = route.ask(client, table.get(InternalCommand.LOAD_USERS), load);
@@ -127,7 +127,7 @@ final class UserChangePath {
       List<EncodedReply> parts = result.elements();
       reply = parts.get(1);
       if (!logins.spread().isConfirmed(parts.get(0).integer())) {
-        if (client.userState().waitNanos(clock.nowNanos()) < CONFIRMATION_NANOS) {
+        if (client.userState().waitNanos(leaderWait.nowNanos()) < CONFIRMATION_NANOS) {
           held.holdBriefly(client);
           return Outcome.HELD;
         }
@@ -137,7 +137,7 @@ final class UserChangePath {
     if (!client.isSilent()) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       reply.writeTo(bytes);
-      answers.send(client, bytes.toByteArray(), bytes.size());
+      localReplies.send(client, bytes.toByteArray(), bytes.size());
     }
     return Outcome.TAKEN;
   }

@@ -79,7 +79,7 @@ final class ClientServer implements ClientRegistry {
       ClientService service,
       TrackingTable trackingTable,
       TrafficCounters statistics,
-      ReplyMemory room,
+      ReplyMemory replyMemory,
       AtomicLong lastClientId) {
     this.sockets = sockets;
     this.tls = tls;
@@ -90,7 +90,7 @@ final class ClientServer implements ClientRegistry {
     this.service = service;
     this.trackingTable = trackingTable;
     this.statistics = statistics;
-    this.slowReaders = new SlowReaders(room);
+    this.slowReaders = new SlowReaders(replyMemory);
     this.lastClientId = lastClientId;
     rates = new UserRates(config.get(Directives.USER_RATE_LIMIT));
     config.onChange(changed -> followRates());
@@ -232,8 +232,8 @@ final class ClientServer implements ClientRegistry {
   }
 
   /** To be called once a second. Disconnects clients that are idle or do not read their replies. */
-  void look() {
-    SocketClient slowest = slowReaders.look(clients.values());
+  void check() {
+    SocketClient slowest = slowReaders.check(clients.values());
     if (slowest != null) {
       slowest.context().loop().execute(slowest::cutForRoom);
     }
@@ -250,7 +250,7 @@ final class ClientServer implements ClientRegistry {
       }
       OutputLimits.Limit limit = outputLimit(client.clientClass());
       if (idleMillis > 0 || !limit.isNone()) {
-        client.context().loop().execute(() -> client.look(nowMillis, idleMillis, limit));
+        client.context().loop().execute(() -> client.check(nowMillis, idleMillis, limit));
       }
     }
   }

@@ -7,6 +7,6 @@ import heartwood.server.pubsub.SubscriberRegistry;
  * What the clients of a port can do.
  *
  * @param commands the commands that they can call
- * @param hub where they subscribe
+ * @param registry where they subscribe
  */
-public record ClientService(CommandTable commands, SubscriberRegistry hub) {}
+public record ClientService(CommandTable commands, SubscriberRegistry registry) {}

@@ -18,7 +18,7 @@ final class LoopContext {
   private final EventLoop loop;
   private final LoopDispatcher dispatcher;
   private final Forwarder forwarder;
-  private final ReplyMemory room;
+  private final ReplyMemory replyMemory;
   private final Tracer tracer;
   private final List<NettyClient> unflushed = new ArrayList<>();
   private final PushQueue pushes = new PushQueue(this);
@@ -30,13 +30,13 @@ final class LoopContext {
       EventLoop loop,
       LoopDispatcher dispatcher,
       Forwarder forwarder,
-      ReplyMemory room,
+      ReplyMemory replyMemory,
       Tracer tracer) {
     this.tracer = tracer;
     this.loop = loop;
     this.dispatcher = dispatcher;
     this.forwarder = forwarder;
-    this.room = room;
+    this.replyMemory = replyMemory;
   }
 
   EventLoop loop() {
@@ -55,8 +55,8 @@ final class LoopContext {
     return tracer;
   }
 
-  ReplyMemory room() {
-    return room;
+  ReplyMemory replyMemory() {
+    return replyMemory;
   }
 
   /** Brings messages to this loop's subscribers. Any thread. */

@@ -147,14 +147,14 @@ abstract class NettyClient extends DispatchedClient implements ReplyReceiver {
   public final void onArrived(int bytes) {
     long before = takenBytes;
     takenBytes = before - bytes;
-    context().room().onArrived(bytes);
+    context().replyMemory().onArrived(bytes);
   }
 
   /** Records that this many bytes of the client's replies no longer use memory. */
   final void onTaken(int bytes) {
     long before = takenBytes;
     takenBytes = before + bytes;
-    context().room().onTaken(bytes);
+    context().replyMemory().onTaken(bytes);
   }
 
   abstract void flush();

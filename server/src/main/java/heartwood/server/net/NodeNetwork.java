@@ -65,7 +65,7 @@ import java.util.function.Supplier;
  */
 public final class NodeNetwork {
   private static final int TICKS_PER_CHECK = 10;
-  private static final int TICKS_PER_LOOK_AT_CLIENTS = 100;
+  private static final int TICKS_PER_CLIENT_CHECK = 100;
   private static final int TICKS_PER_NEWS = 100;
 
   /** Ports that Linux does not give to outgoing connections by default. */
@@ -185,9 +185,11 @@ public final class NodeNetwork {
               .forwardOutcomes()
               .newOrigin(new SecureRandom().nextLong(), new BoundedCapture());
       Forwarder forwarder = new Forwarder(engine, loop, origin, forwardLinks);
-      PendingBytes backlog = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
-      LoopDispatcher dispatcher = engine.dispatcher(loop, forwarder, new ReplyBuffer(), backlog);
-      LoopContext context = new LoopContext(loop, dispatcher, forwarder, replies.room(), tracer);
+      PendingBytes pendingBytes = new PendingBytes(MemoryBounds.MAX_BACKLOG_BYTES / loops.size());
+      LoopDispatcher dispatcher =
+          engine.dispatcher(loop, forwarder, new ReplyBuffer(), pendingBytes);
+      LoopContext context =
+          new LoopContext(loop, dispatcher, forwarder, replies.replyMemory(), tracer);
       contexts.put(loop, context);
     }
     AtomicLong lastClientId = new AtomicLong();
@@ -203,9 +205,9 @@ public final class NodeNetwork {
                 service,
                 engine.trackingTable(),
                 traffic,
-                replies.room(),
+                replies.replyMemory(),
                 lastClientId);
-    clients = serverOf.apply(new ClientService(table, engine.exchange().hub()));
+    clients = serverOf.apply(new ClientService(table, engine.exchange().registry()));
     sentinelClients = serverOf.apply(sentinel);
     peerServer =
         new PeerServer(
@@ -226,7 +228,7 @@ public final class NodeNetwork {
               return engine.exchange().answer(question);
             },
             responder);
-    engine.exchange().attachTo(transport.questions());
+    engine.exchange().attachTo(transport.pubSub());
   }
 
   private LoopContext contextOf(EventExecutor loop) {
@@ -444,7 +446,7 @@ public final class NodeNetwork {
 
   /** On the raft loop, once a tick. */
   public void tick() {
-    transport.questions().tick();
+    transport.pubSub().tick();
     if (++ticks % TICKS_PER_CHECK == 0) {
       for (LoopContext context : contexts.values()) {
         context.loop().execute(context::tick);
@@ -453,9 +455,9 @@ public final class NodeNetwork {
     if (ticks % TICKS_PER_NEWS == 0) {
       transport.sendGossip();
     }
-    if (ticks % TICKS_PER_LOOK_AT_CLIENTS == 0) {
-      clients.look();
-      sentinelClients.look();
+    if (ticks % TICKS_PER_CLIENT_CHECK == 0) {
+      clients.check();
+      sentinelClients.check();
     }
   }
 

@@ -35,7 +35,7 @@ public final class Outboxes implements Replies {
   private static final int INITIAL_RUNS = 64;
 
   private final SpareOutboxes spare = new SpareOutboxes();
-  private final ReplyMemory room;
+  private final ReplyMemory replyMemory;
   private final List<Outbox> open = new ArrayList<>();
   private @Nullable Outbox current;
   private @Nullable NettyClient client;
@@ -48,32 +48,32 @@ public final class Outboxes implements Replies {
     this(new ReplyMemory(apply));
   }
 
-  Outboxes(ReplyMemory room) {
-    this.room = room;
+  Outboxes(ReplyMemory replyMemory) {
+    this.replyMemory = replyMemory;
   }
 
-  ReplyMemory room() {
-    return room;
+  ReplyMemory replyMemory() {
+    return replyMemory;
   }
 
   @Override
   public boolean hasRoom(Client to) {
-    return room.isFor(((NettyClient) to).heldBytes());
+    return replyMemory.isFor(((NettyClient) to).heldBytes());
   }
 
   @Override
   public void awaitRoom() {
-    room.await();
+    replyMemory.await();
   }
 
   @Override
   public boolean isFull() {
-    return room.isFull();
+    return replyMemory.isFull();
   }
 
   @Override
   public void onRoom(Runnable listener) {
-    room.onRoom(listener);
+    replyMemory.onRoom(listener);
   }
 
   @Override
@@ -166,7 +166,7 @@ public final class Outboxes implements Replies {
 
   private void onMade(NettyClient receiver, int length) {
     receiver.onMade(length);
-    room.onMade(length);
+    replyMemory.onMade(length);
   }
 
   @Override
@@ -193,7 +193,7 @@ public final class Outboxes implements Replies {
     ended.ends[0] = ended.bytes.writerIndex();
     NettyClient receiver = ended.clients[0];
     onMade(receiver, ended.ends[0]);
-    room.tellMade();
+    replyMemory.tellMade();
     Deque<Outbox> deferred = Objects.requireNonNull(receiver.deferred);
     while (!deferred.isEmpty() && !deferred.getFirst().isUnfinished) {
       deferred.removeFirst().send();
@@ -215,7 +215,7 @@ public final class Outboxes implements Replies {
       open.get(i).send();
     }
     open.clear();
-    room.tellMade();
+    replyMemory.tellMade();
   }
 
   /**
@@ -277,7 +277,7 @@ public final class Outboxes implements Replies {
   /** Replies to clients of one loop. For each client it notes where its bytes end. */
   static final class Outbox implements Runnable, DeferredReply {
     /** The pool that this outbox returns to when it is empty, or null if it is not reused. */
-    private final @Nullable SpareOutboxes home;
+    private final @Nullable SpareOutboxes spares;
 
     private final ByteBuf bytes;
     private final BoundedReplySink sink;
@@ -294,8 +294,8 @@ public final class Outboxes implements Replies {
     /** Whether another thread is still writing this outbox's only reply. */
     private boolean isUnfinished;
 
-    Outbox(@Nullable SpareOutboxes home, int initialBytes, int initialRuns) {
-      this.home = home;
+    Outbox(@Nullable SpareOutboxes spares, int initialBytes, int initialRuns) {
+      this.spares = spares;
       bytes = Unpooled.buffer(initialBytes);
       sink = new BoundedReplySink(bytes, MemoryBounds.MAX_REPLY_BYTES);
       clients = new NettyClient[initialRuns];
@@ -390,8 +390,8 @@ public final class Outboxes implements Replies {
       runs = 0;
       context = null;
       bytes.clear();
-      if (home != null) {
-        home.offer(this);
+      if (spares != null) {
+        spares.offer(this);
       }
     }
   }

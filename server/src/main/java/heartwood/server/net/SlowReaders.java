@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowReaders {
   /** A client may be disconnected after it has read nothing for this many checks in a row. */
-  private static final int MAX_LOOKS = 10;
+  private static final int MAX_CHECKS = 10;
 
-  private final ReplyMemory room;
+  private final ReplyMemory replyMemory;
   private final Map<SocketClient, Seen> seen = new HashMap<>();
 
-  private record Seen(long takenBytes, int looks) {}
+  private record Seen(long takenBytes, int checks) {}
 
-  SlowReaders(ReplyMemory room) {
-    this.room = room;
+  SlowReaders(ReplyMemory replyMemory) {
+    this.replyMemory = replyMemory;
   }
 
   /** To be called once a second. Returns the client to be cut off, if there is one. */
-  @Nullable SocketClient look(Collection<SocketClient> clients) {
-    if (!room.isFull()) {
+  @Nullable SocketClient check(Collection<SocketClient> clients) {
+    if (!replyMemory.isFull()) {
       seen.clear();
       return null;
     }
@@ -33,9 +33,9 @@ final class SlowReaders {
     for (SocketClient client : clients) {
       long taken = client.takenBytes();
       Seen before = seen.getOrDefault(client, new Seen(taken, -1));
-      int looks = before.takenBytes() == taken ? before.looks() + 1 : 0;
-      seen.put(client, new Seen(taken, looks));
-      if (looks >= MAX_LOOKS
+      int checks = before.takenBytes() == taken ? before.checks() + 1 : 0;
+      seen.put(client, new Seen(taken, checks));
+      if (checks >= MAX_CHECKS
           && client.replyBytes() > 0
           && (slowest == null || client.replyBytes() > slowest.replyBytes())) {
         slowest = client;

@@ -321,7 +321,8 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
     if (waiting > 0 && server.outputLimit(clientClass()).isOverHard(waiting)) {
       server.statistics().disconnectionsByOutputLimit.increment();
       cut("unread replies exceed the hard client-output-buffer-limit");
-    } else if (waiting > MemoryBounds.MAX_CLIENT_REPLY_BYTES && context.room().isOverflowing()) {
+    } else if (waiting > MemoryBounds.MAX_CLIENT_REPLY_BYTES
+        && context.replyMemory().isOverflowing()) {
       cutForRoom();
     } else if (waiting > 0) {
       limitBeforeLogin(waiting);
@@ -378,7 +379,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
    *
    * @param idleMillis how long it may be idle; 0: no limit
    */
-  void look(long nowMillis, long idleMillis, OutputLimits.Limit limit) {
+  void check(long nowMillis, long idleMillis, OutputLimits.Limit limit) {
     long waiting = replyBytes();
     if (!limit.isOverSoft(waiting)) {
       overSoftSinceMillis = 0;
@@ -550,7 +551,7 @@ final class SocketClient extends NettyClient implements Connection, Monitor {
   public void leaveModes() {
     state.monitoring(false);
     context.dispatcher().observer().monitors().remove(this);
-    server.service().hub().leave(state.subscriptions());
+    server.service().registry().leave(state.subscriptions());
     server.trackingTable().stop(state.tracking());
   }
 

@@ -87,10 +87,10 @@ public final class CommandBatch {
   private int[] offsets = new int[16];
 
   /**
-   * The line in which the batch waits to be answered. Null for a batch that goes through the log or
-   * is answered at once.
+   * Keeps this batch's replies after those of earlier batches. Null for a batch that goes through
+   * the log or is answered at once.
    */
-  private @Nullable ReadReplyOrder line;
+  private @Nullable ReadReplyOrder replyOrder;
 
   private long turn;
 
@@ -112,18 +112,15 @@ public final class CommandBatch {
     term = newTerm;
   }
 
-  /**
-   * Makes the batch wait until the batches before it in the line are answered. Called on the event
-   * loop.
-   */
-  public void join(ReadReplyOrder newLine) {
-    line = newLine;
-    turn = newLine.takeTurn();
+  /** Makes the batch wait until the batches before it are answered. Called on the event loop. */
+  public void join(ReadReplyOrder order) {
+    replyOrder = order;
+    turn = order.takeTurn();
   }
 
   /** Runs the ending when it is the batch's turn. Called once, on the apply thread. */
   public void endInTurn(Runnable ending) {
-    ReadReplyOrder joined = line;
+    ReadReplyOrder joined = replyOrder;
     if (joined == null) {
       ending.run();
     } else {

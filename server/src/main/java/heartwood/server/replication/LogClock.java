@@ -115,7 +115,7 @@ public final class LogClock {
    * warns only if the clock is wrong in two calls in a row. After a suspended machine wakes up, the
    * first call may come before the peers have sent their clocks.
    */
-  public synchronized void look() {
+  public synchronized void refresh() {
     long offsetMillis = offsetMillis();
     boolean isOff = isOff(offsetMillis);
     if (isOff && wasOff && !hasWarned) {

@@ -61,7 +61,7 @@ public final class MasterChoice implements SentinelView {
    *
    * @return whether this node, as the leader, has chosen another master
    */
-  public boolean look(Configuration configuration) {
+  public boolean refresh(Configuration configuration) {
     Leadership now = leadership.present();
     NamedMaster last = present;
     if (!now.isSelf() || (last != null && last.node().equals(self) && last.term() == now.term())) {

@@ -139,7 +139,7 @@ public final class NodeCounters implements NodeStatistics {
 
   @Override
   public Listeners listeners() {
-    SubscriberRegistry hub = engine.exchange().hub();
+    SubscriberRegistry registry = engine.exchange().registry();
     TrackingTable trackingTable = engine.trackingTable();
     int[] subscribers = new int[1];
     int[] watching = new int[1];
@@ -155,9 +155,9 @@ public final class NodeCounters implements NodeStatistics {
         subscribers[0],
         watching[0],
         trackingTable.clientCount(),
-        hub.nameCount(ChannelKind.CHANNEL),
-        hub.nameCount(ChannelKind.PATTERN),
-        hub.nameCount(ChannelKind.SHARD),
+        registry.nameCount(ChannelKind.CHANNEL),
+        registry.nameCount(ChannelKind.PATTERN),
+        registry.nameCount(ChannelKind.SHARD),
         trackingTable.keyCount(),
         trackingTable.readerCount(),
         trackingTable.prefixCount());

@@ -50,7 +50,7 @@ public final class PeerContacts {
   }
 
   /** Updates the connections. Called regularly. */
-  public void look(Predicate<NodeId> isConnected) {
+  public void refresh(Predicate<NodeId> isConnected) {
     long now = System.nanoTime();
     contacts.forEach(
         (peer, contact) -> {

@@ -97,7 +97,7 @@ final class RecentEvents {
   }
 
   /** Must be called once a second. */
-  synchronized void look(
+  synchronized void refresh(
       Set<NodeId> members, Set<NodeId> silentNow, Set<NodeId> votersNow, long stalled) {
     for (NodeId node : new TreeSet<>(silentNow)) {
       if (answering.remove(node)) {

@@ -53,7 +53,7 @@ public final class StatusCollector implements NodeReporter {
   private final NodeId self;
   private final RaftNode node;
   private final LogStore log;
-  private final ClusterState view;
+  private final ClusterState clusterState;
   private final NodeStatistics statistics;
   private final KeyspaceStatistics keyspace;
   private final LeadershipView leadership;
@@ -88,14 +88,14 @@ public final class StatusCollector implements NodeReporter {
   public StatusCollector(
       NodeParts parts,
       String version,
-      ClusterState view,
+      ClusterState clusterState,
       NodeStatistics statistics,
       Faults faults,
       SlowLog slowLog,
       IntSupplier clientCount,
       IntSupplier ownAdminPort) {
     this.version = version;
-    this.view = view;
+    this.clusterState = clusterState;
     this.statistics = statistics;
     this.faults = faults;
     this.clientCount = clientCount;
@@ -138,19 +138,19 @@ public final class StatusCollector implements NodeReporter {
   public void sample() {
     NodeStatus status = node.status();
     probe.sample();
-    load = load(status, view.raft());
+    load = load(status, clusterState.raft());
     recent.add(load, clock.millis());
     Set<NodeId> members = new TreeSet<>();
     status.configuration().members().forEach(member -> members.add(member.id()));
     Set<NodeId> silent = new TreeSet<>(members);
     silent.removeIf(this::answers);
-    events.look(members, silent, status.configuration().voters(), status.diskStalledTicks());
+    events.refresh(members, silent, status.configuration().voters(), status.diskStalledTicks());
     if (!isSampled(status)) {
       sampledStatus = status;
       sampledNanos = System.nanoTime();
     }
     diskForecast = diskTrend.add(statistics.disk().headroomBytes());
-    warnings = rules.check(report(), Warnings.Facts.of(view.raft(), statistics, recent));
+    warnings = rules.check(report(), Warnings.Facts.of(clusterState.raft(), statistics, recent));
   }
 
   /**
@@ -192,7 +192,7 @@ public final class StatusCollector implements NodeReporter {
   @Override
   public NodeReport report() {
     NodeStatus status = node.status();
-    RaftStatus raft = view.raft();
+    RaftStatus raft = clusterState.raft();
     Leadership present = leadership.present();
     return new NodeReport(
         clock.millis(),
@@ -259,9 +259,9 @@ public final class StatusCollector implements NodeReporter {
   public List<NodeReport.Member> members() {
     NodeStatus status = node.status();
     Leadership present = leadership.present();
-    ReplicationProgress progress = view.progress();
+    ReplicationProgress progress = clusterState.progress();
     List<NodeReport.Member> members = new ArrayList<>();
-    for (ClusterMember member : view.topology().members()) {
+    for (ClusterMember member : clusterState.topology().members()) {
       NodeId id = new NodeId(member.number());
       Position position = progress == null ? null : progress.members().get(id);
       boolean owesSigns = present.isSelf() || isLeader(id, present);
@@ -340,7 +340,7 @@ public final class StatusCollector implements NodeReporter {
   @Override
   public List<HealthCheck> checks() {
     NodeStatus status = node.status();
-    RaftStatus raft = view.raft();
+    RaftStatus raft = clusterState.raft();
     long stoodMillis =
         isSampled(status) ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sampledNanos) : 0;
     return List.of(

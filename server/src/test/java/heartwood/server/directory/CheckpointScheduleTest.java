@@ -130,7 +130,7 @@ class CheckpointScheduleTest {
   /** Lets the schedule look, and then does the work of the node's other threads. */
   private void lookAfter(int seconds) {
     nowNanos += SECONDS.toNanos(seconds);
-    schedule.look();
+    schedule.refresh();
     store.refresh();
     while (store.maybeCheckpoint()) {}
   }

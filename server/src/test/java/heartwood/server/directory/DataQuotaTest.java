@@ -17,7 +17,7 @@ class DataQuotaTest {
   void withoutALimitNothingIsRefusedOrCheckpointed() {
     storedBytes = 1L << 40;
 
-    quota.look();
+    quota.refresh();
 
     assertThat(quota.refusal()).isNull();
     assertThat(checkpointCount).isZero();
@@ -29,7 +29,7 @@ class DataQuotaTest {
     storedBytes = 100;
     unwrittenBytes = 1;
 
-    quota.look();
+    quota.refresh();
 
     assertThat(quota.refusal()).isNull();
     assertThat(checkpointCount).isOne();
@@ -38,7 +38,7 @@ class DataQuotaTest {
   @Test
   void aChangeOfTheLimitCountsAtOnce() {
     storedBytes = 101;
-    quota.look();
+    quota.refresh();
 
     maxBytes = 100;
     assertThat(quota.refusal()).startsWith("OOM ");
@@ -49,10 +49,10 @@ class DataQuotaTest {
   @Test
   void aFileThatIsBeingReplacedKeepsItsLastSize() {
     storedBytes = 101;
-    quota.look();
+    quota.refresh();
     storedBytes = 0;
 
-    quota.look();
+    quota.refresh();
 
     assertThat(quota.dataBytes()).isEqualTo(101);
   }

@@ -40,16 +40,16 @@ class DiskSpaceTest {
 
   @Test
   void deletingDataReenablesWritesWithoutShrinkingTheFile() {
-    space.look(700);
+    space.refresh(700);
     assertThat(space.refusal())
         .startsWith("MISCONF The leader has only 700 bytes free on the disk, and 0 free in")
         .contains("TIMELINE PURGE", "history-retention");
 
     state = new FileRoom(150, PLENTY);
-    space.look(700);
+    space.refresh(700);
     assertThat(space.isLow()).as("a little more than the mark").isTrue();
     state = new FileRoom(200, PLENTY);
-    space.look(700);
+    space.refresh(700);
 
     assertThat(space.refusal()).isNull();
     assertThat(changes).isEqualTo(2);
@@ -59,9 +59,9 @@ class DiskSpaceTest {
   void headroomCountsFreePagesUpToTheThreshold() {
     state = new FileRoom(100, PLENTY);
 
-    space.look(MARK + 50);
+    space.refresh(MARK + 50);
     assertThat(space.disk()).isEqualTo(new Disk(MARK + 50, 150, false));
-    space.look(MARK - 101);
+    space.refresh(MARK - 101);
     assertThat(space.disk()).isEqualTo(new Disk(MARK - 101, 0, true));
   }
 
@@ -69,22 +69,22 @@ class DiskSpaceTest {
   void freeStatePagesDoNotCountAsSpaceForTheLog() {
     state = new FileRoom(PLENTY, PLENTY);
 
-    space.look(MARK / 8 - 1);
+    space.refresh(MARK / 8 - 1);
 
     assertThat(space.refusal()).contains("400 must be free outside that file");
   }
 
   @Test
   void noCheckpointIsRequestedWhileSpaceIsLowOrShrinking() {
-    space.look(700);
-    space.look(600);
+    space.refresh(700);
+    space.refresh(600);
     for (int i = 0; i < 10; i++) {
-      space.look(0);
+      space.refresh(0);
     }
     assertThat(wishesForPages).isZero();
 
     state = new FileRoom(200, PLENTY);
-    space.look(0);
+    space.refresh(0);
     assertThat(wishesForPages).isEqualTo(1);
   }
 
@@ -92,7 +92,7 @@ class DiskSpaceTest {
   void unflushedDataCountsAgainstFreeSpace() {
     unwritten = 300;
 
-    space.look(1000);
+    space.refresh(1000);
 
     assertThat(space.isLow()).isTrue();
   }
@@ -101,13 +101,13 @@ class DiskSpaceTest {
   @Test
   void nearlyFullMapIsReportedEarly() {
     state = new FileRoom(0, 500);
-    space.look(PLENTY);
+    space.refresh(PLENTY);
     assertThat(space.refusal())
         .contains("only 500 bytes left in the map of its files (a restart of the node");
 
     state = new FileRoom(0, PLENTY);
     log = new FileRoom(0, 500);
-    space.look(PLENTY);
+    space.refresh(PLENTY);
     assertThat(space.isLow()).isTrue();
   }
 

@@ -26,7 +26,7 @@ class StatePreloadTest {
   StatePreloadTest(@TempDir Path directory) {
     tables = LmdbTables.open(directory, LmdbOptions.forState());
     preload = new StatePreload(this::file, () -> cacheBytes, loads::add, () -> nowNanos);
-    preload.look();
+    preload.refresh();
   }
 
   private LmdbTables file() {
@@ -53,7 +53,7 @@ class StatePreloadTest {
   @Test
   void aFileThatDoesNotFitIsNotLoaded() {
     cacheBytes = tables.usedBytes() - 1;
-    preload.look();
+    preload.refresh();
 
     preload.onDiskReads(MANY_PAGES);
 

@@ -407,7 +407,7 @@ class BlockingTest {
     worker.isGone = true;
     rig.tick();
 
-    assertThat(rig.backlog.bytes()).isZero();
+    assertThat(rig.pendingBytes.bytes()).isZero();
   }
 
   @Test

@@ -78,7 +78,7 @@ final class DispatchRig implements NodeListener {
   private final ArrayDeque<Runnable> apply = new ArrayDeque<>();
   private final ArrayDeque<Runnable> raftLoop = new ArrayDeque<>();
   private final ArrayDeque<Runnable> logWork = new ArrayDeque<>();
-  final PendingBytes backlog;
+  final PendingBytes pendingBytes;
   private final ArrayDeque<Runnable> snapshotWork = new ArrayDeque<>();
   private final ArrayDeque<Runnable> readers = new ArrayDeque<>();
   final ArrayDeque<Runnable> batchReaders = new ArrayDeque<>();
@@ -157,7 +157,7 @@ final class DispatchRig implements NodeListener {
   Forwarder forwardOver(ForwardTransport transport) {
     Origin origin = state.forwardOutcomes().newOrigin(4711, new BoundedCapture());
     Forwarder forwarder = new Forwarder(engine, loop::addLast, origin, transport);
-    dispatcher = engine.dispatcher(loop::addLast, forwarder, new Scratch(), backlog);
+    dispatcher = engine.dispatcher(loop::addLast, forwarder, new Scratch(), pendingBytes);
     return forwarder;
   }
 
@@ -172,7 +172,7 @@ final class DispatchRig implements NodeListener {
 
   private DispatchRig(long leaderWaitMillis, long backlogBytes, String... flags) {
     this.leaderWaitMillis = leaderWaitMillis;
-    backlog = new PendingBytes(backlogBytes);
+    pendingBytes = new PendingBytes(backlogBytes);
     for (int number = 1; number <= 3; number++) {
       NodeId id = new NodeId(number);
       members.add(new Member(id, "host" + number, 7000 + number, 7100 + number, 0, 0));
@@ -243,7 +243,7 @@ final class DispatchRig implements NodeListener {
               forwardedRequests.add(textOf(request));
             },
             new Scratch(),
-            backlog);
+            pendingBytes);
     node.start();
     settle();
   }

@@ -210,7 +210,7 @@ class LoopDispatcherTest {
 
     assertThat(first.heard).hasSize(2).first().isEqualTo("+OK");
     assertThat(second.heard).hasSize(1);
-    assertThat(rig.backlog.bytes()).isZero();
+    assertThat(rig.pendingBytes.bytes()).isZero();
   }
 
   @Test
@@ -241,15 +241,15 @@ class LoopDispatcherTest {
     rig.isDiskStuck = true;
     ScriptedClient client = rig.client();
     client.send("SET n " + "v".repeat(1000));
-    assertThat(rig.backlog.isFull()).isTrue();
+    assertThat(rig.pendingBytes.isFull()).isTrue();
 
     client.isGone = true;
     client.inFlight().discharge();
-    assertThat(rig.backlog.bytes()).isZero();
+    assertThat(rig.pendingBytes.bytes()).isZero();
     rig.isDiskStuck = false;
     rig.settle();
 
-    assertThat(rig.backlog.bytes()).as("it is answered, and counted once").isZero();
+    assertThat(rig.pendingBytes.bytes()).as("it is answered, and counted once").isZero();
   }
 
   // ---- Slots and redirects ----

@@ -117,10 +117,10 @@ class TransactionTest {
     ScriptedClient client = rig.client();
 
     client.send("MULTI", "SET n " + "x".repeat(1000));
-    assertThat(rig.backlog.queuedBytes()).isGreaterThan(1000);
+    assertThat(rig.pendingBytes.queuedBytes()).isGreaterThan(1000);
     client.onLeft();
 
-    assertThat(rig.backlog.queuedBytes()).isZero();
+    assertThat(rig.pendingBytes.queuedBytes()).isZero();
   }
 
   @Test
@@ -185,9 +185,9 @@ class TransactionTest {
     rig.settle();
 
     assertThat(client.transaction().watchedCount()).isEqualTo(1);
-    assertThat(rig.backlog.queuedBytes()).isPositive();
+    assertThat(rig.pendingBytes.queuedBytes()).isPositive();
     client.send("UNWATCH");
-    assertThat(rig.backlog.queuedBytes()).isZero();
+    assertThat(rig.pendingBytes.queuedBytes()).isZero();
   }
 
   @Test

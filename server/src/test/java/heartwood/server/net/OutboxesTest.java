@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 class OutboxesTest {
   private final EventLoop loop = new DefaultEventLoop();
-  private final ReplyMemory room = new ReplyMemory(Runnable::run);
-  private final Outboxes outboxes = new Outboxes(room);
+  private final ReplyMemory replyMemory = new ReplyMemory(Runnable::run);
+  private final Outboxes outboxes = new Outboxes(replyMemory);
 
   @SuppressWarnings("NullAway") // Nobody dispatches or forwards here.
-  private final LoopContext context = new LoopContext(loop, null, null, room, null);
+  private final LoopContext context = new LoopContext(loop, null, null, replyMemory, null);
 
   private final Told first = new Told(context);
   private final Told second = new Told(context);

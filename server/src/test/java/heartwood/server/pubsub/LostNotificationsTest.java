@@ -40,7 +40,7 @@ class LostNotificationsTest {
     for (String name : names) {
       Subscriptions client = new Subscriptions();
       client.lossListener(() -> disconnected.add(name));
-      exchange.hub().subscribe(client, kind, name.getBytes(UTF_8));
+      exchange.registry().subscribe(client, kind, name.getBytes(UTF_8));
     }
   }
 }

@@ -78,7 +78,7 @@ class ExplanationTest {
 
   private static PeerContacts connectedToN2() {
     PeerContacts contacts = new PeerContacts(N1, THREE);
-    contacts.look(N2::equals);
+    contacts.refresh(N2::equals);
     return contacts;
   }
 

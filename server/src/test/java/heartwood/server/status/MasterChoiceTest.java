@@ -37,7 +37,7 @@ class MasterChoiceTest {
   }
 
   private void reach(NodeId... peers) {
-    contacts.look(Set.of(peers)::contains);
+    contacts.refresh(Set.of(peers)::contains);
   }
 
   @Test
@@ -46,10 +46,10 @@ class MasterChoiceTest {
     reach(SECOND, THIRD);
     lead(1, SELF);
 
-    assertThat(choice.look(MEMBERS)).isTrue();
+    assertThat(choice.refresh(MEMBERS)).isTrue();
 
     assertThat(choice.told()).isEqualTo(new NamedMaster(1, SELF));
-    assertThat(choice.look(MEMBERS)).isFalse();
+    assertThat(choice.refresh(MEMBERS)).isFalse();
   }
 
   @Test
@@ -58,7 +58,7 @@ class MasterChoiceTest {
     reach(SECOND, THIRD);
     lead(2, SELF);
 
-    choice.look(MEMBERS);
+    choice.refresh(MEMBERS);
 
     assertThat(choice.told()).isEqualTo(new NamedMaster(2, SECOND));
   }
@@ -68,11 +68,11 @@ class MasterChoiceTest {
     choice.heard(new NamedMaster(1, SECOND));
     reach(SECOND, THIRD);
     lead(2, SELF);
-    choice.look(MEMBERS);
+    choice.refresh(MEMBERS);
 
     reach(THIRD);
 
-    assertThat(choice.look(MEMBERS)).isTrue();
+    assertThat(choice.refresh(MEMBERS)).isTrue();
     assertThat(choice.told()).isEqualTo(new NamedMaster(2, SELF));
   }
 
@@ -83,7 +83,7 @@ class MasterChoiceTest {
     choice.heard(new NamedMaster(2, SECOND)); // From a leader that does not know yet that it lost.
     reach();
 
-    assertThat(choice.look(MEMBERS)).isFalse();
+    assertThat(choice.refresh(MEMBERS)).isFalse();
 
     assertThat(choice.master()).isEqualTo(3);
     assertThat(choice.told()).isNull();

@@ -55,7 +55,7 @@ class RecentEventsTest {
 
     for (int i = 1; i <= 100; i++) {
       observer.ran(keys, Arguments.of("KEYS", "*"), CALLER, 0, 1_000_000_000, null, 0);
-      events.look(BOTH, Set.of(), BOTH, 0);
+      events.refresh(BOTH, Set.of(), BOTH, 0);
       events.onDestructiveWrite(new Total(Kind.FLUSH, List.of(0), 1), "ada", i, 0);
     }
 
@@ -110,12 +110,12 @@ class RecentEventsTest {
 
   @Test
   void nodeThatNeverAnsweredIsNotReportedAsLost() {
-    events.look(BOTH, Set.of(OTHER), BOTH, 0);
-    events.look(BOTH, Set.of(), BOTH, 0);
+    events.refresh(BOTH, Set.of(OTHER), BOTH, 0);
+    events.refresh(BOTH, Set.of(), BOTH, 0);
     assertThat(events.events()).extracting(Event::text).containsExactly("n1 started");
 
-    events.look(BOTH, Set.of(OTHER), BOTH, 0);
-    events.look(BOTH, Set.of(), BOTH, 0);
+    events.refresh(BOTH, Set.of(OTHER), BOTH, 0);
+    events.refresh(BOTH, Set.of(), BOTH, 0);
     assertThat(events.events())
         .extracting(Event::text)
         .containsExactly("n1 started", "n2 stopped answering n1", "n2 answers n1 again");
@@ -123,10 +123,10 @@ class RecentEventsTest {
 
   @Test
   void removedNodeIsNotReportedAsBack() {
-    events.look(BOTH, Set.of(), BOTH, 0);
-    events.look(BOTH, Set.of(OTHER), BOTH, 0);
+    events.refresh(BOTH, Set.of(), BOTH, 0);
+    events.refresh(BOTH, Set.of(OTHER), BOTH, 0);
 
-    events.look(Set.of(SELF), Set.of(), Set.of(SELF), 0);
+    events.refresh(Set.of(SELF), Set.of(), Set.of(SELF), 0);
 
     assertThat(events.events())
         .extracting(Event::text)

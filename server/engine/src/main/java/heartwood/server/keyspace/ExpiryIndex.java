@@ -28,27 +28,27 @@ public final class ExpiryIndex {
     this.table = table;
   }
 
-  void add(WriteTxn txn, byte[] directoryKey, long expiry) {
-    txn.put(KeyLayout.expiryKey(table, directoryKey, expiry), FORMAT);
+  void add(WriteTxn txn, byte[] metadataKey, long expiry) {
+    txn.put(KeyLayout.expiryKey(table, metadataKey, expiry), FORMAT);
   }
 
-  void addByFields(WriteTxn txn, byte[] directoryKey, long expiry) {
-    txn.put(KeyLayout.expiryKey(table, directoryKey, expiry), FORMAT_BY_FIELDS);
+  void addByFields(WriteTxn txn, byte[] metadataKey, long expiry) {
+    txn.put(KeyLayout.expiryKey(table, metadataKey, expiry), FORMAT_BY_FIELDS);
   }
 
   /** The key of a row. */
-  byte[] rawKey(byte[] directoryKey, long expiry) {
-    return KeyLayout.expiryKey(table, directoryKey, expiry);
+  byte[] rawKey(byte[] metadataKey, long expiry) {
+    return KeyLayout.expiryKey(table, metadataKey, expiry);
   }
 
-  /** The directory keys of up to {@code limit} due keys, the earliest first. */
+  /** The metadata keys of up to {@code limit} due keys, the earliest first. */
   List<byte[]> due(ReadTxn txn, int namespace, long stampMillis, int limit) {
     List<byte[]> due = new ArrayList<>();
     byte[] from = KeyLayout.expiryPosition(table, namespace, 0);
     byte[] to = KeyLayout.expiryPosition(table, namespace, stampMillis + 1);
     try (Cursor cursor = txn.scan(from, to)) {
       while (due.size() < limit && cursor.next()) {
-        due.add(KeyLayout.directoryKeyOf(cursor.key()));
+        due.add(KeyLayout.metadataKeyOf(cursor.key()));
       }
     }
     return due;

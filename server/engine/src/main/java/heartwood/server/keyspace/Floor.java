@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * Immutable.
  *
  * <pre>
- *   43 │ directory key, or 03 │ object id 8   →   format 1 (1 byte) │ reason 1 │ revision 8 │
+ *   43 │ metadata key, or 03 │ object id 8   →   format 1 (1 byte) │ reason 1 │ revision 8 │
  *                                                 its stamp 8 │ purged revision 8
  * </pre>
  *

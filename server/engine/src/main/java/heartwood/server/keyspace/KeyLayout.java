@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *   COUNTER    42 │ 01                                         → next object id
  *              42 │ 02                                         → number of floors
  *              42 │ 03                                         → the budget, see RevisionMeter
- *   FLOOR      43 │ directory key …, or 03 │ object id 8       → see Floor
+ *   FLOOR      43 │ metadata key …, or 03 │ object id 8        → see Floor
  *   SCRIPT     44 │ 01 │ SHA-1 20                              → see ScriptBodies
  *              44 │ 02 │ place 4                               → SHA-1 20
  *              44 │ 03                                         → next place 4
@@ -201,7 +201,7 @@ public final class KeyLayout {
     this.sipHash = new SipHash(secret);
   }
 
-  public byte[] directoryKey(int namespace, byte[] key) {
+  public byte[] metadataKey(int namespace, byte[] key) {
     byte[] raw = new byte[DIRECTORY_HEAD + tailLength(key)];
     putDirectoryHead(raw, namespace, Slots.slotOf(key), sipHash.hash(key));
     putTail(raw, DIRECTORY_HEAD, key);
@@ -224,17 +224,17 @@ public final class KeyLayout {
   }
 
   /** The row that lists a key under a time, in EXPIRY or FIELDS. */
-  static byte[] expiryKey(byte table, byte[] directoryKey, long expiry) {
-    byte[] raw = new byte[directoryKey.length + 8];
+  static byte[] expiryKey(byte table, byte[] metadataKey, long expiry) {
+    byte[] raw = new byte[metadataKey.length + 8];
     raw[0] = table;
-    System.arraycopy(directoryKey, 1, raw, 1, 4);
+    System.arraycopy(metadataKey, 1, raw, 1, 4);
     putLong(raw, 5, expiry);
-    System.arraycopy(directoryKey, 5, raw, 13, directoryKey.length - 5);
+    System.arraycopy(metadataKey, 5, raw, 13, metadataKey.length - 5);
     return raw;
   }
 
   /** The key of the metadata row that a row of EXPIRY or FIELDS refers to. */
-  public static byte[] directoryKeyOf(ByteBuffer expiryKey) {
+  public static byte[] metadataKeyOf(ByteBuffer expiryKey) {
     byte[] raw = new byte[expiryKey.remaining() - 8];
     int start = expiryKey.position();
     raw[0] = DIRECTORY;
@@ -352,7 +352,7 @@ public final class KeyLayout {
   }
 
   /**
-   * The key of the floor of all rows with a prefix, which is a directory key or an object's
+   * The key of the floor of all rows with a prefix, which is a metadata key or an object's
    * position.
    */
   public static byte[] floorKey(byte[] beginning) {
@@ -362,9 +362,9 @@ public final class KeyLayout {
     return raw;
   }
 
-  /** The directory key that a key has in another namespace. */
-  public static byte[] directoryKeyIn(int namespace, byte[] directoryKey) {
-    byte[] raw = directoryKey.clone();
+  /** The metadata key that a key has in another namespace. */
+  public static byte[] metadataKeyIn(int namespace, byte[] metadataKey) {
+    byte[] raw = metadataKey.clone();
     putInt(raw, 1, namespace);
     return raw;
   }
@@ -432,10 +432,9 @@ public final class KeyLayout {
     return rawLength - head > MAX_WHOLE_BYTES + END_BYTES;
   }
 
-  /** The beginning of a name that a directory key holds only as a prefix and a hash. */
-  public static byte[] keyPrefix(byte[] directoryKey) {
-    return tail(
-        ByteBuffer.wrap(directoryKey, 0, directoryKey.length - DIGEST_BYTES), DIRECTORY_HEAD);
+  /** The beginning of a name that a metadata key holds only as a prefix and a hash. */
+  public static byte[] keyPrefix(byte[] metadataKey) {
+    return tail(ByteBuffer.wrap(metadataKey, 0, metadataKey.length - DIGEST_BYTES), DIRECTORY_HEAD);
   }
 
   /** The client's bytes at the end of a raw key that holds them whole. */

@@ -423,13 +423,13 @@ public final class Keyspace {
 
   /** The key of the row that {@link #find(int, byte[])} would read first. */
   public byte[] rowKey(int database, byte[] key) {
-    return layout().directoryKey(databases.counts(database).namespace, key);
+    return layout().metadataKey(databases.counts(database).namespace, key);
   }
 
   private KeyEntry find(NamespaceCounts counts, byte[] key) {
     rights().requireAccess(key);
     writer.flush();
-    byte[] rawKey = layout().directoryKey(counts.namespace, key);
+    byte[] rawKey = layout().metadataKey(counts.namespace, key);
     KeyEntry entry = new KeyEntry(key, rawKey, counts);
     Row row = reads().get(rawKey);
     if (guard != null) {

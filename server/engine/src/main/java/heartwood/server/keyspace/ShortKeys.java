@@ -7,15 +7,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a directory key in the store's list of changes, from state format 7 on:
+ * The form of a metadata key in the store's list of changes, from state format 7 on:
  *
  * <pre>
  *   05 │ namespace 4 │ the key's name, not escaped …
  * </pre>
  *
  * <p>Slot and hash follow from the name. Without them, the list can also share the beginnings of
- * consecutive names. A directory key that does not hold its whole name is not shortened. Confined
- * to one thread.
+ * consecutive names. A metadata key that does not hold its whole name is not shortened. Confined to
+ * one thread.
  */
 final class ShortKeys {
   private static final int HEAD_BYTES = 1 + Integer.BYTES;
@@ -50,7 +50,7 @@ final class ShortKeys {
     }
     byte[] name = new byte[listed.remaining() - HEAD_BYTES];
     listed.get(start + HEAD_BYTES, name);
-    return ByteBuffer.wrap(layout().directoryKey(listed.getInt(start + 1), name));
+    return ByteBuffer.wrap(layout().metadataKey(listed.getInt(start + 1), name));
   }
 
   private KeyLayout layout() {

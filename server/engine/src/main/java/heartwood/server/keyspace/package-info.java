@@ -37,7 +37,7 @@
  *   └────────────────────────────────────────┘
  *   FLOOR  what is purged
  *   ┌────────────────────────────────────────┐
- *   │ directory key │ from when on           │
+ *   │ metadata key  │ from when on           │
  *   │ object 42     │ from when on           │
  *   └────────────────────────────────────────┘
  * </pre>

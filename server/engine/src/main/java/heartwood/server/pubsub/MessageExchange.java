@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Brings messages to the subscribers of all nodes, and counts them. Confined to the apply thread,
- * except {@link #hub} and {@link #answer}.
+ * except {@link #registry} and {@link #answer}.
  */
 public final class MessageExchange {
   /**
@@ -28,8 +28,8 @@ public final class MessageExchange {
   private static final OtherNodes NONE =
       (question, onAnswers) -> onAnswers.accept(new SubscriberCounts());
 
-  private final SubscriberRegistry hub = new SubscriberRegistry();
-  private final MessageInbox inbox = new MessageInbox(hub);
+  private final SubscriberRegistry registry = new SubscriberRegistry();
+  private final MessageInbox inbox = new MessageInbox(registry);
   private final long maxWaitingBytes = Runtime.getRuntime().maxMemory() / WAITING_SHARE;
   private final LongSupplier leaderTerm;
   private OtherNodes others = NONE;
@@ -49,8 +49,8 @@ public final class MessageExchange {
   }
 
   /** The subscribers of this node. Any thread. */
-  public SubscriberRegistry hub() {
-    return hub;
+  public SubscriberRegistry registry() {
+    return registry;
   }
 
   /** Whether this node leads, and so may ask. */
@@ -66,7 +66,7 @@ public final class MessageExchange {
    */
   public void ask(PubSubRequest question, long revision, Consumer<SubscriberCounts> onAnswers) {
     PubSubRequest asked = question;
-    SubscriberCounts sum = question.answer(hub);
+    SubscriberCounts sum = question.answer(registry);
     if (question.isMessage()) {
       Place place = nextPlace(revision);
       asked = question.at(place);
@@ -94,7 +94,7 @@ public final class MessageExchange {
    * Answers the leader's question. A message must also be given to {@link #receive}. Any thread.
    */
   public SubscriberCounts answer(PubSubRequest question) {
-    return question.answer(hub);
+    return question.answer(registry);
   }
 
   /** Queues the published message in a leader's question for delivery. Ignores other questions. */

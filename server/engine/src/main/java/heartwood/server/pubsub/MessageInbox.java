@@ -16,7 +16,7 @@ final class MessageInbox {
   private static final Logger logger = LoggerFactory.getLogger(MessageInbox.class);
   private static final Place NONE = new Place(0, 0, 0);
 
-  private final SubscriberRegistry hub;
+  private final SubscriberRegistry registry;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private Place last = NONE;
@@ -24,8 +24,8 @@ final class MessageInbox {
 
   private record Waiting(Place place, Message message) {}
 
-  MessageInbox(SubscriberRegistry hub) {
-    this.hub = hub;
+  MessageInbox(SubscriberRegistry registry) {
+    this.registry = registry;
   }
 
   /**
@@ -57,7 +57,7 @@ final class MessageInbox {
     while (!waiting.isEmpty() && waiting.getFirst().place().revision() <= reachedRevision) {
       Message next = waiting.removeFirst().message();
       waitingBytes -= next.bytes();
-      hub.deliver(next);
+      registry.deliver(next);
     }
   }
 }

@@ -39,10 +39,10 @@ public final class NotificationPublisher implements KeyspaceEvent.Listener {
         publish(ofKey);
       } else if (event instanceof KeyspaceEvent.Published published) {
         exchange
-            .hub()
+            .registry()
             .deliver(new Message(published.isSharded(), published.channel(), published.message()));
       } else {
-        exchange.hub().onNotificationsLost();
+        exchange.registry().onNotificationsLost();
       }
     }
   }
@@ -61,6 +61,6 @@ public final class NotificationPublisher implements KeyspaceEvent.Listener {
     ByteArrayOutputStream channel = new ByteArrayOutputStream(prefix.length() + rest.length);
     channel.writeBytes(prefix.getBytes(US_ASCII));
     channel.writeBytes(rest);
-    exchange.hub().deliver(new Message(false, channel.toByteArray(), payload));
+    exchange.registry().deliver(new Message(false, channel.toByteArray(), payload));
   }
 }

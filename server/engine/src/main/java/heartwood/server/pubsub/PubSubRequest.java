@@ -54,38 +54,38 @@ public record PubSubRequest(Kind kind, @Nullable Place place, List<byte[]> words
   }
 
   /** This node's answer. */
-  SubscriberCounts answer(SubscriberRegistry hub) {
+  SubscriberCounts answer(SubscriberRegistry registry) {
     return switch (kind) {
-      case PUBLISH, SPUBLISH -> receivers(hub);
-      case NUMSUB -> subscribers(hub, ChannelKind.CHANNEL);
-      case SHARDNUMSUB -> subscribers(hub, ChannelKind.SHARD);
-      case CHANNELS -> names(hub, ChannelKind.CHANNEL);
-      case SHARDCHANNELS -> names(hub, ChannelKind.SHARD);
-      case PATTERNS -> names(hub, ChannelKind.PATTERN);
+      case PUBLISH, SPUBLISH -> receivers(registry);
+      case NUMSUB -> subscribers(registry, ChannelKind.CHANNEL);
+      case SHARDNUMSUB -> subscribers(registry, ChannelKind.SHARD);
+      case CHANNELS -> names(registry, ChannelKind.CHANNEL);
+      case SHARDCHANNELS -> names(registry, ChannelKind.SHARD);
+      case PATTERNS -> names(registry, ChannelKind.PATTERN);
     };
   }
 
-  private SubscriberCounts receivers(SubscriberRegistry hub) {
+  private SubscriberCounts receivers(SubscriberRegistry registry) {
     SubscriberCounts tally = new SubscriberCounts();
-    tally.add(ByteBuffer.allocate(0), hub.receivers(message()));
+    tally.add(ByteBuffer.allocate(0), registry.receivers(message()));
     return tally;
   }
 
-  private SubscriberCounts subscribers(SubscriberRegistry hub, ChannelKind channelKind) {
+  private SubscriberCounts subscribers(SubscriberRegistry registry, ChannelKind channelKind) {
     SubscriberCounts tally = new SubscriberCounts();
     for (byte[] word : words) {
       ByteBuffer name = ByteBuffer.wrap(word);
       if (!tally.counts().containsKey(name)) {
-        tally.add(name, hub.subscribers(channelKind, name));
+        tally.add(name, registry.subscribers(channelKind, name));
       }
     }
     return tally;
   }
 
-  private SubscriberCounts names(SubscriberRegistry hub, ChannelKind channelKind) {
+  private SubscriberCounts names(SubscriberRegistry registry, ChannelKind channelKind) {
     SubscriberCounts tally = new SubscriberCounts();
     GlobPattern pattern = words.isEmpty() ? null : new GlobPattern(words.get(0));
-    for (ByteBuffer name : hub.names(channelKind)) {
+    for (ByteBuffer name : registry.names(channelKind)) {
       if (pattern == null || pattern.matches(KeyLayout.bytes(name))) {
         tally.add(name, 1);
       }

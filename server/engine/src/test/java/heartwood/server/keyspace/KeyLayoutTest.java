@@ -24,14 +24,14 @@ class KeyLayoutTest {
   void rawKeyEncodingIsUnchanged() {
     byte[] key = bytes("a\0b");
 
-    byte[] raw = layout.directoryKey(7, key);
+    byte[] raw = layout.metadataKey(7, key);
 
     assertThat(hex(raw))
         .isEqualTo("02" + "00000007" + "20bf" + "56d984989527c8d6" + "6100ff62" + "0000");
     assertThat(hex(KeyLayout.expiryKey(KeyLayout.EXPIRY, raw, 0x1122)))
         .isEqualTo("04000000070000000000001122" + hex(raw).substring(10));
     assertThat(
-            KeyLayout.directoryKeyOf(
+            KeyLayout.metadataKeyOf(
                 ByteBuffer.wrap(KeyLayout.expiryKey(KeyLayout.EXPIRY, raw, 0x1122))))
         .isEqualTo(raw);
     assertThat(hex(KeyLayout.expiryKey(KeyLayout.FIELDS, raw, 0x1122)))
@@ -94,7 +94,7 @@ class KeyLayoutTest {
   @Test
   void untruncatedKeysCanBeDecoded() {
     for (byte[] key : randomKeys()) {
-      byte[] raw = layout.directoryKey(1, key);
+      byte[] raw = layout.metadataKey(1, key);
 
       assertThat(raw.length).isLessThanOrEqualTo(MAX_RAW_KEY_BYTES);
       if (!KeyLayout.isHashed(raw.length, KeyLayout.DIRECTORY_HEAD)) {
@@ -159,7 +159,7 @@ class KeyLayoutTest {
   }
 
   private byte[] tailOf(byte[] key) {
-    byte[] raw = layout.directoryKey(1, key);
+    byte[] raw = layout.metadataKey(1, key);
     return Arrays.copyOfRange(raw, KeyLayout.DIRECTORY_HEAD, raw.length);
   }
 

@@ -61,14 +61,14 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
 
   private final Executor raftLoop;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
   private final WritePath writes;
   private final ReplicatedKeyspace state;
   private final CommandSpec retrySpec;
   private final BlockedReaders readers;
   private final AddedElements added = new AddedElements();
 
-  private final WaitQueues lines = new WaitQueues();
+  private final WaitQueues waitQueues = new WaitQueues();
 
   /** Clients that will be checked in this turn of the loop. */
   private final List<BlockedClient> unchecked = new ArrayList<>();
@@ -88,18 +88,18 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
       RaftNode node,
       Executor raftLoop,
       Executor apply,
-      BatchCompletion ends,
+      BatchCompletion completion,
       WritePath writes,
       ReplicatedKeyspace state,
       CommandTable table) {
-    super(node, apply, ends);
+    super(node, apply, completion);
     this.raftLoop = raftLoop;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
     this.writes = writes;
     this.state = state;
     this.retrySpec = BlockedRetry.of(table);
-    this.readers = new BlockedReaders(node, raftLoop, apply, ends, writes, state);
+    this.readers = new BlockedReaders(node, raftLoop, apply, completion, writes, state);
   }
 
   /** The command that tries a client's command again. */
@@ -137,7 +137,7 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
     longestTryBytes = Math.max(clients.isEmpty() ? 0 : longestTryBytes, blocked.tryBytes());
     clients.put(blocked.client(), blocked);
     groupClientCount += blocked.isOfGroup() ? 1 : 0;
-    lines.add(blocked);
+    waitQueues.add(blocked);
     goOn(blocked);
   }
 
@@ -206,7 +206,7 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
   void failed(BlockedClient blocked, boolean isUnknown) {
     if (isUnknown) {
       remove(blocked);
-      apply.execute(() -> ends.unknown(List.of(blocked.batch())));
+      apply.execute(() -> completion.unknown(List.of(blocked.batch())));
     } else {
       onTried(blocked, false);
     }
@@ -225,8 +225,8 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
 
   /** Checks the next client that waits for a key, in each line. */
   private void checkNext(WaitedKey key) {
-    for (Set<BlockedClient> line : lines.of(key)) {
-      line.stream().filter(each -> !each.isInEntry).findFirst().ifPresent(this::check);
+    for (Set<BlockedClient> queue : waitQueues.of(key)) {
+      queue.stream().filter(each -> !each.isInEntry).findFirst().ifPresent(this::check);
     }
   }
 
@@ -242,7 +242,7 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
       groupClientCount--;
     }
     due.remove(blocked);
-    lines.remove(blocked);
+    waitQueues.remove(blocked);
   }
 
   /** Any element that was found for the client goes to the next one. */
@@ -272,7 +272,7 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
     if (clients.isEmpty() && readers.clients.isEmpty()) {
       return List.of();
     }
-    RetryPlanner wakeUp = new RetryPlanner(lines, readers, added, groupClientCount > 0);
+    RetryPlanner wakeUp = new RetryPlanner(waitQueues, readers, added, groupClientCount > 0);
     for (BlockedClient next : List.copyOf(due)) {
       if (!next.isInEntry && next.client().isGone()) {
         drop(next);
@@ -314,7 +314,7 @@ public final class BlockedClients extends Waiters<BlockedClient> implements Writ
    */
   private void onWritten(@Nullable Set<ByteBuffer> names) {
     if (names == null) {
-      lines.keys().forEach(this::checkNext);
+      waitQueues.keys().forEach(this::checkNext);
       readers.wakeAll();
       return;
     }

@@ -36,10 +36,10 @@ final class BlockedReaders extends Waiters<BlockedReaders.Reader> {
       RaftNode node,
       Executor raftLoop,
       Executor apply,
-      BatchCompletion ends,
+      BatchCompletion completion,
       WritePath writes,
       ReplicatedKeyspace state) {
-    super(node, apply, ends);
+    super(node, apply, completion);
     this.node = node;
     this.raftLoop = raftLoop;
     this.writes = writes;

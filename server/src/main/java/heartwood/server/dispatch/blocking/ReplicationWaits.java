@@ -29,7 +29,7 @@ public final class ReplicationWaits {
   private final NodeClock clock;
   private final Executor raftLoop;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
 
   /** Whichever thread removes a wait also ends it. */
   private final Map<DispatchedClient, Waiting> waiting = new ConcurrentHashMap<>();
@@ -43,13 +43,13 @@ public final class ReplicationWaits {
       NodeClock clock,
       Executor raftLoop,
       Executor apply,
-      BatchCompletion ends) {
+      BatchCompletion completion) {
     this.node = node;
     this.self = self;
     this.clock = clock;
     this.raftLoop = raftLoop;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
   }
 
   /** How many wait. Any thread. */
@@ -94,7 +94,8 @@ public final class ReplicationWaits {
   private void answer(Waiting each) {
     Acknowledgements present = holding(each.index());
     ReplicationWait wait = each.asked();
-    apply.execute(() -> ends.answer(wait.ask(), reply -> wait.command().reply(present, reply)));
+    apply.execute(
+        () -> completion.answer(wait.ask(), reply -> wait.command().reply(present, reply)));
   }
 
   private Acknowledgements holding(long index) {
@@ -131,7 +132,7 @@ public final class ReplicationWaits {
   private boolean tryUnblock(DispatchedClient client, String error) {
     Waiting ended = waiting.remove(client);
     if (ended != null) {
-      apply.execute(() -> ends.answer(ended.asked().ask(), reply -> reply.error(error)));
+      apply.execute(() -> completion.answer(ended.asked().ask(), reply -> reply.error(error)));
     }
     return ended != null;
   }

@@ -29,7 +29,7 @@ final class RetryPlanner {
    */
   static final int MAX_TRY_BYTES = 64 << 10;
 
-  private final WaitQueues lines;
+  private final WaitQueues waitQueues;
   private final BlockedReaders readers;
   private final AddedElements added;
   private final boolean isGroupWaiting;
@@ -54,8 +54,8 @@ final class RetryPlanner {
    * @param isGroupWaiting whether clients wait for a consumer group, which a command may delete
    */
   RetryPlanner(
-      WaitQueues lines, BlockedReaders readers, AddedElements added, boolean isGroupWaiting) {
-    this.lines = lines;
+      WaitQueues waitQueues, BlockedReaders readers, AddedElements added, boolean isGroupWaiting) {
+    this.waitQueues = waitQueues;
     this.readers = readers;
     this.added = added;
     this.isGroupWaiting = isGroupWaiting;
@@ -151,15 +151,15 @@ final class RetryPlanner {
    */
   private void wake(WaitedKey key, CommandSpec adding, int count, boolean isSure) {
     readers.wake(key);
-    lines.of(key).forEach(line -> wake(key, line, adding, count, isSure));
+    waitQueues.of(key).forEach(queue -> wake(key, queue, adding, count, isSure));
   }
 
   private void wake(
-      WaitedKey key, Set<BlockedClient> line, CommandSpec adding, int count, boolean isSure) {
+      WaitedKey key, Set<BlockedClient> queue, CommandSpec adding, int count, boolean isSure) {
     List<BlockedClient> chosen = new ArrayList<>();
     boolean isEachServed = isSure;
     int rest = count;
-    for (BlockedClient client : line) {
+    for (BlockedClient client : queue) {
       boolean isOpen = open.contains(client);
       if (rest == 0) {
         break;

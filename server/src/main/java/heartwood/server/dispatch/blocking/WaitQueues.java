@@ -47,7 +47,7 @@ final class WaitQueues {
     }
   }
 
-  /** The lines for a key. The caller must not keep them. */
+  /** The queues for a key. The caller must not keep them. */
   List<Set<BlockedClient>> of(WaitedKey key) {
     return new ArrayList<>(byKey.getOrDefault(key, Map.of()).values());
   }

@@ -23,15 +23,15 @@ import java.util.concurrent.Executor;
 abstract class Waiters<W extends Waiter> {
   private final RaftNode node;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
 
   /** In the order in which they began to wait. */
   final Map<DispatchedClient, W> clients = Collections.synchronizedMap(new LinkedHashMap<>());
 
-  Waiters(RaftNode node, Executor apply, BatchCompletion ends) {
+  Waiters(RaftNode node, Executor apply, BatchCompletion completion) {
     this.node = node;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
   }
 
   /** Removes a client from {@link #clients} and from the queues of its keys. */
@@ -65,7 +65,7 @@ abstract class Waiters<W extends Waiter> {
 
   final void giveBack(W waiter) {
     remove(waiter);
-    apply.execute(() -> ends.giveBack(List.of(waiter.batch())));
+    apply.execute(() -> completion.giveBack(List.of(waiter.batch())));
   }
 
   /** Ends the waits that have timed out, and those of disconnected clients. Called once a tick. */
@@ -112,14 +112,15 @@ abstract class Waiters<W extends Waiter> {
     waiters.forEach(this::remove);
     List<RaftLoopRequest> requests = waiters.stream().map(Waiter::request).toList();
     if (ending == Ending.ERROR) {
-      apply.execute(() -> ends.answer(requests, reply -> reply.error(ErrorReplies.UNBLOCKED)));
+      apply.execute(
+          () -> completion.answer(requests, reply -> reply.error(ErrorReplies.UNBLOCKED)));
       return;
     }
     node.readIndex(
         new ReadRequest() {
           @Override
           public void ready() {
-            ends.answer(requests, ReplySink::nullArray);
+            completion.answer(requests, ReplySink::nullArray);
           }
 
           @Override

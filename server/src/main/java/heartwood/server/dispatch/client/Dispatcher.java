@@ -5,7 +5,7 @@ import heartwood.server.leadership.LeaderWait;
 /** What a client's unanswered commands need from the dispatcher. Called on the event loop. */
 public interface Dispatcher {
   /** The account of the unanswered commands of this event loop. */
-  PendingBytes backlog();
+  PendingBytes pendingBytes();
 
   LeaderWait leaderWait();
 

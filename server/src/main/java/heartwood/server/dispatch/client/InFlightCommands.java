@@ -102,7 +102,7 @@ public final class InFlightCommands {
     lane = newLane;
     count++;
     bytes += commandBytes;
-    requireNonNull(dispatcher).backlog().add(commandBytes);
+    requireNonNull(dispatcher).pendingBytes().add(commandBytes);
   }
 
   /** The dispatcher has taken another command whose reply is still to come. */
@@ -144,7 +144,7 @@ public final class InFlightCommands {
   /** Removes the bytes from the backlog, once the client is answered or has disconnected. */
   public void discharge() {
     if (dispatcher != null) {
-      dispatcher.backlog().release(bytes);
+      dispatcher.pendingBytes().release(bytes);
     }
     bytes = 0;
   }

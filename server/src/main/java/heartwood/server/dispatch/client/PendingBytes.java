@@ -30,10 +30,10 @@ public final class PendingBytes {
     private long bytes;
     private @Nullable PendingBytes charged;
 
-    void add(long more, PendingBytes backlog) {
+    void add(long more, PendingBytes pendingBytes) {
       bytes += more;
-      charged = backlog;
-      backlog.queuedBytes += more;
+      charged = pendingBytes;
+      pendingBytes.queuedBytes += more;
     }
 
     long bytes() {

@@ -73,9 +73,9 @@ public final class Transaction {
   /**
    * @param commandSlot the slot of the command's keys, or a negative number if it has none
    */
-  public void add(CommandSpec spec, Request command, int commandSlot, PendingBytes backlog) {
+  public void add(CommandSpec spec, Request command, int commandSlot, PendingBytes pendingBytes) {
     commands.add(new QueuedCommand(spec, command));
-    commandBytes.add(CommandBatch.commandBytes(command), backlog);
+    commandBytes.add(CommandBatch.commandBytes(command), pendingBytes);
     hasSeveralSlots |= commandSlot >= 0 && slot >= 0 && commandSlot != slot;
     slot = commandSlot >= 0 ? commandSlot : slot;
   }
@@ -94,11 +94,11 @@ public final class Transaction {
   }
 
   /** Watches a key. If it is watched already at another revision, it has changed. */
-  public void watch(WatchedKey key, PendingBytes backlog) {
+  public void watch(WatchedKey key, PendingBytes pendingBytes) {
     WatchedName name = new WatchedName(key.database(), ByteBuffer.wrap(key.key()));
     WatchedKey earlier = watched.putIfAbsent(name, key);
     if (earlier == null) {
-      watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, backlog);
+      watchedBytes.add(key.key().length + WatchedKey.HEAD_BYTES, pendingBytes);
     } else if (earlier.revision() != key.revision()) {
       watched.put(name, new WatchedKey(key.database(), earlier.key(), WatchedKey.CHANGED));
     }

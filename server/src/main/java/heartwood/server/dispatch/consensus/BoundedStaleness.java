@@ -25,7 +25,7 @@ public final class BoundedStaleness {
   private final NodeClock clock;
   private final Executor raftLoop;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
   private final LongSupplier maxMillis;
   private final AtomicBoolean isAsking = new AtomicBoolean();
   private final LongAdder refused = new LongAdder();
@@ -41,13 +41,13 @@ public final class BoundedStaleness {
       NodeClock clock,
       Executor raftLoop,
       Executor apply,
-      BatchCompletion ends,
+      BatchCompletion completion,
       LongSupplier maxMillis) {
     this.node = node;
     this.clock = clock;
     this.raftLoop = raftLoop;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
     this.maxMillis = maxMillis;
   }
 
@@ -80,10 +80,10 @@ public final class BoundedStaleness {
   /** Runs the reads once the leader has said how old the state is. Raft loop. */
   public void read(CommandBatch batch) {
     askLeader(
-        () -> ends.read(batch, Reads.Mode.STALE),
+        () -> completion.read(batch, Reads.Mode.STALE),
         () -> {
           refused.add(batch.count());
-          apply.execute(() -> ends.tooStale(batch));
+          apply.execute(() -> completion.tooStale(batch));
         });
   }
 

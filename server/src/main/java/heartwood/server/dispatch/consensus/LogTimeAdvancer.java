@@ -17,7 +17,7 @@ public final class LogTimeAdvancer {
   private final RaftNode node;
   private final WritePath writePath;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
   private final BooleanSupplier isWanted;
   private final LeaderWait leaderWait;
 
@@ -37,13 +37,13 @@ public final class LogTimeAdvancer {
       RaftNode node,
       WritePath writePath,
       Executor apply,
-      BatchCompletion ends,
+      BatchCompletion completion,
       BooleanSupplier isWanted,
       LeaderWait leaderWait) {
     this.node = node;
     this.writePath = writePath;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
     this.isWanted = isWanted;
     this.leaderWait = leaderWait;
   }
@@ -72,7 +72,7 @@ public final class LogTimeAdvancer {
     }
     if (leaderWait.isOver(askedSinceNanos)) {
       isAsking = false;
-      apply.execute(ends::timeStandsStill);
+      apply.execute(completion::timeStandsStill);
     } else if (isDue) {
       ask();
     }

@@ -23,18 +23,19 @@ public final class MembershipRequests {
   private final RaftNode node;
   private final NodeId self;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
 
-  public MembershipRequests(RaftNode node, NodeId self, Executor apply, BatchCompletion ends) {
+  public MembershipRequests(
+      RaftNode node, NodeId self, Executor apply, BatchCompletion completion) {
     this.node = node;
     this.self = self;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
   }
 
   public void submit(RaftLoopRequest ask, MembershipRequest request) {
     if (!node.isLeader()) {
-      apply.execute(() -> ends.notExecuted(ask));
+      apply.execute(() -> completion.notExecuted(ask));
     } else if (request instanceof MembershipRequest.Transfer transfer) {
       transfer(ask, transfer.node());
     } else if (request instanceof MembershipRequest.Failover failover) {
@@ -147,7 +148,7 @@ public final class MembershipRequests {
 
   private void refuse(RaftLoopRequest ask, Reason reason, NodeId member) {
     if (reason == Reason.NOT_LEADER) {
-      apply.execute(() -> ends.notExecuted(ask));
+      apply.execute(() -> completion.notExecuted(ask));
     } else {
       answer(ask, refusal(reason, member));
     }
@@ -176,7 +177,7 @@ public final class MembershipRequests {
   private void answer(RaftLoopRequest ask, @Nullable String error) {
     apply.execute(
         () ->
-            ends.answer(
+            completion.answer(
                 ask,
                 reply -> {
                   if (error == null) {

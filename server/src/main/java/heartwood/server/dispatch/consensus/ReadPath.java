@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 public final class ReadPath {
   private final RaftNode node;
   private final Executor apply;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
   private final BooleanSupplier isWanted;
   private final LeaderWait leaderWait;
   private final ArrayDeque<Asked> parked = new ArrayDeque<>();
@@ -50,12 +50,12 @@ public final class ReadPath {
   public ReadPath(
       RaftNode node,
       Executor apply,
-      BatchCompletion ends,
+      BatchCompletion completion,
       BooleanSupplier isWanted,
       LeaderWait leaderWait) {
     this.node = node;
     this.apply = apply;
-    this.ends = ends;
+    this.completion = completion;
     this.isWanted = isWanted;
     this.leaderWait = leaderWait;
   }
@@ -71,12 +71,12 @@ public final class ReadPath {
         new Work() {
           @Override
           public void run(boolean isLeader) {
-            ends.read(batch, isLeader ? Reads.Mode.LEADER : Reads.Mode.FOLLOWER);
+            completion.read(batch, isLeader ? Reads.Mode.LEADER : Reads.Mode.FOLLOWER);
           }
 
           @Override
           public void fail() {
-            ends.readsNotExecuted(batch);
+            completion.readsNotExecuted(batch);
           }
 
           @Override

@@ -56,7 +56,7 @@ public final class WritePath {
   private final LongSupplier clockMillis;
   private final BooleanSupplier isStateFull;
   private final IntSupplier clusterVersion;
-  private final BatchCompletion ends;
+  private final BatchCompletion completion;
   private final SplitMix64 seeds;
 
   private final ArrayDeque<CommandBatch> open = new ArrayDeque<>();
@@ -85,13 +85,13 @@ public final class WritePath {
       LongSupplier clockMillis,
       BooleanSupplier isStateFull,
       IntSupplier clusterVersion,
-      BatchCompletion ends,
+      BatchCompletion completion,
       long seed) {
     this.apply = apply;
     this.clockMillis = clockMillis;
     this.isStateFull = isStateFull;
     this.clusterVersion = clusterVersion;
-    this.ends = ends;
+    this.completion = completion;
     this.seeds = new SplitMix64(seed);
     this.node = null;
     this.blocked = null;
@@ -338,14 +338,14 @@ public final class WritePath {
     endTries(failed, false);
     if (!batches.isEmpty() && isOver(batches.get(0))) {
       endedTerm = term;
-      apply.execute(() -> ends.giveBack(batches));
+      apply.execute(() -> completion.giveBack(batches));
     } else {
-      apply.execute(() -> ends.notExecuted(batches));
+      apply.execute(() -> completion.notExecuted(batches));
     }
   }
 
   private void tellUnknown(EntryProposal failed) {
-    apply.execute(() -> ends.unknown(failed.batches()));
+    apply.execute(() -> completion.unknown(failed.batches()));
     endTries(failed, true);
   }
 

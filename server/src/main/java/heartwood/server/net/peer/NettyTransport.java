@@ -42,7 +42,7 @@ public final class NettyTransport implements Transport {
   private final EventLoop raftLoop;
   private final Consumer<NodeId> onUnreachable;
   private final Supplier<PeerGossip> gossip;
-  private final PubSubRequestLinks questions;
+  private final PubSubRequestLinks pubSub;
   private final FrameCompressor compressor;
   private final Map<NodeId, Peer> peers = new HashMap<>();
   private final List<PeerLink> unflushed = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class NettyTransport implements Transport {
     final Member member;
     final PeerLink entries;
     final PeerLink control;
-    final PubSubRequestLink questions;
+    final PubSubRequestLink pubSub;
     long heardNanos = System.nanoTime();
 
     /** Whether the peer is a non-member that will be dropped if it stays silent. */
@@ -62,17 +62,17 @@ public final class NettyTransport implements Transport {
     /** Links to its old address, until the new ones are welcomed. */
     @Nullable Peer former;
 
-    Peer(Member member, PeerLink entries, PeerLink control, PubSubRequestLink questions) {
+    Peer(Member member, PeerLink entries, PeerLink control, PubSubRequestLink pubSub) {
       this.member = member;
       this.entries = entries;
       this.control = control;
-      this.questions = questions;
+      this.pubSub = pubSub;
     }
 
     void open() {
       entries.open();
       control.open();
-      questions.open();
+      pubSub.open();
     }
 
     boolean isReady() {
@@ -82,7 +82,7 @@ public final class NettyTransport implements Transport {
     void close() {
       entries.close();
       control.close();
-      questions.close();
+      pubSub.close();
       if (former != null) {
         former.close();
       }
@@ -98,14 +98,14 @@ public final class NettyTransport implements Transport {
       EventLoop raftLoop,
       Consumer<NodeId> onUnreachable,
       Supplier<PeerGossip> gossip,
-      PubSubRequestLinks questions,
+      PubSubRequestLinks pubSub,
       FrameCompressor compressor) {
     this.network = network;
     this.raftLoop = raftLoop;
     this.onUnreachable = onUnreachable;
     this.gossip = gossip;
     this.compressor = compressor;
-    this.questions = questions;
+    this.pubSub = pubSub;
   }
 
   /** Takes a new configuration. */
@@ -174,14 +174,14 @@ public final class NettyTransport implements Transport {
       if (configuration.isMember(peer.member.id())) {
         Peer former = peer.former;
         boolean isFormerBetter = former != null && !peer.isReady() && former.isReady();
-        links.add(former != null && isFormerBetter ? former.questions : peer.questions);
+        links.add(former != null && isFormerBetter ? former.pubSub : peer.pubSub);
       }
     }
-    questions.follow(links);
+    pubSub.follow(links);
   }
 
-  public PubSubRequestLinks questions() {
-    return questions;
+  public PubSubRequestLinks pubSub() {
+    return pubSub;
   }
 
   /** Keeps one set of old links as a fallback for the new address, preferring a set that works. */

@@ -25,7 +25,7 @@ public final class BlockedExecution {
   private final Reads reads;
   private final BatchReplies replies;
   private final Arguments arguments = new Arguments();
-  private final ReplySink nobody = new SilentSink();
+  private final ReplySink silent = new SilentSink();
 
   BlockedExecution(CurrentState state, Reads reads, BatchReplies replies) {
     this.state = state;
@@ -71,7 +71,7 @@ public final class BlockedExecution {
                 0,
                 state.revision(),
                 Math.max(state.stampMillis(), clockMillis)),
-            nobody);
+            silent);
   }
 
   /**

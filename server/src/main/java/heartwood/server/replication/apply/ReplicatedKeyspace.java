@@ -81,8 +81,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final FeedReaders feeds;
   private final CommitListeners listeners;
   private final Arguments arguments = new Arguments();
-  private final ReplySink nobody = new SilentSink();
-  private final ReplySink nobodyInResp3 = new SilentSink(RespVersion.RESP3);
+  private final ReplySink silent = new SilentSink();
+  private final ReplySink silentResp3 = new SilentSink(RespVersion.RESP3);
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
 
@@ -346,7 +346,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     if (proposal == null) {
       int count = EntryFormat.commandCount(payload);
       for (int i = 0; i < count && state.revision() < lastRevision; i++) {
-        offset = write(payload, offset, seed, nobody);
+        offset = write(payload, offset, seed, silent);
       }
     } else {
       writeCount = 0;
@@ -472,7 +472,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     ReplySink kept = null;
     if (isRetry && BlockedRetry.isFence(arguments)) {
       forwardOutcomes.onFence(BlockedRetry.ticket(arguments));
-    } else if (reply == nobody) {
+    } else if (reply == silent) {
       long ticket =
           isRetry ? BlockedRetry.ticket(arguments) : CommandHeader.origin(payload, offset);
       kept = forwardOutcomes.beginWrite(ticket);
@@ -485,7 +485,7 @@ public final class ReplicatedKeyspace implements StateMachine {
     KeyspaceCommand command = isRetry ? retry::run : spec.keyspaceCommand();
     OnceToken token = CommandHeader.token(payload, offset);
     boolean isResp3 = CommandHeader.protocol(payload, offset) == RespVersion.RESP3;
-    ReplySink sink = reply == nobody && isResp3 ? nobodyInResp3 : reply;
+    ReplySink sink = reply == silent && isResp3 ? silentResp3 : reply;
     state
         .executor()
         .write(

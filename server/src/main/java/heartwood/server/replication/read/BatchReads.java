@@ -36,18 +36,18 @@ final class BatchReads {
    * The maximum age of the stamp from which TTLs are computed. So a client that keeps requesting
    * them causes at most one entry in this time, not one per request.
    */
-  private static final int MAX_TOLD_AGE_MILLIS = 10;
+  private static final int MAX_TTL_BASE_AGE_MILLIS = 10;
 
   private final CurrentState state;
   private final BatchReplies replies;
   private final KeyspaceCounters counters;
   private final LongSupplier clockMillis;
   private final LongReads longReads;
-  private final ReadsAwaitingMemory lateReads;
+  private final ReadsAwaitingMemory awaitingMemory;
   private final Arguments arguments = new Arguments();
-  private final HistoryReader pastReader = new HistoryReader();
+  private final HistoryReader historyReader = new HistoryReader();
   private final SplitMix64 readSeeds;
-  private @Nullable PubSubRequests questions;
+  private @Nullable PubSubRequests pubSubRequests;
 
   BatchReads(
       CurrentState state,
@@ -61,26 +61,26 @@ final class BatchReads {
     this.clockMillis = clockMillis;
     this.readSeeds = new SplitMix64(clockMillis.getAsLong()); // Deterministic in the simulation.
     this.longReads = longReads;
-    this.lateReads = new ReadsAwaitingMemory(replies.unobserved(), longReads, this::readLate);
+    this.awaitingMemory = new ReadsAwaitingMemory(replies.unobserved(), longReads, this::resume);
   }
 
   void attachTo(MessageExchange exchange) {
-    questions = new PubSubRequests(state, replies, exchange);
+    pubSubRequests = new PubSubRequests(state, replies, exchange);
   }
 
   ReadsAwaitingMemory awaitingMemory() {
-    return lateReads;
+    return awaitingMemory;
   }
 
   void forgetPast() {
-    pastReader.forget();
+    historyReader.forget();
   }
 
   /** Takes a snapshot, on which a reader can run the batch. */
   PreparedReads prepare(CommandBatch batch, boolean isStale) {
     CommandContext context =
         new CommandContext(
-            state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis(isStale));
+            state.stampMillis(), readSeeds.nextLong(), state.revision(), ttlBaseMillis(isStale));
     return new PreparedReads(batch, state, context, isStale ? 0 : clockMillis.getAsLong());
   }
 
@@ -89,7 +89,7 @@ final class BatchReads {
    */
   boolean tryAnswer(CommandBatch batch, int operation, @Nullable PreparedReads prepared) {
     PreparedReads.Result result = prepared == null ? null : prepared.resultOf(operation);
-    if (result == null || isLate(batch, operation)) {
+    if (result == null || mustAwaitMemory(batch, operation)) {
       return false;
     }
     byte[] bytes = batch.sideBytes();
@@ -108,28 +108,28 @@ final class BatchReads {
    * @param sinceMillis the reply must still be true at this time
    */
   boolean tryRead(CommandBatch batch, int operation, boolean isStale, long sinceMillis) {
-    if (questions != null && questions.tryAsk(batch, operation)) {
+    if (pubSubRequests != null && pubSubRequests.tryAsk(batch, operation)) {
       return true;
     }
-    if (isLate(batch, operation)) {
+    if (mustAwaitMemory(batch, operation)) {
       if (mayDependOnLaterTime(batch, operation, sinceMillis)) {
         return false;
       }
-      lateReads.add(batch, operation, isStale);
+      awaitingMemory.add(batch, operation, isStale);
       return true;
     }
     long begin = System.nanoTime();
-    long toldFromMillis = toldFromMillis(isStale);
+    long ttlBaseMillis = ttlBaseMillis(isStale);
     ReplySink reply = replies.begin(batch, operation);
     boolean isOfNow;
     try {
-      isOfNow = read(batch, operation, toldFromMillis, reply);
+      isOfNow = read(batch, operation, ttlBaseMillis, reply);
     } catch (LongReadException e) {
       replies.cancel();
       if (mayDependOnLaterTime(batch, operation, sinceMillis)) {
         return false;
       }
-      readAside(batch, operation, toldFromMillis, replies.defer(batch, operation));
+      startLongRead(batch, operation, ttlBaseMillis, replies.defer(batch, operation));
       return true;
     }
     if (state.isInitialized() && isOfNow && dependsOnLaterTime(sinceMillis)) {
@@ -151,7 +151,7 @@ final class BatchReads {
 
   /** The same for the last read of any keyspace, with this clock and stamp. */
   static boolean dependsOnLaterTime(CommandClock clock, long stampMillis, long sinceMillis) {
-    boolean isOld = sinceMillis - stampMillis >= MAX_TOLD_AGE_MILLIS;
+    boolean isOld = sinceMillis - stampMillis >= MAX_TTL_BASE_AGE_MILLIS;
     return stampMillis < sinceMillis
         && (clock.soonestExpiryMet() <= sinceMillis || (clock.hasToldTime() && isOld));
   }
@@ -168,7 +168,7 @@ final class BatchReads {
       return true;
     }
     Keyspace keyspace = state.reading();
-    return sinceMillis - state.stampMillis() >= MAX_TOLD_AGE_MILLIS
+    return sinceMillis - state.stampMillis() >= MAX_TTL_BASE_AGE_MILLIS
         || keyspace.databases().nextExpiry() <= sinceMillis;
   }
 
@@ -177,34 +177,34 @@ final class BatchReads {
     tryRead(batch, operation, isStale, 0);
   }
 
-  private long toldFromMillis(boolean isStale) {
+  private long ttlBaseMillis(boolean isStale) {
     return isStale ? Math.max(state.stampMillis(), clockMillis.getAsLong()) : state.stampMillis();
   }
 
-  private boolean isLate(CommandBatch batch, int operation) {
+  private boolean mustAwaitMemory(CommandBatch batch, int operation) {
     return !batch.isSilent(operation)
         && state.isInitialized()
-        && lateReads.mustWait(batch.client(operation));
+        && awaitingMemory.mustWait(batch.client(operation));
   }
 
-  private void readLate(ReadsAwaitingMemory.Late late) {
-    CommandBatch batch = late.batch();
-    int operation = late.operation();
-    DeferredReply reply = late.reply();
+  private void resume(ReadsAwaitingMemory.Waiting waiting) {
+    CommandBatch batch = waiting.batch();
+    int operation = waiting.operation();
+    DeferredReply reply = waiting.reply();
     if (batch.client(operation).isGone()) {
       replies.end(reply);
       return;
     }
     long begin = System.nanoTime();
-    long toldFromMillis = toldFromMillis(late.isStale());
+    long ttlBaseMillis = ttlBaseMillis(waiting.isStale());
     boolean isOfNow;
     replies.calls().begin(batch.spec(operation), batch.client(operation));
     try {
-      isOfNow = read(batch, operation, toldFromMillis, reply.sink());
+      isOfNow = read(batch, operation, ttlBaseMillis, reply.sink());
     } catch (LongReadException e) {
       replies.calls().cancel();
       reply.clear();
-      readAside(batch, operation, toldFromMillis, reply);
+      startLongRead(batch, operation, ttlBaseMillis, reply);
       return;
     }
     countRead(isOfNow);
@@ -216,8 +216,8 @@ final class BatchReads {
   }
 
   /** Runs a read on another thread, with a snapshot of the present state. */
-  private void readAside(
-      CommandBatch batch, int operation, long toldFromMillis, DeferredReply reply) {
+  private void startLongRead(
+      CommandBatch batch, int operation, long ttlBaseMillis, DeferredReply reply) {
     if (longReads.isFull()) {
       replies.reject(batch, operation, LongReads.TOO_MANY, reply);
       return;
@@ -229,7 +229,7 @@ final class BatchReads {
             batch,
             operation,
             new ReaderSnapshot(state, state.store().snapshot(limit)),
-            newContext(toldFromMillis, state.rightsOf(batch, operation)),
+            newContext(ttlBaseMillis, state.rightsOf(batch, operation)),
             at,
             limit,
             reply,
@@ -247,7 +247,7 @@ final class BatchReads {
    *
    * @throws LongReadException when it must run on another thread
    */
-  private boolean read(CommandBatch batch, int operation, long toldFromMillis, ReplySink reply) {
+  private boolean read(CommandBatch batch, int operation, long ttlBaseMillis, ReplySink reply) {
     byte[] bytes = batch.sideBytes();
     int offset = batch.commandOffset(operation);
     batch.client(operation).lastReadIndex(state.appliedIndex());
@@ -260,7 +260,7 @@ final class BatchReads {
       return false;
     }
     Rights rights = state.rightsOf(batch, operation);
-    readCurrent(batch.spec(operation), bytes, offset, toldFromMillis, rights, reply);
+    readCurrent(batch.spec(operation), bytes, offset, ttlBaseMillis, rights, reply);
     return true;
   }
 
@@ -281,7 +281,7 @@ final class BatchReads {
       CommandSpec spec,
       byte[] bytes,
       int offset,
-      long toldFromMillis,
+      long ttlBaseMillis,
       Rights rights,
       ReplySink reply) {
     requireFewArguments(spec);
@@ -292,13 +292,13 @@ final class BatchReads {
             arguments,
             CommandHeader.database(bytes, offset),
             state.store().read(),
-            newContext(toldFromMillis, rights),
+            newContext(ttlBaseMillis, rights),
             reply);
   }
 
-  private CommandContext newContext(long toldFromMillis, Rights rights) {
+  private CommandContext newContext(long ttlBaseMillis, Rights rights) {
     return new CommandContext(
-        state.stampMillis(), readSeeds.nextLong(), state.revision(), toldFromMillis, rights, null);
+        state.stampMillis(), readSeeds.nextLong(), state.revision(), ttlBaseMillis, rights, null);
   }
 
   /**
@@ -327,7 +327,7 @@ final class BatchReads {
     }
     requireFewArguments(spec);
     int database = CommandHeader.database(batch.sideBytes(), batch.commandOffset(operation));
-    pastReader.read(
+    historyReader.read(
         spec,
         arguments,
         database,
@@ -337,7 +337,7 @@ final class BatchReads {
         readSeeds.nextLong(),
         state.rightsOf(batch, operation),
         reply);
-    counters.onRead(pastReader.foundCount(), pastReader.missedCount());
+    counters.onRead(historyReader.foundCount(), historyReader.missedCount());
     return false;
   }
 

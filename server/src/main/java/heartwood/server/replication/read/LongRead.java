@@ -132,10 +132,10 @@ final class LongRead {
    * Waits for room for the reply. The time limit of the read includes this wait and earlier ones.
    */
   private void awaitRoom(BooleanSupplier isFull) {
-    limit.look();
+    limit.check();
     while (isFull.getAsBoolean()) {
       LockSupport.parkNanos(ROOM_CHECK_NANOS);
-      limit.look();
+      limit.check();
     }
   }
 

@@ -13,7 +13,7 @@ final class ReadLimit implements Runnable {
       "CLUSTERDOWN The state of this node is being replaced, the command was not executed";
 
   /** Reading the clock for each row would cost as much as the row itself. */
-  private static final int ROWS_A_LOOK = 256;
+  private static final int ROWS_PER_CHECK = 256;
 
   private final Client client;
   private final long sinceNanos;
@@ -37,8 +37,8 @@ final class ReadLimit implements Runnable {
 
   @Override
   public void run() {
-    if (++rows % ROWS_A_LOOK == 0) {
-      look();
+    if (++rows % ROWS_PER_CHECK == 0) {
+      check();
     }
   }
 
@@ -47,7 +47,7 @@ final class ReadLimit implements Runnable {
    *
    * @throws CommandException when the read must end
    */
-  void look() {
+  void check() {
     if (isEnded) {
       throw new CommandException(REPLACED);
     }

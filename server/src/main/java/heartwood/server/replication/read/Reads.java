@@ -174,7 +174,7 @@ public final class Reads {
   /** The state was replaced. Reads that wait for memory may run on the new one. */
   public void onLoaded() {
     batchReads.forgetPast();
-    batchReads.awaitingMemory().runWhatMay();
+    batchReads.awaitingMemory().runReady();
   }
 
   /** Whether any read waits for log time or for memory. */

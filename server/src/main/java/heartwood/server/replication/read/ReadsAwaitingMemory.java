@@ -16,16 +16,17 @@ import java.util.Map;
  * times larger than the requests, so without this wait they could fill the memory. Confined to the
  * apply thread, which never blocks.
  *
- * <p>A late read sees the state at the time when it runs. That is correct, because a read may take
- * effect at any moment before its answer. Two rules keep the order. First, reads of one client run
- * in the order in which they were sent, so all reads after a late one are late, too. Second, a read
- * must not see a later write of its client. So before such a write runs, {@link #runAllOf} runs the
- * waiting reads, even if there is no room. {@link Replies#defer} keeps the replies in order.
+ * <p>A waiting read sees the state at the time when it runs. That is correct, because a read may
+ * take effect at any moment before its answer. Two rules keep the order. First, reads of one client
+ * run in the order in which they were sent, so all reads after a waiting one wait too. Second, a
+ * read must not see a later write of its client. So before such a write runs, {@link #runAllOf}
+ * runs the waiting reads, even if there is no room. {@link Replies#defer} keeps the replies in
+ * order.
  */
 final class ReadsAwaitingMemory {
   /** Runs a read and ends its reply. */
   interface Runner {
-    void run(Late read);
+    void run(Waiting read);
   }
 
   /**
@@ -33,19 +34,19 @@ final class ReadsAwaitingMemory {
    *
    * @param isStale whether remaining times are counted from this node's clock
    */
-  record Late(CommandBatch batch, int operation, boolean isStale, DeferredReply reply) {}
+  record Waiting(CommandBatch batch, int operation, boolean isStale, DeferredReply reply) {}
 
   private final Replies replies;
   private final LongReads longReads;
   private final Runner runner;
-  private final Map<Client, Deque<Late>> waiting = new LinkedHashMap<>();
+  private final Map<Client, Deque<Waiting>> waiting = new LinkedHashMap<>();
 
   ReadsAwaitingMemory(Replies replies, LongReads longReads, Runner runner) {
     this.replies = replies;
     this.longReads = longReads;
     this.runner = runner;
-    replies.onRoom(this::runWhatMay);
-    longReads.onAnswered(this::runWhatMay);
+    replies.onRoom(this::runReady);
+    longReads.onAnswered(this::runReady);
   }
 
   /** Whether a read of this client must wait, for earlier reads or for room. */
@@ -78,11 +79,11 @@ final class ReadsAwaitingMemory {
     DeferredReply reply = replies.defer(client, batch.version(operation));
     waiting
         .computeIfAbsent(client, key -> new ArrayDeque<>())
-        .addLast(new Late(batch, operation, isStale, reply));
+        .addLast(new Waiting(batch, operation, isStale, reply));
   }
 
   /** Runs the reads of clients that have room again, in turns. */
-  void runWhatMay() {
+  void runReady() {
     boolean hasRun = true;
     while (hasRun && !waiting.isEmpty()) {
       replies.awaitRoom();
@@ -107,11 +108,11 @@ final class ReadsAwaitingMemory {
   }
 
   private void runFirst(Client client) {
-    Deque<Late> reads = waiting.get(client);
+    Deque<Waiting> reads = waiting.get(client);
     if (reads == null) {
       return;
     }
-    Late read = reads.removeFirst();
+    Waiting read = reads.removeFirst();
     if (reads.isEmpty()) {
       waiting.remove(client);
     }

@@ -52,7 +52,7 @@ final class NodeMutants {
             "a read is overtaken by a later write",
             WRITE_PATH,
             "open.addLast(batch);",
-            "if (rides) { apply.execute(() -> ends.read(batch,"
+            "if (rides) { apply.execute(() -> completion.read(batch,"
                 + " heartwood.server.replication.read.Reads.Mode.LEADER)); return; }"
                 + " open.addLast(batch);"),
         node(
@@ -68,8 +68,8 @@ final class NodeMutants {
         node(
             "calls what is unknown not executed",
             WRITE_PATH,
-            "apply.execute(() -> ends.unknown(failed.batches()));",
-            "apply.execute(() -> ends.notExecuted(failed.batches()));"),
+            "apply.execute(() -> completion.unknown(failed.batches()));",
+            "apply.execute(() -> completion.notExecuted(failed.batches()));"),
         node(
             "executes reads without a round",
             "raft/src/main/java/heartwood/raft/core/LeaderReads.java",
@@ -113,7 +113,7 @@ final class NodeMutants {
             "followers store no tokens",
             STATE,
             "OnceToken token = CommandHeader.token(payload, offset);",
-            "OnceToken token = reply == nobody ? null : CommandHeader.token(payload, offset);"),
+            "OnceToken token = reply == silent ? null : CommandHeader.token(payload, offset);"),
         node(
             "a command that comes back loses its token",
             SERVER + "dispatch/client/UnexecutedCommand.java",

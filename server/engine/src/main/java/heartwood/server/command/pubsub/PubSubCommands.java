@@ -10,15 +10,15 @@ public final class PubSubCommands {
   /**
    * Registers all of these commands.
    *
-   * @param hub the subscribers of this node
+   * @param registry the subscribers of this node
    */
-  public static void register(CommandTable table, SubscriberRegistry hub) {
-    registerSubscribing(table, hub);
+  public static void register(CommandTable table, SubscriberRegistry registry) {
+    registerSubscribing(table, registry);
     PublishCommands.register(table);
   }
 
   /** Registers only the commands that subscribe and unsubscribe. */
-  public static void registerSubscribing(CommandTable table, SubscriberRegistry hub) {
-    new SubscribeCommands(hub).register(table);
+  public static void registerSubscribing(CommandTable table, SubscriberRegistry registry) {
+    new SubscribeCommands(registry).register(table);
   }
 }

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * runs them. Each name gets a push of its own as the reply.
  */
 final class SubscribeCommands {
-  private final SubscriberRegistry hub;
+  private final SubscriberRegistry registry;
 
-  SubscribeCommands(SubscriberRegistry hub) {
-    this.hub = hub;
+  SubscribeCommands(SubscriberRegistry registry) {
+    this.registry = registry;
   }
 
   void register(CommandTable table) {
@@ -37,12 +37,12 @@ final class SubscribeCommands {
   private void add(ChannelKind kind, Arguments args, Connection connection, ReplySink reply) {
     Subscriptions client = connection.state().subscriptions();
     List<byte[]> names = IntStream.range(1, args.count()).mapToObj(args::bytes).toList();
-    if (!hub.hasRoom(client, kind, names)) {
+    if (!registry.hasRoom(client, kind, names)) {
       reply.error("OOM command not allowed when subscriptions use a quarter of this node's memory");
       return;
     }
     for (byte[] name : names) {
-      hub.subscribe(client, kind, name);
+      registry.subscribe(client, kind, name);
       tell(kind.subscribeWord(), ByteBuffer.wrap(name), client.toldCount(kind), reply);
     }
   }
@@ -63,7 +63,7 @@ final class SubscribeCommands {
   }
 
   private void remove(Subscriptions client, ChannelKind kind, ByteBuffer name, ReplySink reply) {
-    hub.unsubscribe(client, kind, name);
+    registry.unsubscribe(client, kind, name);
     tell(kind.unsubscribeWord(), name, client.toldCount(kind), reply);
   }
 

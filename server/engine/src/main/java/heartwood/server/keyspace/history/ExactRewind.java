@@ -208,7 +208,7 @@ public final class ExactRewind {
   }
 
   private static byte[] rawKeyIn(Keyspace moment, ByteBuffer rawKey) {
-    return KeyLayout.directoryKeyIn(namespaceOf(moment), KeyLayout.bytes(rawKey));
+    return KeyLayout.metadataKeyIn(namespaceOf(moment), KeyLayout.bytes(rawKey));
   }
 
   private static byte[] directoryOf(Keyspace moment) {

@@ -51,12 +51,12 @@ final class ExpiryOrderedRows implements AutoCloseable {
     return isOfNewTime;
   }
 
-  byte[] directoryKey() {
-    return KeyLayout.directoryKeyOf(cursor.key());
+  byte[] metadataKey() {
+    return KeyLayout.metadataKeyOf(cursor.key());
   }
 
   Row row() {
-    return requireNonNull(keyspace.reads().get(directoryKey()));
+    return requireNonNull(keyspace.reads().get(metadataKey()));
   }
 
   @Override

@@ -57,7 +57,7 @@ public final class HistoryPurge {
     for (int i = 0; i < spans.size(); i++) {
       Namespaces.Span span = spans.get(i);
       long floor = i == 0 ? revision : Math.min(revision, span.last() + 1);
-      byte[] rawKey = keyspace.layout().directoryKey(span.namespace(), key);
+      byte[] rawKey = keyspace.layout().metadataKey(span.namespace(), key);
       long from = Math.max(horizon, floors.floorOf(rawKey));
       if (floor > from) {
         floors.add(rawKey, from, floor, MAX_VERSIONS + 1 - floors.versionCount());

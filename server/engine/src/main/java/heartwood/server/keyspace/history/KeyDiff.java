@@ -270,7 +270,7 @@ public final class KeyDiff {
   }
 
   private static boolean isAbsent(Keyspace moment, byte[] key) {
-    byte[] rawKey = moment.layout().directoryKey(namespaceOf(moment), key);
+    byte[] rawKey = moment.layout().metadataKey(namespaceOf(moment), key);
     return !isHidden(moment, rawKey, key) && visible(moment, rawKey) == null;
   }
 
@@ -328,8 +328,8 @@ public final class KeyDiff {
     if (first.guard() == null && second.guard() == null) {
       return false;
     }
-    byte[] firstRawKey = KeyLayout.directoryKeyIn(namespaceOf(first), rawKey);
-    byte[] secondRawKey = KeyLayout.directoryKeyIn(namespaceOf(second), rawKey);
+    byte[] firstRawKey = KeyLayout.metadataKeyIn(namespaceOf(first), rawKey);
+    byte[] secondRawKey = KeyLayout.metadataKeyIn(namespaceOf(second), rawKey);
     byte[] key = keyAt(first, firstRawKey);
     key = key != null ? key : keyAt(second, secondRawKey);
     return isHidden(first, firstRawKey, key) || isHidden(second, secondRawKey, key);
@@ -380,10 +380,10 @@ public final class KeyDiff {
           return secondRevision + (rows.millis() - firstMillis);
         }
         visitedRows++;
-        if (isHidden(rows.directoryKey())) {
+        if (isHidden(rows.metadataKey())) {
           continue;
         }
-        KeyEntry before = visible(first, rows.directoryKey());
+        KeyEntry before = visible(first, rows.metadataKey());
         if (before != null && rows.row().born() <= firstRevision) {
           visit(before.key, Change.DELETED, before.requireType(), before.version(), 0);
         }
@@ -405,10 +405,10 @@ public final class KeyDiff {
           return firstHashPosition + rows.millis();
         }
         visitedRows++;
-        if (isHidden(rows.directoryKey())) {
+        if (isHidden(rows.metadataKey())) {
           continue;
         }
-        KeyEntry after = visible(second, rows.directoryKey(), rows.row());
+        KeyEntry after = visible(second, rows.metadataKey(), rows.row());
         if (after != null && after.version() <= firstRevision && hasLostFields(after)) {
           visit(after.key, Change.CHANGED, after.requireType(), after.version(), after.version());
         }

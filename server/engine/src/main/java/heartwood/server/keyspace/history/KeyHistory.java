@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of a key: one event for each revision that wrote or deleted its directory row, which
+ * The history of a key: one event for each revision that wrote or deleted its metadata row, which
  * every change of the key does. The history follows the name, not the value. Where FLUSHDB or
  * SWAPDB gave the database another namespace, the walk continues in the previous namespace. Such a
  * revision is an event if the name had a value before or after it. Confined to the thread of its
@@ -224,7 +224,7 @@ public final class KeyHistory {
       }
     }
     int namespace = keyspace.at(revision, 0).databases().counts().namespace;
-    byte[] rawKey = keyspace.layout().directoryKey(namespace, key);
+    byte[] rawKey = keyspace.layout().metadataKey(namespace, key);
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       for (long count = 0; changes.next(); count++) {
         if (count == maxChanges) {
@@ -250,7 +250,7 @@ public final class KeyHistory {
    */
   public byte @Nullable [] otherKeyOf(long revision, int operation) {
     Keyspace then = keyspace.at(revision, 0);
-    byte[] rawKey = keyspace.layout().directoryKey(then.databases().counts().namespace, key);
+    byte[] rawKey = keyspace.layout().metadataKey(then.databases().counts().namespace, key);
     byte[] other = null;
     try (Past.Changes changes = past.changes(revision - 1, revision)) {
       while (changes.next()) {
@@ -286,6 +286,6 @@ public final class KeyHistory {
   }
 
   private byte[] rawKey(Namespaces.Span span) {
-    return keyspace.layout().directoryKey(span.namespace(), key);
+    return keyspace.layout().metadataKey(span.namespace(), key);
   }
 }

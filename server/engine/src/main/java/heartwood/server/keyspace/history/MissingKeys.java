@@ -94,7 +94,7 @@ public final class MissingKeys {
   }
 
   /**
-   * @param head the number of bytes before the directory key in each raw key
+   * @param head the number of bytes before the metadata key in each raw key
    */
   private long scan(byte[] from, byte[] to, int head, long count) {
     long last = -1;
@@ -158,6 +158,6 @@ public final class MissingKeys {
   }
 
   private static byte[] in(Keyspace moment, byte[] rawKey) {
-    return KeyLayout.directoryKeyIn(KeyDiff.namespaceOf(moment), rawKey);
+    return KeyLayout.metadataKeyIn(KeyDiff.namespaceOf(moment), rawKey);
   }
 }

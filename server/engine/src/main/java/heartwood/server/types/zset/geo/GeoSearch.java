@@ -40,14 +40,14 @@ final class GeoSearch {
     if (set.exists()) {
       GeoArea area = request.area();
       for (GeoCell cell : GeoCover.cells(area)) {
-        search.look(cell, area, set);
+        search.scan(cell, area, set);
       }
       search.sort();
     }
     return search;
   }
 
-  private void look(GeoCell cell, GeoArea area, SortedSetValue set) {
+  private void scan(GeoCell cell, GeoArea area, SortedSetValue set) {
     long from = set.rank(ScorePoint.ofScore(cell.firstScore(), false));
     long to = set.rank(ScorePoint.ofScore(cell.endScore(), false));
     long portion = request.enough() == Long.MAX_VALUE ? to - from : MEMBERS_A_PORTION;
