@@ -33,10 +33,11 @@ finish() {
 }
 trap finish EXIT
 
+# tests/check takes the exit code 77 for a skipped check.
 require() {
   local tool
   for tool; do
-    command -v "$tool" >/dev/null || fail "this check needs $tool"
+    command -v "$tool" >/dev/null || { echo "this check needs $tool" >&2 && exit 77; }
   done
 }
 

@@ -1,4 +1,4 @@
-# The Sidekiq job and its producer for failover.py. A job writes its number to a file.
+# The Sidekiq job and its producer for frameworks.py. A job writes its number to a file.
 require "sidekiq"
 
 MAX_PENDING_JOBS = 20

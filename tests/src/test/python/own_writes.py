@@ -1,4 +1,4 @@
-"""Writes a key and reads it through redis-py's cache, until the input is closed. For failover.py."""
+"""Writes a key and reads it through redis-py's cache, until the input is closed. For frameworks.py."""
 
 import os
 import select

@@ -1,68 +1,54 @@
-#!/usr/bin/env python3
-"""Measures three nodes beside Redis and etcd, and prints the table of docs/performance.md and the README's sentence.
-
-    speed.py ./heartwood [FLAG ...]
-
-It takes about seven minutes, and needs redis-server and etcd on the PATH. Further flags go to `heartwood bench`,
-and replace those below: `--rounds 1 --for 50ms --warm-up 0s --keys 100` is a quick trial.
-"""
+"""Measures three nodes beside the redis-server and the etcd on the PATH, and prints the table of docs/performance.md."""
 import os
-import pathlib
 import re
-import subprocess
 import sys
+from pathlib import Path
 
-COMMANDS = {"overwrite": "SET", "get": "GET", "update-large-hash": "HSET", "lpush": "LPUSH", "update-large-zset": "ZADD"}
+from rig import Rig, require_linux, run, table_rows
+
+LOADS = {"SET": "overwrite", "GET": "get", "HSET": "update-large-hash", "LPUSH": "lpush", "ZADD": "update-large-zset"}
+ETCD_LOADS = {"SET": "set", "GET": "get"}
 CLIENTS = ["1", "50", "50x16"]
 
-# The first load runs twice, and so do the pipelined rounds of each load: the first time warms up the JIT.
-BESIDE_REDIS = {"--against": "redis,replicas", "--loads": ",".join(["overwrite", *COMMANDS]),
-                "--clients": "50x16,50,1,50x16", "--keys": "100000", "--warm-up": "300ms", "--for": "800ms"}
-BESIDE_ETCD = {"--against": "etcd", "--loads": "set,set,get",
-               "--clients": "50,1", "--keys": "5000", "--warm-up": "1s", "--for": "1s"}
+
+def version(*command: str) -> str:
+    return str(re.findall(r"\d+\.\d+\.\d+", run(*command, "--version"))[0])
 
 
-def run(*words):
-    return subprocess.run(words, check=True, text=True, stdout=subprocess.PIPE).stdout
+def speed(rig: Rig) -> None:
+    rig.option("--commands", list(LOADS), "each takes about a minute", choices=LOADS)
+    rig.option("--clients", CLIENTS, "50x16 pipelines 16 requests", choices=CLIENTS)
+    rig.option("--without", [], "servers to leave out", choices=["replicas", "etcd"])
+    options = rig.parse("flags for heartwood bench. A quick trial: --rounds 1 --for 50ms --warm-up 0s --keys 100")
+    require_linux()
+    has_etcd = "etcd" not in options.without
+    peers = f"Redis {version('redis-server')}" + (f" and etcd {version('etcd')}" if has_etcd else "")
 
+    def bench(loads: dict[str, str], clients: list[str], flags: str) -> dict[tuple[str, str], dict[str, str]]:
+        """Heartwood's rows by command and clients. The first load runs twice for the JIT, and a later row counts."""
+        commands = {loads[command]: command for command in options.commands if command in loads}
+        if not commands or not clients:
+            return {}
+        words = [*flags.split(), "--loads", ",".join([next(iter(commands)), *commands]), "--clients", ",".join(clients)]
+        defaults = [f"{name}={value}" for name, value in zip(words[::2], words[1::2]) if name not in options.rest]
+        table = run(*rig.heartwood, "bench", "--markdown", *defaults, *options.rest)
+        print(table, file=sys.stderr)
+        return {(commands[row["load"]], row["clients"]): row for row in table_rows(table) if row["server"] == "heartwood"}
 
-def version(*command):
-    return re.search(r"\d+\.\d+\.\d+", run(*command, "--version"))[0]
+    most_first = [each for each in reversed(CLIENTS) if each in options.clients]
+    against = "redis" if "replicas" in options.without else "redis,replicas"
+    redis = bench(LOADS, most_first + most_first[:1], f"--against {against} --keys 100000 --warm-up 300ms --for 800ms")
+    etcd = bench(ETCD_LOADS if has_etcd else {}, [each for each in most_first if "x" not in each],
+                 "--against etcd --keys 5000 --warm-up 1s --for 1s")
 
-
-def bench(flags):
-    """Heartwood's lines of the table, by command and clients. A load that ran twice has its later lines."""
-    flags = flags | dict(zip(sys.argv[2::2], sys.argv[3::2]))
-    table = run(sys.argv[1], "bench", "--markdown", *(f"{name}={value}" for name, value in flags.items()))
-    print(table, file=sys.stderr)
-    head, _, *lines = ([cell.strip() for cell in line.split("|")] for line in table.splitlines())
-    if "errors" in head:
-        sys.exit("A server returned errors, so its figures mean nothing.")
-    rows = (dict(zip(head, line)) for line in lines)
-    return {(COMMANDS.get(row["load"], row["load"].upper()), row["clients"]): row
-            for row in rows if row["server"] == "heartwood"}
-
-
-def span(rows, *commands):
-    ratios = [float(rows[command, clients]["ratio"]) for command in commands for clients in CLIENTS if (command, clients) in rows]
-    return f"{min(ratios):.2f} to {max(ratios):.2f}"
-
-
-release, redis_version, etcd_version = version(sys.argv[1]), version("redis-server"), version("etcd")
-cpu = re.search(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text())
-cores = len(os.sched_getaffinity(0))
-gigabytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
-redis, etcd = bench(BESIDE_REDIS), bench(BESIDE_ETCD)
-
-print(f"Release {release} on {cores} cores of {cpu[1] if cpu else os.uname().machine} with {gigabytes:.0f} GB,"
-      f" beside Redis {redis_version} and etcd {etcd_version}:\n")
-print("| command | clients | replies/s | p99 in ms | × Redis | × Redis with replicas | × etcd |\n" + "|---" * 7 + "|")
-for command in COMMANDS.values():
-    for clients in CLIENTS:
-        row = redis[command, clients]
-        cells = [command, clients, f"{int(row['replies/s']):,}", row["p99 ms"], row["ratio"], row["to redis+2"],
-                 etcd.get((command, clients), {}).get("ratio", "")]
-        print("|", " | ".join(cells), "|")
-print(f"\nWith all processes on {cores} cores, three nodes of release {release} do {span(redis, 'SET')} times the SETs"
-      f" of one Redis that fsyncs each write, {span(redis, 'GET')} times its GETs, {span(redis, 'LPUSH')} times its"
-      f" LPUSHes and {span(redis, 'ZADD')} times its ZADDs, and {span(etcd, 'SET')} times the writes of etcd.")
+    cpu = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
+    gigabytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
+    print(f"Release {version(*rig.heartwood)} on {len(os.sched_getaffinity(0))} cores of"
+          f" {cpu[1] if cpu else os.uname().machine} with {gigabytes:.0f} GB, beside {peers}:\n")
+    print("| command | clients | replies/s | p99 in ms | × Redis | × Redis with replicas | × etcd |\n" + "|---" * 7 + "|")
+    for command in options.commands:
+        for clients in options.clients:
+            row = redis[command, clients]
+            cells = [command, clients, f"{int(row['replies/s']):,}", row["p99 ms"], row["ratio"], row.get("to redis+2", ""),
+                     etcd.get((command, clients), {}).get("ratio", "")]
+            print("|", " | ".join(cells), "|")

@@ -1,29 +1,16 @@
-"""A rolling upgrade of three nodes with data and a password, then required TLS, then a new CA, all under load.
-Before that, two nodes try the new release under cluster-version-max, send the third a snapshot, and go back.
-First of all, a node of each release applies the commands of all conversations in the tests, and their digests must be equal.
-
-    python3 upgrade.py OLD_LAUNCHER NEW_LAUNCHER [KEYS]
-
-Each launcher is a command such as ../heartwood-0.2.0/heartwood. KEYS is the number of keys of each type. Needs redis-py.
-"""
+"""Upgrades three nodes with data and a password from an earlier release. upgrade() lists the steps."""
 import collections
 import hashlib
 import os
-import pathlib
 import re
-import shlex
-import socket
-import subprocess
-import sys
-import tempfile
 import threading
 import time
 
 import redis
 
-OLD, NEW = (shlex.split(word) for word in sys.argv[1:3])
-KEYS = int(sys.argv[3]) if sys.argv[3:] else 10_000
-NODES = (1, 2, 3)
+from rig import ROOT, Rig, run
+from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
+from rig.servers import Member, await_equal_digests, make_leader, three_members
 
 # For each type: the command that makes a key, the one that changes it, and the one that reads it.
 TYPES = {
@@ -33,278 +20,254 @@ TYPES = {
     'zset': ('ZADD {} 1 a {} b', 'ZINCRBY {} {} a', 'ZRANGE {} 0 -1 WITHSCORES'),
     'list': ('RPUSH {} a b {}', 'LPUSH {} {}', 'LRANGE {} 0 -1'),
     'stream': ('XADD {} 1-1 a {}', 'XADD {} 2-1 b {}', 'XRANGE {} - +'),
+    'json': ('JSON.SET {} $ {{"a":[1,{}]}}', 'JSON.NUMINCRBY {} $..[?(@>0)] {}', 'JSON.GET {}'),
 }
 MAKE, CHANGE, READ = range(3)
+JSON_AND_AUTHORS_VERSION = 4
 
-CONVERSATIONS = pathlib.Path(__file__).resolve().parents[4] / 'server/engine/src/test/resources/heartwood/server/command'
+CONVERSATIONS = ROOT / 'server/engine/src/test/resources'
 MAY_BLOCK = re.compile(rb'^B[LRZ]|\bBLOCK\b', re.IGNORECASE)
 
-
-def free_ports(count):
-    sockets = [socket.create_server(('127.0.0.1', 0)) for _ in range(count)]
-    ports = [each.getsockname()[1] for each in sockets]
-    for each in sockets:
-        each.close()
-    return ports
-
-
-class Cluster:
-    def __init__(self, directory):
-        ports = free_ports(9)
-        self.ports = {node: ports[3 * node - 3:3 * node] for node in NODES}
-        self.directory = directory
-        self.processes = {}
-        self.tls = {}  # The options of new clients.
-
-    def start(self, node, launcher, password, *more):
-        members = [f'{n}@127.0.0.1:{p[0]}:{p[1]}:{p[2]}:0' for n, p in self.ports.items()]
-        flags = ['--node-id', str(node), '--cluster-id', 'upgrade', '--cluster-members', *members,
-                 '--cluster-bootstrap', 'yes', '--dir', f'{self.directory}/n{node}',
-                 '--requirepass', password, '--leader-wait-ms', '20000', '--log-max-bytes', '1mb', *more]
-        with open(f'{self.directory}/n{node}.log', 'a') as log:
-            self.processes[node] = subprocess.Popen([*launcher, 'server', *flags], stdout=log, stderr=log)
-
-    def stop(self, node):
-        process = self.processes.pop(node)
-        process.terminate()
-        process.wait()
-
-    def client(self, node, password, user=None):
-        return redis.Redis('127.0.0.1', self.ports[node][1], username=user, password=password,
-                           client_name=None if user else f'client-{node}',
-                           socket_timeout=60, single_connection_client=True, **self.tls)
-
-    def accepts(self, node, password, user=None):
-        try:
-            return self.client(node, password, user).ping()
-        except redis.RedisError:
-            return False
-
-
-def until(what, condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline, what
-        time.sleep(0.1)
+# A node runs only for seconds, and the machine may be so busy that it stands still for one of them.
+SHORT_LIVED = ['env', 'HEARTWOOD_START_ARCHIVE=no', 'HEARTWOOD_MEMORY=2g', 'HEARTWOOD_OPTS=-XX:TieredStopAtLevel=1']
+STEADY_FLAGS = ['--election-timeout-ms', 3000, '--leader-wait-ms', 60_000, '--disk-stall-max-ms', 60_000]
+PASSWORD = 'configured'
 
 
 class Load(threading.Thread):
     """Counts on one connection. It is stopped before its node is."""
 
-    def __init__(self, client, outcomes):
+    def __init__(self, node: Member, outcomes: list[str]) -> None:
         super().__init__(daemon=True)
-        self.client, self.outcomes, self.is_over, self.written = client, outcomes, False, 0
+        self.client = node.client(single_connection_client=True)
+        self.outcomes, self.is_over, self.written = outcomes, False, 0
         self.start()
+        node.rig.callback(self.end)
         # A login at a node that has just started is unconfirmed, and a new password would end it.
-        until('the load runs', lambda: self.written > 10)
+        node.rig.until('the load runs', lambda: self.written > 10)
 
-    def run(self):
+    def run(self) -> None:
         while not self.is_over:
             try:
                 self.client.incr('counter')
                 self.outcomes.append('OK')
                 self.written += 1
             except redis.RedisError as error:
-                self.outcomes.append(str(error).split()[0])
+                self.outcomes.append(str(error))
             time.sleep(0.005)
 
-    def end(self):
+    def end(self) -> None:
         self.is_over = True
         self.join()
 
 
-def change_password(cluster, node, old, new):
-    try:
-        cluster.client(node, old).config_set('requirepass', new)
-    except redis.ResponseError as error:
-        assert 'not confirmed' in str(error)
-    until(f'all nodes take {new}', lambda: all(cluster.accepts(n, new) for n in NODES))
-    assert not any(cluster.accepts(n, old) or cluster.accepts(n, None) for n in NODES)
+class Data:
+    """Keys of every type, with two versions each."""
+
+    def __init__(self, node: Member, count: int, types: list[str]) -> None:
+        self.count, self.types = count, types
+        self.hashes = {}  # Of all values, by the moment of each version.
+        for step in MAKE, CHANGE:
+            self.run_on_all_keys(node, step)
+            node.call('SET', 'marker', step)
+            revision = node.call('HISTORY', 'marker', 'COUNT', 1)[0][0]
+            self.hashes[f'@{revision}'] = self.run_on_all_keys(node, READ)
+        print(f'the old release has {count * len(types)} keys with two versions each')
+
+    def run_on_all_keys(self, node: Member, step: int, *prefix: str) -> str:
+        """Returns a hash of the replies."""
+        replies, client = hashlib.sha256(), node.client()
+        client.response_callbacks.clear()
+        for first in range(0, self.count, 100):
+            pipeline = client.pipeline(transaction=False)
+            for number in range(first, min(first + 100, self.count)):
+                for name in self.types:
+                    pipeline.execute_command(*prefix, *TYPES[name][step].format(f'{name}:{number}', number).split())
+            replies.update(repr(pipeline.execute()).encode())
+        return replies.hexdigest()
+
+    def require_in(self, nodes: list[Member]) -> None:
+        await_equal_digests(nodes)
+        for node in nodes:
+            make_leader(nodes, node)  # A follower would forward the reads.
+            assert self.run_on_all_keys(node, READ) == list(self.hashes.values())[-1], f'the values at {node.name}'
+            for moment, expected in self.hashes.items():
+                assert self.run_on_all_keys(node, READ, 'AT', moment) == expected, f'{moment} at {node.name}'
 
 
-def run_on_all_keys(client, step, *prefix):
-    """Returns a hash of the replies."""
-    replies = hashlib.sha256()
-    client.response_callbacks.clear()
-    for first in range(0, KEYS, 100):
-        pipeline = client.pipeline(transaction=False)
-        for number in range(first, min(first + 100, KEYS)):
-            for name, commands in TYPES.items():
-                pipeline.execute_command(*prefix, *commands[step].format(f'{name}:{number}', number).split())
-        replies.update(repr(pipeline.execute()).encode())
-    return replies.hexdigest()
+class Cluster:
+    """Three nodes that begin with the old release."""
+
+    def __init__(self, rig: Rig, old: list[str]) -> None:
+        self.rig = rig
+        self.old, self.new = ([*SHORT_LIVED, *launcher, 'server'] for launcher in (old, rig.heartwood))
+        self.nodes = three_members(rig, '--requirepass', PASSWORD, '--log-max-bytes', '1mb', *STEADY_FLAGS)
+        self.loads: dict[Member, Load] = {}
+        self.outcomes: list[str] = []
+        for node in self.nodes:
+            node.login = {'password': PASSWORD, 'client_name': node.name}
+            node.start(program=self.old)
+        for node in self.nodes:
+            node.await_reply()
+            node.await_version()
+        self.old_version = self.nodes[0].info('raft_cluster_version')
+
+    def replace(self, node: Member, program: list[str], *flags: object) -> None:
+        node.process.stop()
+        node.start(*flags, program=program)
+        node.await_reply()
+        committed = max(each.info('raft_applied_index') for each in self.nodes)
+        self.rig.until(f'{node.name} has caught up', lambda: node.info('raft_applied_index') >= committed)
+
+    def log_in_with(self, **options: object) -> None:
+        for node in self.nodes:
+            node.login.update(options)
+
+    def await_password(self, new: str, old: str) -> None:
+        self.log_in_with(password=new)
+        for node in self.nodes:
+            node.await_reply()
+        for node in self.nodes:
+            assert not node.accepts('PING', password=old) and not node.accepts('PING', password=None), node.name
+
+    def apply_conversations(self) -> None:
+        """Both releases must apply the same entries to the same bytes, whichever of them leads."""
+        first, _, third = self.nodes
+        self.replace(third, self.new)
+        for release, leader in ('old', first), ('new', third):
+            count = 0
+            for path in sorted(CONVERSATIONS.rglob('*.script')):
+                lines = [line[2:] for line in path.read_bytes().splitlines() if line.startswith(b'> ')]
+                lines = [line for line in lines if not MAY_BLOCK.search(line)]
+                make_leader(self.nodes, leader)
+                with leader.sockets(1)[0] as connection:
+                    connection.sendall(b'\r\n'.join([b'AUTH ' + PASSWORD.encode(), *lines, b'ECHO the-end', b'']))
+                    assert b'the-end\r\n' in connection.makefile('rb'), path
+                await_equal_digests(self.nodes)
+                count += len(lines)
+            assert count > 0
+            leader.call('FLUSHALL')
+            print(f'equal digests after {count} commands to a leader of the {release} release')
+        self.replace(third, self.old)
+
+    def try_and_go_back(self) -> None:
+        """The old release must take a snapshot from the new one, and open the directories that the new one has written."""
+        *upgraded, third = self.nodes
+        for node in upgraded:
+            self.replace(node, self.new, '--cluster-version-max', self.old_version)
+        held = third.info('raft_last_log_index')
+        third.process.stop()
+
+        def is_log_gone() -> bool:
+            upgraded[0].call('SET', 'filler', os.urandom(1_000_000))
+            return all(node.info('raft_first_log_index') > held + 100 for node in upgraded)
+
+        self.rig.until('n3 needs a snapshot', is_log_gone, 0)
+        third.start(program=self.old)
+        third.await_reply()
+        await_equal_digests(self.nodes)
+        self.replace(third, self.new)  # Now only the setting holds the version back.
+        time.sleep(3)  # Members report their versions once a second.
+        for node in self.nodes:
+            assert node.info('raft_cluster_version') == self.old_version, 'the version has passed cluster-version-max'
+            self.replace(node, self.old)
+        print(f'at cluster version {self.old_version}, the old release has taken a snapshot from the new one, and its directories')
+
+    def upgrade_under_load(self) -> None:
+        first, second, third = self.nodes
+        self.loads = {node: Load(node, self.outcomes) for node in self.nodes}
+        # The password changes once at a new node, and once at an old one.
+        for node, changer in (first, first), (second, third), (third, None):
+            self.loads[node].end()
+            self.replace(node, self.new)
+            self.loads[node] = Load(node, self.outcomes)
+            if changer:
+                try:
+                    changer.call('CONFIG', 'SET', 'requirepass', f'after-{node.name}')
+                except redis.ResponseError as error:
+                    assert 'not confirmed' in str(error)
+                self.await_password(f'after-{node.name}', node.login['password'])
+            print(f'{node.name} runs the new release')
+        for node in self.nodes:
+            node.await_version()
+        print(f'the cluster has version {first.info("raft_cluster_version")}')
+
+    def require_authors_and_users(self) -> None:
+        admin = self.nodes[1]
+        admin.call('SET', 'marker', 'upgraded')
+        authors = [version[-2:] for version in admin.call('HISTORY', 'marker', 'WITHAUTHOR')]
+        earlier = [b'default', b'n1'] if self.old_version >= JSON_AND_AUTHORS_VERSION else [None, None]
+        assert authors == [[b'default', b'n2'], earlier, earlier], authors
+        admin.call('ACL', 'SETUSER', 'app', 'on', '>app', '+ping')
+        admin.call('ACL', 'SETUSER', 'default', '>second')
+        for node in self.nodes:
+            assert node.accepts('PING', username='app', password='app', client_name=None), node.name
+            assert node.accepts('PING', password='second') and node.accepts('PING'), node.name
+
+    def require_tls_and_change_ca(self) -> None:
+        """Turns TLS on as docs/security.md says."""
+        def await_zero(field: str) -> None:
+            self.rig.until(field, lambda: all(node.info(field) == 0 for node in self.nodes))
+
+        def set_all(*settings: object) -> None:
+            for node in self.nodes:
+                node.call('CONFIG', 'SET', *map(str, settings))
+                for name, value in zip(settings[::2], settings[1::2]):
+                    node.flags += [f'--{name}', value]  # For its next start.
+            await_zero('tls_outdated_links')
+            wanted = len(self.outcomes) + 100
+            self.rig.until('the load goes on', lambda: len(self.outcomes) > wanted)
+
+        first, second, both = (self.rig.directory / name for name in ('first', 'second', 'both.crt'))
+        for ca in first, second:
+            run(*self.rig.heartwood, 'certs', '--out', ca, '127.0.0.1')
+        both.write_text(''.join((ca / 'ca.crt').read_text() for ca in (first, second)))
+
+        set_all('tls-cert-file', first / 'node.crt', 'tls-key-file', first / 'node.key',
+                'tls-ca-cert-file', first / 'ca.crt', 'tls-auth-clients', 'no')
+        set_all('tls-peers', 'allow', 'tls-clients', 'allow')
+        set_all('tls-peers', 'prefer')
+        await_zero('tls_peers_plaintext')
+        set_all('tls-peers', 'require')
+        self.log_in_with(ssl=True, ssl_ca_certs=both)
+        for node in self.nodes:
+            self.loads[node].end()
+            self.loads[node] = Load(node, self.outcomes)
+        set_all('tls-clients', 'require')
+
+        set_all('tls-ca-cert-file', both)
+        set_all('tls-cert-file', second / 'node.crt', 'tls-key-file', second / 'node.key')
+        set_all('tls-ca-cert-file', second / 'ca.crt')
+        self.log_in_with(ssl_ca_certs=second / 'ca.crt')
+        print('all connections need TLS, with the second CA')
+
+    def end_load(self) -> None:
+        for load in self.loads.values():
+            load.end()
+        counts, counter = collections.Counter(self.outcomes), int(self.nodes[1].call('GET', 'counter'))
+        print(f'outcomes {dict(counts)}, counter {counter}')
+        assert set(counts) == {'OK'}, 'a command has failed on a running node'
+        assert counter == counts['OK'], 'a write was lost or repeated'
+
+    def edit_password(self) -> None:
+        self.nodes[0].process.stop()
+        self.nodes[0].start('--requirepass', 'edited', program=self.new)
+        self.await_password('edited', 'second')
 
 
-def fill(client):
-    """Writes two versions of each key. Returns the hash of all values by the moment of each version."""
-    hashes = {}
-    for step in (MAKE, CHANGE):
-        run_on_all_keys(client, step)
-        client.execute_command('SET', 'marker', step)
-        revision = client.execute_command('HISTORY', 'marker', 'COUNT', 1)[0][0]
-        hashes[f'@{revision}'] = run_on_all_keys(client, READ)
-    return hashes
-
-
-def require_data(cluster, password, hashes):
-    for node in NODES:
-        client = cluster.client(node, password)
-        assert run_on_all_keys(client, READ) == list(hashes.values())[-1], f'the values at node {node}'
-        for moment, expected in hashes.items():
-            assert run_on_all_keys(client, READ, 'AT', moment) == expected, f'{moment} at node {node}'
-
-
-def require_equal_digests(cluster, password):
-    def states():
-        infos = (cluster.client(node, password).info('raft') for node in NODES)
-        return {(info['raft_applied_index'], info['raft_state_digest']) for info in infos}
-
-    until('equal digests', lambda: len(states()) == 1)
-
-
-def replace(cluster, node, launcher, password, *more):
-    cluster.stop(node)
-    cluster.start(node, launcher, password, *more)
-    until(f'node {node} is back', lambda: cluster.accepts(node, password))
-
-
-def follow_the_old_leader(cluster, password):
-    """The new release must apply the entries of the old one to the same bytes."""
-    replace(cluster, 3, NEW, password)
-    count = 0
-    for path in sorted(CONVERSATIONS.glob('*.script')):
-        lines = [line[2:] for line in path.read_bytes().splitlines() if line.startswith(b'> ')]
-        lines = [line for line in lines if not MAY_BLOCK.search(line)]
-        with socket.create_connection(('127.0.0.1', cluster.ports[1][1]), timeout=120) as connection:
-            connection.sendall(b'\r\n'.join([b'AUTH ' + password.encode(), *lines, b'ECHO the-end', b'']))
-            assert b'the-end\r\n' in connection.makefile('rb'), path
-        require_equal_digests(cluster, password)
-        count += len(lines)
-    assert count > 0 and cluster.client(3, password).info('raft')['raft_role'] == 'follower'
-    cluster.client(1, password).flushall()
-    replace(cluster, 3, OLD, password)
-    print(f'both releases have equal digests after {count} commands', flush=True)
-
-
-def try_and_go_back(cluster, password, version, hashes):
-    """The old release must take a snapshot from the new one, and open the directories that the new one has written."""
-    for node in (1, 2):
-        replace(cluster, node, NEW, password, '--cluster-version-max', str(version))
-    held = cluster.client(3, password).info('raft')['raft_last_log_index']
-    cluster.stop(3)
-    writer = cluster.client(1, password)
-
-    def is_log_gone():
-        writer.set('filler', os.urandom(1_000_000))
-        return all(cluster.client(node, password).info('raft')['raft_first_log_index'] > held + 100 for node in (1, 2))
-
-    until('node 3 needs a snapshot', is_log_gone)
-    cluster.start(3, OLD, password)
-    until('node 3 is back', lambda: cluster.accepts(3, password))
-    require_equal_digests(cluster, password)
-    for node in (1, 2):
-        replace(cluster, node, OLD, password)
-    require_equal_digests(cluster, password)
-    require_data(cluster, password, hashes)
-    print('the old release has taken a snapshot from the new one, and its directories', flush=True)
-
-
-def make_certificates(directory):
-    subprocess.run([*NEW, 'certs', '--out', directory, '127.0.0.1'], check=True, stdout=subprocess.DEVNULL)
-    return ['tls-cert-file', f'{directory}/node.crt', 'tls-key-file', f'{directory}/node.key']
-
-
-def require_tls_and_change_ca(cluster, password, loads, outcomes):
-    """Turns TLS on as docs/security.md says. Returns the flags with which a node starts afterwards."""
-    def await_all(field):
-        until(field, lambda: all(cluster.client(n, password).info('tls')[field] == 0 for n in NODES))
-
-    def set_all(*settings):
-        for node in NODES:
-            cluster.client(node, password).execute_command('CONFIG', 'SET', *settings)
-        await_all('tls_outdated_links')
-        wanted = len(outcomes) + 100
-        until('the load goes on', lambda: len(outcomes) > wanted)
-
-    first, second, both = (f'{cluster.directory}/{name}' for name in ('first', 'second', 'both.crt'))
-    first_files, second_files = make_certificates(first), make_certificates(second)
-    pathlib.Path(both).write_text(''.join(pathlib.Path(ca, 'ca.crt').read_text() for ca in (first, second)))
-
-    set_all(*first_files, 'tls-ca-cert-file', f'{first}/ca.crt', 'tls-auth-clients', 'no')
-    set_all('tls-peers', 'allow', 'tls-clients', 'allow')
-    set_all('tls-peers', 'prefer')
-    await_all('tls_peers_plaintext')
-    set_all('tls-peers', 'require')
-    cluster.tls = {'ssl': True, 'ssl_ca_certs': both}
-    for node in NODES:
-        loads[node].end()
-        loads[node] = Load(cluster.client(node, password), outcomes)
-    set_all('tls-clients', 'require')
-
-    set_all('tls-ca-cert-file', both)
-    set_all(*second_files)
-    set_all('tls-ca-cert-file', f'{second}/ca.crt')
-    cluster.tls['ssl_ca_certs'] = f'{second}/ca.crt'
-    return ['--tls-cert-file', second_files[1], '--tls-key-file', second_files[3], '--tls-ca-cert-file',
-            f'{second}/ca.crt', '--tls-auth-clients', 'no', '--tls-peers', 'require', '--tls-clients', 'require']
-
-
-def upgrade(cluster):
-    for node in NODES:
-        cluster.start(node, OLD, 'configured')
-    until('the old release runs', lambda: all(cluster.accepts(n, 'configured') for n in NODES))
-    follow_the_old_leader(cluster, 'configured')
-    cluster.client(1, 'configured').set('counter', 0)
-    hashes = fill(cluster.client(1, 'configured'))
-    print(f'the old release has {KEYS * len(TYPES)} keys with two versions each', flush=True)
-    password, outcomes = 'configured', []
-    old_version = cluster.client(1, password).info('raft')['raft_cluster_version']
-    try_and_go_back(cluster, password, old_version, hashes)
-    loads = {node: Load(cluster.client(node, password), outcomes) for node in NODES}
-    for node in NODES:
-        loads[node].end()
-        cluster.stop(node)
-        cluster.start(node, NEW, 'configured')
-        until(f'node {node} is back', lambda: cluster.accepts(node, password))
-        loads[node] = Load(cluster.client(node, password), outcomes)
-        if node < 3:  # Once from a new node, and once from an old one.
-            change_password(cluster, 1 if node == 1 else 3, password, f'changed-{node}')
-            password = f'changed-{node}'
-        print(f'node {node} runs the new release', flush=True)
-
-    admin = cluster.client(2, password)
-    until('the next version', lambda: admin.info('raft')['raft_cluster_version'] > old_version)
-    admin.set('marker', 'upgraded')
-    authors = [version[-2:] for version in admin.execute_command('HISTORY', 'marker', 'WITHAUTHOR')]
-    assert authors == [[b'default', b'client-2'], [None, None], [None, None]], authors
-    admin.execute_command('ACL', 'SETUSER', 'app', 'on', '>app', '+ping')
-    admin.execute_command('ACL', 'SETUSER', 'default', '>second')
-    for node in NODES:
-        assert cluster.accepts(node, 'app', 'app'), node
-        assert cluster.accepts(node, 'second') and cluster.accepts(node, password), node
-    tls_flags = require_tls_and_change_ca(cluster, password, loads, outcomes)
-    print('all connections need TLS, with the second CA', flush=True)
-    for load in loads.values():
-        load.end()
-    counts = collections.Counter(outcomes)
-    counter = int(cluster.client(2, password).get('counter'))
-    print(f'outcomes {dict(counts)}, counter {counter}')
-    assert counts['OK'] <= counter <= counts['OK'] + counts['UNCERTAIN']
-
-    cluster.stop(1)
-    cluster.start(1, NEW, 'edited', *tls_flags)
-    until('all nodes take the edit', lambda: all(cluster.accepts(n, 'edited') for n in NODES))
-    assert not any(cluster.accepts(n, 'second') for n in NODES)
-    require_data(cluster, 'edited', hashes)
-    require_equal_digests(cluster, 'edited')
-    assert set(counts) == {'OK'}, 'a command has failed on a running node'
-    print('passed')
-
-
-with tempfile.TemporaryDirectory() as scratch:
-    nodes = Cluster(scratch)
-    try:
-        upgrade(nodes)
-    finally:
-        for running in list(nodes.processes):
-            nodes.stop(running)
+def upgrade(rig: Rig) -> None:
+    rig.option('--from', LAST_RELEASE, BUILD_HELP, dest='old')
+    rig.option('--keys', 2000, 'of each type')
+    options = rig.parse()
+    cluster = Cluster(rig, launcher_of(options.old))
+    cluster.apply_conversations()
+    types = [name for name in TYPES if name != 'json' or cluster.old_version >= JSON_AND_AUTHORS_VERSION]
+    data = Data(cluster.nodes[0], options.keys, types)
+    cluster.try_and_go_back()
+    data.require_in(cluster.nodes)
+    cluster.upgrade_under_load()
+    cluster.require_authors_and_users()
+    cluster.require_tls_and_change_ca()
+    cluster.end_load()
+    cluster.edit_password()
+    data.require_in(cluster.nodes)

@@ -1,0 +1,97 @@
+"""usage: tests/check NAME ... [OPTION ...]
+
+Runs long checks and benchmarks. Each of them gets the options, which tests/check NAME --help lists.
+A check whose tool is missing is skipped. With CI=true it fails instead.
+Exit codes: 0 passed or skipped, 1 failed, 2 wrong usage.
+"""
+import importlib
+import itertools
+import os
+import signal
+import sys
+import time
+import traceback
+
+from rig import Failed, Rig, Skipped
+
+# Each check has a module, and in it a function with the check's name.
+GROUPS = {
+    "Checks": {
+        "upgrade": ("upgrade", "a rolling upgrade from the last release under load, and the way back"),
+        "power-loss": ("power_loss", "nodes and tools lose all that they have not synced; needs root"),
+        "backup": ("backup", "backup and restore under load"),
+        "standby": ("standby", "a learner behind a slow link, and its promotion"),
+        "frameworks": ("frameworks", "Celery, RQ and Sidekiq while leaders are killed"),
+        "redisson": ("java_clients", "Redisson's Bloom filter and bit set"),
+        "differential": ("java_clients", "random commands, whose replies must equal those of redis-server"),
+        "soak": ("java_programs", "the soak tests: heavy commands, ONCE, merges and imports at full size"),
+        "mutants": ("java_programs", "planted bugs, which the simulation must find"),
+    },
+    "Packages": {
+        "tarball": ("packages", "the tarball in a read-only folder"),
+        "deb": ("packages", "installs the Debian package on this machine, and removes it; needs root"),
+        "image": ("packages", "the container image; needs root"),
+        "arm64": ("packages", "the tarball on an emulated ARM64"),
+        "embedded": ("packages", "the embedded jar in a user's Maven project"),
+        "memory": ("packages", "a node stays within the memory that it is given"),
+        "helm": ("packages", "the chart in a Kubernetes control plane"),
+        "helm-pods": ("packages", "the chart's pods under load; needs root"),
+    },
+    "Benchmarks": {
+        "speed": ("speed", "throughput of three nodes beside Redis and etcd"),
+        "client-speed": ("client_speed", "throughput with BullMQ or redis-benchmark beside Redis"),
+        "json-speed": ("json_speed", "CPU time of JSON commands beside Kvrocks"),
+        "cpu-cost": ("cpu_cost", "CPU time of SET, GET and HSET beside the last release"),
+        "tls-cost": ("tls_cost", "throughput with and without TLS"),
+        "tracing-cost": ("java_programs", "tracing must allocate nothing while it is off"),
+        "collections": ("java_programs", "how the cost of each command grows with its collection, beside Redis"),
+        "growth": ("growth", "SET, a restart and a defrag with millions of keys"),
+    },
+}
+CHECKS = {name: check for group in GROUPS.values() for name, check in group.items()}
+
+
+def run(name: str, arguments: list[str]) -> None:
+    module, summary = CHECKS[name]
+    try:
+        function = getattr(importlib.import_module(module), name.replace("-", "_"))
+    except ModuleNotFoundError as error:
+        if error.name != "redis":
+            raise
+        raise Skipped(f"it needs redis-py for {sys.executable}") from None
+    with Rig(name, summary, arguments) as rig:
+        function(rig)
+
+
+def passes(name: str, arguments: list[str]) -> bool:
+    began = time.monotonic()
+    try:
+        run(name, arguments)
+    except Exception as error:
+        is_skipped = isinstance(error, Skipped) and os.environ.get("CI") != "true"
+        if not isinstance(error, (Failed, Skipped)):
+            traceback.print_exc()
+        print(f"{name}: {'skipped' if is_skipped else 'FAILED'}: {error}", file=sys.stderr)
+        return is_skipped
+    print(f"{name}: passed in {time.monotonic() - began:.0f} s", file=sys.stderr)
+    return True
+
+
+def main(words: list[str]) -> int:
+    if words in ([], ["-h"], ["--help"]):
+        print(__doc__, end="")
+        for title, group in GROUPS.items():
+            print(f"\n{title}:", *(f"  {name:14}{summary}" for name, (_, summary) in group.items()), sep="\n")
+        return 0
+    names = list(itertools.takewhile(lambda word: word in CHECKS, words))
+    if not names:
+        print(f"There is no check {words[0]}. Run tests/check to list them.", file=sys.stderr)
+        return 2
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        signal.signal(number, lambda *_: sys.exit("interrupted"))  # The rig cleans up then too.
+    results = [passes(name, words[len(names):]) for name in names]
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,96 @@
+"""Kills the leader of three nodes while Celery, RQ and Sidekiq run jobs through a follower.
+
+No worker may exit, no producer may get an error, and each job must run exactly once.
+"""
+import collections
+import importlib.util
+import os
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+from rig import HOST, Process, Rig, Skipped, require
+from rig.servers import Member, leader_of, make_leader, three_members
+
+JOBS_AROUND_A_KILL = 5
+
+WORKERS = {
+    "celery": [sys.executable, "-m", "celery", "-A", "jobs", "worker", "--concurrency", "2"],
+    "rq": [sys.executable, "jobs.py", "rq-worker"],
+    "sidekiq": ["sidekiq", "-r", "./jobs.rb", "-c", "4"],
+}
+PRODUCERS = {
+    "celery": [sys.executable, "jobs.py", "celery-producer"],
+    "rq": [sys.executable, "jobs.py", "rq-producer"],
+    "sidekiq": ["ruby", "jobs.rb", "producer"],
+}
+
+
+def start(rig: Rig, name: str, role: str, command: Iterable[object], node: Member) -> Process:
+    variables = {"REDIS_URL": f"redis://{HOST}:{node.port}/0", "PYTHONDONTWRITEBYTECODE": "1",
+                 "SENT": f"{rig.directory}/{name}.sent", "DONE": f"{rig.directory}/{name}.done"}
+    return Process(rig, f"{name}-{role}", *command, cwd=Path(__file__).parent, env=os.environ | variables)
+
+
+def jobs(rig: Rig, name: str, state: str = "done") -> list[str]:
+    path = rig.directory / f"{name}.{state}"
+    return path.read_text().split() if path.exists() else []
+
+
+def await_progress(rig: Rig, *names: str) -> None:
+    for name in names:
+        wanted = len(jobs(rig, name)) + JOBS_AROUND_A_KILL
+        rig.until(f"{name} makes progress", lambda: len(jobs(rig, name)) >= wanted)
+
+
+def await_ready(nodes: list[Member]) -> None:
+    for node in nodes:
+        node.await_reply("INCR", "ready")
+        node.await_version()
+
+
+def frameworks(rig: Rig) -> None:
+    rig.option("--kills", 10, "of the leader")
+    rig.option("--only", list(WORKERS), "the frameworks to run", nargs="*", choices=WORKERS)
+    rig.option("--cache-python", None, "a Python with redis-py 5.1 or newer: it also runs own_writes.py at every node")
+    options = rig.parse("more flags for the nodes")
+    if "sidekiq" in options.only:
+        require("ruby", "sidekiq")
+    if {"celery", "rq"} & set(options.only) and not all(map(importlib.util.find_spec, ["celery", "rq"])):
+        raise Skipped(f"it needs celery and rq for {sys.executable}")
+    nodes = three_members(rig, *options.rest)
+    home = nodes[0]  # The node of the frameworks. It is never killed.
+    for node in nodes:
+        node.start()
+    await_ready(nodes)
+    for name in options.only:
+        start(rig, name, "worker", WORKERS[name], home)
+    producers = [start(rig, name, "producer", PRODUCERS[name], home) for name in options.only]
+
+    for kill in range(1, options.kills + 1):
+        await_progress(rig, *options.only)
+        leader = nodes[leader_of(nodes) or 1]
+        make_leader(nodes, leader)
+        caches = {node.name: start(rig, node.name, "cache", [options.cache_python, "own_writes.py", HOST, node.port], node)
+                  for node in nodes if options.cache_python}
+        await_progress(rig, *caches, *options.only)
+        if caches:
+            caches.pop(leader.name).finish()
+        leader.process.kill()
+        await_progress(rig, *caches, *options.only)
+        for cache in caches.values():
+            cache.finish()
+        leader.start()
+        await_ready(nodes)
+        print(f"kill {kill}: node {leader.number}")
+
+    for producer in producers:
+        producer.finish()
+    for name in options.only:
+        sent = jobs(rig, name, "sent")
+        rig.until(f"all jobs of {name} run", lambda: set(jobs(rig, name)) >= set(sent))
+        repeated = [job for job, runs in collections.Counter(jobs(rig, name)).items() if runs > 1]
+        assert not repeated, f"{name} repeated jobs: {repeated}"
+        print(f"{name}: {len(sent)} jobs, each run once")
+    if options.cache_python:
+        print(f"redis-py: {sum(len(jobs(rig, node.name)) for node in nodes)} reads of own writes, none stale")

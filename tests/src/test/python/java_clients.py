@@ -1,0 +1,24 @@
+"""Starts a cluster for the checks in Java that need one."""
+from rig import ROOT, Rig, require, run
+from rig.builds import JAVA, java_with_tests_of
+from rig.servers import start_cluster
+
+
+def differential(rig: Rig) -> None:
+    rig.option("--commands", 1_000_000, "how many to compare")
+    rig.option("--seed", 1, "of the first round")
+    rig.option("--mistakes-every", 3, "one pass in so many has wrong arguments")
+    rig.option("--redis", "redis-server", "the program to compare with")
+    options = rig.parse()
+    require(options.redis)
+    run(*java_with_tests_of("server/engine"), f"-Dredis.server={options.redis}", f"-Dmistakes.every={options.mistakes_every}",
+        "heartwood.server.command.data.DifferentialRun", options.commands, options.seed,
+        *(node.port for node in start_cluster(rig, "cluster", 3)), is_shown=True)
+
+
+def redisson(rig: Rig) -> None:
+    rig.parse()
+    sources, class_path = ROOT / "tests/src/test/redisson", rig.directory / "classpath.txt"
+    run("mvn", "-B", "-q", "dependency:build-classpath", f"-Dmdep.outputFile={class_path}", cwd=sources)
+    (node,) = start_cluster(rig, "cluster", 1)
+    run(JAVA, "-cp", class_path.read_text(), sources / "RedissonCheck.java", node.port, is_shown=True)

@@ -1,0 +1,31 @@
+"""Runs the checks in Java that start their own servers."""
+from rig import ROOT, Rig, require, run
+from rig.builds import java_with_tests_of, maven
+
+TYPES = ["hash", "list", "set", "sorted-set", "stream", "geo"]
+
+
+def soak(rig: Rig) -> None:
+    options = rig.parse("properties for Maven, such as -Dtest=MergeSoak", runs_heartwood=False)
+    maven("tests", "-Psoak", *options.rest, "test")
+
+
+def mutants(rig: Rig) -> None:
+    options = rig.parse("flags for heartwood simulate mutants, such as --only NAME")
+    run(*rig.heartwood, "simulate", "mutants", "--root", ROOT, *options.rest, is_shown=True)
+
+
+def collections(rig: Rig) -> None:
+    rig.option("--sizes", [100_000, 1_000_000], "multiples of 200", nargs=2, type=int)
+    rig.option("--types", TYPES, "what to measure", choices=TYPES)
+    options = rig.parse(runs_heartwood=False)
+    require("redis-server")
+    run(*java_with_tests_of("server/engine"), "heartwood.server.command.data.CollectionBenchmark", rig.directory,
+        *options.sizes, *options.types, is_shown=True)
+
+
+def tracing_cost(rig: Rig) -> None:
+    rig.option("--writes", 2000, "with tracing off, and again with it on")
+    options = rig.parse(runs_heartwood=False)
+    run(*java_with_tests_of("tests"), "-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC", "-XX:-DoEscapeAnalysis",
+        "heartwood.tests.process.TracingCost", options.writes, is_shown=True, cwd=rig.directory)

@@ -1,0 +1,197 @@
+"""What all checks share: options, a temporary folder, ports, processes, waiting and cleanup.
+
+rig.builds builds releases and class paths, and rig.servers starts and measures servers. Only that needs redis-py.
+"""
+from __future__ import annotations
+
+import argparse
+import contextlib
+import os
+import random
+import shlex
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any, TypeVar
+
+ROOT = Path(__file__).resolve().parents[5]
+HOST = "127.0.0.1"
+BOUND_SECONDS = 180
+SHOWN_LOG_LINES = 30
+
+T = TypeVar("T")
+
+
+class Skipped(Exception):
+    """The machine lacks something that the check needs."""
+
+
+class Failed(Exception):
+    """A failure whose message says all, so it needs no stack trace."""
+
+
+def require(*programs: str) -> None:
+    if missing := [program for program in programs if not shutil.which(program)]:
+        raise Skipped(f"it needs {', '.join(missing)}")
+
+
+def require_linux(as_root: bool = False) -> None:
+    if sys.platform != "linux" or as_root and os.geteuid() != 0:
+        raise Skipped("it needs root on Linux" if as_root else "it needs Linux")
+
+
+def peer(folder: str, program: str) -> str:
+    """Finds a program of .ci/install-servers, or else on the PATH."""
+    servers = os.environ.get("HEARTWOOD_TEST_SERVERS")
+    found = servers and shutil.which(f"{servers}/{folder}/bin/{program}") or shutil.which(program)
+    if not found:
+        raise Skipped(f"it needs {program}: see .ci/install-servers")
+    return os.path.abspath(found)
+
+
+def bullmq_command() -> list[object]:
+    require("node")
+    if not (ROOT / "tests/src/test/js/node_modules/bullmq").exists():
+        raise Skipped("it needs BullMQ: run npm ci in tests/src/test/js")
+    return ["node", ROOT / "tests/src/test/js/bullmq.js"]
+
+
+def run(*command: object, is_shown: bool = False, **more: Any) -> str:
+    """Runs a program to its end, and returns its output unless that is shown. Exit code 77 skips the check."""
+    words = [str(word) for word in command]
+    require(words[0])
+    with subprocess.Popen(words, text=True, stdin=subprocess.DEVNULL, stdout=None if is_shown else subprocess.PIPE,
+                          start_new_session=True, **more) as process:
+        try:
+            output = process.communicate()[0] or ""
+        finally:
+            if process.poll() is None:
+                os.killpg(process.pid, signal.SIGTERM)  # It may have to clean up.
+    if process.returncode == 77:
+        raise Skipped("a tool is missing, as the line above says")
+    if process.returncode != 0:
+        raise Failed(f"exit code {process.returncode} from {shlex.join(words)[:200]}\n{output}".strip())
+    return output
+
+
+def table_rows(text: str) -> list[dict[str, str]]:
+    """Parses the output of heartwood bench --markdown."""
+    head, _, *rows = ([cell.strip() for cell in line.split("|")] for line in text.splitlines() if line.startswith("|"))
+    assert "errors" not in head, f"a server returned errors, so its figures mean nothing:\n{text}"
+    return [dict(zip(head, row)) for row in rows]
+
+
+class Process(subprocess.Popen[bytes]):
+    """A program in the background, with a process group and a log of its own."""
+
+    def __init__(self, rig: Rig, name: str, *command: object, is_watched: bool = True, **more: Any) -> None:
+        """If a watched program ends by itself, the check fails."""
+        self.rig, self.name, self.is_watched, self.log = rig, name, is_watched, rig.directory / f"{name}.log"
+        with open(self.log, "ab") as log:
+            super().__init__([str(word) for word in command], stdin=subprocess.PIPE, stdout=log, stderr=log,
+                             start_new_session=True, **more)
+        rig.processes.append(self)
+
+    def kill(self) -> None:
+        """Also kills its children, and waits for its end."""
+        if self in self.rig.processes:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.pid, signal.SIGKILL)
+            self.communicate()
+            self.rig.processes.remove(self)
+
+    def finish(self, seconds: float = BOUND_SECONDS, given: bytes = b"") -> None:
+        """Closes its input, and waits for exit code 0."""
+        self.communicate(given, seconds)
+        self.rig.processes.remove(self)
+        assert self.returncode == 0, f"exit code {self.returncode} from {self.name}"
+
+    def stop(self) -> None:
+        self.terminate()
+        self.finish()
+
+
+class Rig(contextlib.ExitStack):
+    """One run of a check. At its end, it kills the processes, runs the callbacks, and deletes the folder."""
+
+    def __init__(self, name: str, summary: str, arguments: list[str]) -> None:
+        super().__init__()
+        self.arguments = arguments
+        self.parser = argparse.ArgumentParser(f"tests/check {name}", description=summary, allow_abbrev=False)
+        self.directory = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="heartwood-check-"))).resolve()
+        self.heartwood = [str(ROOT / "heartwood")]
+        self.processes: list[Process] = []
+        self.ports = self._free_ports()
+
+    def __exit__(self, *failure: Any) -> bool:
+        self.kill_all()
+        if isinstance(failure[1], Exception):
+            for log in sorted([*self.directory.glob("*.log"), *self.directory.glob("*/*/*.log")]):
+                lines = log.read_text(errors="replace").splitlines()[-SHOWN_LOG_LINES:]
+                print(f"==> {log.relative_to(self.directory)} <==", *lines, sep="\n", file=sys.stderr)
+        return super().__exit__(*failure)
+
+    def option(self, name: str, default: object, meaning: str, **more: Any) -> None:
+        """Declares a switch, a count, a word or a list of words, by the type of the default."""
+        def count(word: str) -> int:
+            if int(word) < 0:
+                raise ValueError(word)
+            return int(word)
+
+        kinds: dict[type, dict[str, Any]] = {bool: {"action": "store_true"}, int: {"type": count}, list: {"nargs": "+"}}
+        if default:
+            meaning += f"; default: {' '.join(map(str, default)) if isinstance(default, list) else default}"
+        self.parser.add_argument(name, default=default, help=meaning, **kinds.get(type(default), {}) | more)
+
+    def parse(self, rest: str = "", runs_heartwood: bool = True) -> argparse.Namespace:
+        """With a description of the rest, the words after -- are in the option "rest"."""
+        if runs_heartwood:
+            self.option("--heartwood", None, "the command of another build than this checkout", type=shlex.split)
+        end = self.arguments.index("--") if rest and "--" in self.arguments else len(self.arguments)
+        self.parser.epilog = rest and f"After --: {rest}."
+        options = self.parser.parse_args(self.arguments[:end], argparse.Namespace(rest=self.arguments[end + 1:]))
+        if runs_heartwood:
+            self.heartwood = options.heartwood or self.heartwood
+            if not shutil.which(self.heartwood[0]):
+                self.parser.error(f"there is no program {self.heartwood[0]}")
+            run(*self.heartwood, "--version")  # A checkout builds itself now, and not within a time limit.
+        return options
+
+    def base_port(self) -> int:
+        """Reserves the ports of a cluster as FreeBasePort does. Outgoing connections never get such low ports."""
+        bases = [span + offset for span in range(10_000, 16_000, 500) for offset in range(0, 100, 10)]
+        for base in random.sample(bases, len(bases)):
+            with contextlib.suppress(OSError):
+                self.enter_context(socket.create_server((HOST, base)))
+                for port in _ports_of(base):
+                    socket.create_server((HOST, port)).close()
+                return base
+        raise Failed("there are too few free ports")
+
+    def _free_ports(self) -> Iterator[int]:
+        while True:
+            yield from _ports_of(self.base_port())
+
+    def until(self, what: str, condition: Callable[[], T | None], pause_seconds: float = 0.05) -> T:
+        """Returns the condition's first true value."""
+        deadline = time.monotonic() + BOUND_SECONDS
+        while not (value := condition()):
+            for process in self.processes:
+                assert not process.is_watched or process.poll() is None, f"{process.name} has exited; awaited: {what}"
+            assert time.monotonic() < deadline, f"timed out: {what}"
+            time.sleep(pause_seconds)
+        return value
+
+    def kill_all(self) -> None:
+        for process in list(self.processes):
+            process.kill()
+
+
+def _ports_of(base: int) -> list[int]:
+    return [base + kind + node for kind in range(0, 500, 100) for node in range(1, 10)]

@@ -1,0 +1,62 @@
+"""Builds earlier releases, and the Java programs among the tests."""
+import os
+import shlex
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from rig import ROOT, Failed, Skipped, require, run
+
+LAST_RELEASE = "978d2e43"  # 0.3.0
+BUILD_HELP = "a commit, or the path of a heartwood command"
+JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
+
+
+def launcher_of(build: str) -> list[str]:
+    """Returns the command of a build, which has then been compiled."""
+    command = shlex.split(build)
+    if not shutil.which(command[0]):
+        command = [str(_sources_of(build) / "heartwood")]
+    run(*command, "--version")
+    return command
+
+
+def _sources_of(commit: str) -> Path:
+    require("git", "tar", "mvn")
+    if not (ROOT / ".git").exists():
+        raise Skipped(f"it builds commit {commit}, so it needs a git clone")
+    git = ["git", "-C", str(ROOT)]
+    found = subprocess.run([*git, "rev-parse", "--quiet", "--verify", f"{commit}^{{commit}}"], capture_output=True, text=True)
+    if found.returncode != 0:
+        if run(*git, "rev-parse", "--is-shallow-repository").strip() == "true":
+            raise Skipped(f"this shallow clone lacks commit {commit}: run git fetch --unshallow")
+        raise Failed(f"{commit} is neither a program nor a commit")
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "heartwood-releases")
+    sources = cache / found.stdout.strip()
+    if not sources.exists():
+        print(f"building {commit} in {sources}")
+        cache.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=cache) as partial:
+            run(*git, "archive", "--prefix=sources/", f"--output={partial}/tar", commit)
+            run("tar", "-xf", "tar", cwd=partial)
+            Path(partial, "sources").rename(sources)
+    return sources
+
+
+def maven(module: str, *arguments: str) -> None:
+    """Builds a module and those that it needs, without the formatter and the compiler checks."""
+    try:
+        run("mvn", "-B", "-ntp", "-Dquick", "-pl", module, "-am", *arguments, cwd=ROOT, is_shown=True)
+    finally:
+        # The next build must not take these classes for checked.
+        for status in [*ROOT.glob("*/target/maven-status"), *ROOT.glob("*/*/target/maven-status")]:
+            shutil.rmtree(status)
+
+
+def java_with_tests_of(module: str) -> list[str]:
+    """Compiles the tests in a module's folder, and returns a java command with their class path."""
+    maven(module, "-q", "test-compile", "dependency:build-classpath", "-Dmdep.outputFile=target/test-classpath.txt")
+    target = ROOT / module / "target"
+    return [JAVA, "-Xmx2g", "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+            "-cp", f"{target}/test-classes:{target}/classes:{(target / 'test-classpath.txt').read_text()}"]
