@@ -24,8 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *   <li>the same bytes in one piece give the same results.
  * </ul>
  *
- * <p>The seed determines the whole case. As a program: {@code RespFuzzer SECONDS [SEED]}; as a
- * test: {@link RespFuzzerTest}.
+ * <p>The seed determines the whole case. {@link RespFuzzerTest} runs it.
  */
 final class RespFuzzer {
   private static final long ALLOCATED_PER_BYTE = 500;
@@ -41,12 +40,6 @@ final class RespFuzzer {
 
   private RespFuzzer(long seed) {
     random = new SplittableRandom(seed);
-  }
-
-  public static void main(String[] arguments) {
-    long seconds = Long.parseLong(arguments[0]);
-    long seed = arguments.length > 1 ? Long.parseLong(arguments[1]) : System.nanoTime();
-    System.out.println(runFor(seconds, seed) + " cases, first seed " + seed);
   }
 
   /** Runs cases with ascending seeds. Returns their number. */

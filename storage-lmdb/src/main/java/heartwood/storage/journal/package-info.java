@@ -13,9 +13,9 @@
  * compacted.
  *
  * <p>Why there is a journal: a commit of LMDB writes some seven pages in seven places and waits for
- * two flushes. A journal writes once and waits for one flush. {@code LogBenchmark} measures both.
- * The files get their full size when they are created. A write never changes that size, so the file
- * system has no metadata of its own to write.
+ * two flushes. A journal writes once and waits for one flush. The files get their full size when
+ * they are created. A write never changes that size, so the file system has no metadata of its own
+ * to write.
  *
  * <p>Knows files and bytes; must never know LMDB, Raft or Redis.
  */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A huge hash goes at once, in whatever way, its past stays, and its elements go later, while
  * others are served. {@code -Dbig.fields=10000000} for a really huge one, {@code -Dseed=…} for the
- * same fields asked again. How long others wait meanwhile is told by {@link BigDeleteBenchmark}.
+ * same fields asked again.
  */
 @Tag("slow")
 @Tag("long")

@@ -10,10 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that sets and gets one key, command after command, and notes how long the longest took.
- * A thread of its own.
- */
+/** A client that sets and gets one key, command after command. A thread of its own. */
 public final class WaitProbe implements AutoCloseable {
   private static final long END_MILLIS = 120_000;
 
@@ -22,7 +19,6 @@ public final class WaitProbe implements AutoCloseable {
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private volatile boolean isStopped;
   private final AtomicLong count = new AtomicLong();
-  private final AtomicLong maxNanos = new AtomicLong();
 
   private WaitProbe(RawConnection connection) {
     this.connection = connection;
@@ -42,29 +38,22 @@ public final class WaitProbe implements AutoCloseable {
     try {
       for (int i = 0; !isStopped; i++) {
         String value = "" + i;
-        assertThat(timed("SET", "probe", value)).isEqualTo(new Reply.SimpleString("OK"));
-        assertThat(timed("GET", "probe")).isIn(Reply.BulkString.utf8(value), Reply.Null.BULK);
+        assertThat(call("SET", "probe", value)).isEqualTo(new Reply.SimpleString("OK"));
+        assertThat(call("GET", "probe")).isIn(Reply.BulkString.utf8(value), Reply.Null.BULK);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private Reply timed(String... words) throws IOException {
-    long begin = System.nanoTime();
+  private Reply call(String... words) throws IOException {
     Reply reply = connection.call(words);
-    maxNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
     count.incrementAndGet();
     return reply;
   }
 
   public long count() {
     return count.get();
-  }
-
-  /** The longest wait since the last time this was asked. */
-  public long takeMaxMillis() {
-    return maxNanos.getAndSet(0) / 1_000_000;
   }
 
   @Override

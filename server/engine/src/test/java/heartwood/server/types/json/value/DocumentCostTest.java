@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Counts the rows, steps and memory of documents. {@code JsonLayoutBenchmark} measures the times.
- */
+/** Counts the rows, steps and memory of documents. */
 class DocumentCostTest {
   private static final int MAX_HISTORY_BYTES = 8 << 10;
 
