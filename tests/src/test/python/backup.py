@@ -18,7 +18,7 @@ import time
 
 import redis
 
-from rig import BOUND_SECONDS, HOST, Process, Rig, bullmq_command, peer, require_linux, run, table_rows
+from rig import BOUND_SECONDS, HOST, Process, Rig, bullmq_command, expect_speed, peer, require_linux, run, table_rows
 from rig.servers import Server, leader_of, start_cluster, start_server
 
 # With these, the AWS SDK looks for no other settings.
@@ -132,7 +132,7 @@ def latency(rig: Rig, options: argparse.Namespace) -> None:
     restored = content_hash(source.restore("restored", file))
     print("source", expected, "restored", restored)
     assert restored == expected
-    assert sorted(ratios)[len(ratios) // 2] <= 2, "p99 has more than doubled"
+    expect_speed(sorted(ratios)[len(ratios) // 2] <= 2, "p99 has more than doubled")
 
 
 def start_seaweed(rig: Rig) -> list[str]:
@@ -212,7 +212,7 @@ def replay(rig: Rig, options: argparse.Namespace) -> None:
     seconds = time.monotonic() - began
     print(f"{jobs} jobs took {live:.1f} s. The restore and the node's start took {seconds:.1f} s: {jobs / seconds:.0f} jobs a second")
     assert content_hash(restored) == expected
-    assert seconds <= live, "the restore took longer than the jobs"
+    expect_speed(seconds <= live, "the restore took longer than the jobs")
 
 
 def backup(rig: Rig) -> None:

@@ -13,7 +13,7 @@ import shutil
 import statistics
 import time
 
-from rig import Rig, require_linux
+from rig import Rig, expect_speed, require_linux
 from rig.builds import BUILD_HELP, LAST_RELEASE, launcher_of
 from rig.servers import start_server
 
@@ -101,4 +101,4 @@ def cpu_cost(rig: Rig) -> None:
         ratio, more = (statistics.median(column) for column in zip(*rounds))
         print(f'{load}, pipeline {depth}: CPU time x {ratio:.3f}' + (f', {more:+.1f} bytes' if options.authors else ''))
         is_cheap &= ratio <= (MAX_AUTHOR_CPU_RATIO if options.authors else MAX_CPU_RATIO) and more <= MAX_AUTHOR_BYTES
-    assert is_cheap, 'the new build costs too much'
+    expect_speed(is_cheap, 'the new build costs too much')

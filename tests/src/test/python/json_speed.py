@@ -8,7 +8,7 @@ import json
 import random
 import statistics
 
-from rig import Rig, peer, require_linux
+from rig import Rig, expect_speed, peer, require_linux
 from rig.servers import Node, start_server
 
 CLIENTS, KEYS = 50, 200
@@ -82,4 +82,4 @@ def json_speed(rig: Rig) -> None:
             node, kvrocks = (statistics.median(column) for column in zip(*rounds))
             print(f'{command:15} {size:>6}: Heartwood {node:7.1f} us, Kvrocks {kvrocks:7.1f} us, x {node / kvrocks:.2f}')
             is_less &= node < kvrocks
-    assert is_less, 'Kvrocks needs less CPU time in some row'
+    expect_speed(is_less, 'Kvrocks needs less CPU time in some row')

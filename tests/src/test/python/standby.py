@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import Awaitable
 
-from rig import HOST, Rig, require, run
+from rig import HOST, Rig, expect_speed, require, run
 from rig.servers import Member, leader_of, three_members
 
 DELAY_SECONDS = 0.08
@@ -103,4 +103,4 @@ def standby(rig: Rig) -> None:
     learner.await_reply()
     ratio = compare_speed(voters[leader_of(voters)], link, options.rounds, options.requests)
     lose_region(rig, voters, learner, link)
-    assert ratio > 0.85, "the delay slows the writes down"
+    expect_speed(ratio > 0.85, "the delay slows the writes down")

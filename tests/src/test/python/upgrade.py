@@ -196,7 +196,7 @@ class Cluster:
         admin = self.nodes[1]
         admin.call('SET', 'marker', 'upgraded')
         authors = [version[-2:] for version in admin.call('HISTORY', 'marker', 'WITHAUTHOR')]
-        earlier = [b'default', b'n1'] if self.old_version >= JSON_AND_AUTHORS_VERSION else [None, None]
+        earlier = [name if self.old_version >= JSON_AND_AUTHORS_VERSION else None for name in (b'default', b'n1')]
         assert authors == [[b'default', b'n2'], earlier, earlier], authors
         admin.call('ACL', 'SETUSER', 'app', 'on', '>app', '+ping')
         admin.call('ACL', 'SETUSER', 'default', '>second')

@@ -18,14 +18,12 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 ROOT = Path(__file__).resolve().parents[5]
 HOST = "127.0.0.1"
 BOUND_SECONDS = 180
 SHOWN_LOG_LINES = 30
-
-T = TypeVar("T")
 
 
 class Skipped(Exception):
@@ -34,6 +32,15 @@ class Skipped(Exception):
 
 class Failed(Exception):
     """A failure whose message says all, so it needs no stack trace."""
+
+
+class TooSlow(Failed):
+    """A measurement has missed its target. Logs would only hide its figures."""
+
+
+def expect_speed(is_reached: bool, otherwise: str) -> None:
+    if not is_reached:
+        raise TooSlow(otherwise)
 
 
 def require(*programs: str) -> None:
@@ -131,7 +138,7 @@ class Rig(contextlib.ExitStack):
 
     def __exit__(self, *failure: Any) -> bool:
         self.kill_all()
-        if isinstance(failure[1], Exception):
+        if isinstance(failure[1], Exception) and not isinstance(failure[1], (Skipped, TooSlow)):
             for log in sorted([*self.directory.glob("*.log"), *self.directory.glob("*/*/*.log")]):
                 lines = log.read_text(errors="replace").splitlines()[-SHOWN_LOG_LINES:]
                 print(f"==> {log.relative_to(self.directory)} <==", *lines, sep="\n", file=sys.stderr)
@@ -178,7 +185,7 @@ class Rig(contextlib.ExitStack):
         while True:
             yield from _ports_of(self.base_port())
 
-    def until(self, what: str, condition: Callable[[], T | None], pause_seconds: float = 0.05) -> T:
+    def until(self, what: str, condition: Callable[[], object], pause_seconds: float = 0.05) -> Any:
         """Returns the condition's first true value."""
         deadline = time.monotonic() + BOUND_SECONDS
         while not (value := condition()):

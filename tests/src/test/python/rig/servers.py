@@ -142,7 +142,7 @@ def leader_of(nodes: Sequence[Server]) -> int:
         found = [position for position, node in enumerate(nodes) if node.info("raft_role") == "leader"]
         return found if len(found) == 1 else None
 
-    return nodes[0].rig.until("a leader", only_leader)[0]
+    return int(nodes[0].rig.until("a leader", only_leader)[0])
 
 
 def make_leader(nodes: Sequence[Member], wanted: Member) -> None:
