@@ -20,8 +20,8 @@ def collections(rig: Rig) -> None:
     rig.option("--types", TYPES, "what to measure", choices=TYPES)
     options = rig.parse(runs_heartwood=False)
     require("redis-server")
-    run(*java_with_tests_of("server/engine"), "heartwood.server.command.data.CollectionBenchmark", rig.directory,
-        *options.sizes, *options.types, is_shown=True)
+    run(*java_with_tests_of("server/engine"), "-Dredis.server=redis-server",
+        "heartwood.server.command.data.CollectionBenchmark", rig.directory, *options.sizes, *options.types, is_shown=True)
 
 
 def tracing_cost(rig: Rig) -> None:

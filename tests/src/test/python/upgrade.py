@@ -5,6 +5,7 @@ import os
 import re
 import threading
 import time
+from pathlib import Path
 
 import redis
 
@@ -32,6 +33,16 @@ MAY_BLOCK = re.compile(rb'^B[LRZ]|\bBLOCK\b', re.IGNORECASE)
 SHORT_LIVED = ['env', 'HEARTWOOD_START_ARCHIVE=no', 'HEARTWOOD_MEMORY=2g', 'HEARTWOOD_OPTS=-XX:TieredStopAtLevel=1']
 STEADY_FLAGS = ['--election-timeout-ms', 3000, '--leader-wait-ms', 60_000, '--disk-stall-max-ms', 60_000]
 PASSWORD = 'configured'
+
+
+def inline_commands(conversation: Path) -> list[bytes]:
+    """Leaves out blocking commands. JSON's conversations quote with backticks, so their words are escaped."""
+    def escape(word: re.Match[bytes]) -> bytes:
+        return b'"%b"' % b''.join(b'\\x%02x' % byte for byte in word[2] or word[1])
+
+    lines = [line[2:] for line in conversation.read_bytes().splitlines() if line.startswith(b'> ')]
+    return [re.sub(rb'`([^`]*)`|(\S+)', escape, line) if conversation.parent.name == 'json' else line
+            for line in lines if not MAY_BLOCK.search(line)]
 
 
 class Load(threading.Thread):
@@ -137,11 +148,10 @@ class Cluster:
         for release, leader in ('old', first), ('new', third):
             count = 0
             for path in sorted(CONVERSATIONS.rglob('*.script')):
-                lines = [line[2:] for line in path.read_bytes().splitlines() if line.startswith(b'> ')]
-                lines = [line for line in lines if not MAY_BLOCK.search(line)]
+                lines = inline_commands(path)
                 make_leader(self.nodes, leader)
                 with leader.sockets(1)[0] as connection:
-                    connection.sendall(b'\r\n'.join([b'AUTH ' + PASSWORD.encode(), *lines, b'ECHO the-end', b'']))
+                    connection.sendall(b'\r\n'.join([b'AUTH ' + PASSWORD.encode(), b'FLUSHALL', *lines, b'ECHO the-end', b'']))
                     assert b'the-end\r\n' in connection.makefile('rb'), path
                 await_equal_digests(self.nodes)
                 count += len(lines)
