@@ -149,7 +149,7 @@ def make_leader(nodes: Sequence[Member], wanted: Member) -> None:
     def leads() -> bool:
         leader = nodes[leader_of(nodes)]
         if leader is not wanted:
-            leader.accepts("RAFT", "TRANSFER", wanted.number)
+            leader.accepts("RAFT", "TRANSFER", wanted.name)
         return leader is wanted
 
     wanted.rig.until(f"{wanted.name} leads", leads, 0.2)
