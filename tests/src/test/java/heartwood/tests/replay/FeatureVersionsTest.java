@@ -1,0 +1,60 @@
+package heartwood.tests.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.version.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Pins the version of each feature, also of those that no replay shows, such as peer frames. */
+class FeatureVersionsTest {
+  /** The features of each released cluster version, from version 1 on. These never change. */
+  private static final List<String> RELEASED =
+      List.of(
+          """
+          TRANSACTIONS NOTIFICATIONS HEXADECIMAL_FLOATS REVISION_LIMIT
+          """,
+          """
+          QUEUES DISCARDED_LARGE_RESULTS JOURNAL_PAYLOADS
+          """,
+          """
+          COMMAND_BUDGET USERS SLICED_REWIND ONCE SHARED_LIMITS STREAM_PARTS PACKED_COLLECTIONS
+          BULK_REMOVAL LIST_FILTERS SET_ORDER SETS_STAY_IN_PLACE CHEAP_SET_ALGEBRA
+          BULK_SORTED_SETS MIXED_SCORE_RANGES PENDING_INDEX CAPPED_DELIVERY_COUNT
+          REDIS_8_OPTIONS IDLE_SETBIT BOUNDED_FIELD_SWEEP PAGES_INSIDE_REVISIONS
+          PURGED_FORMER_NAMES RESERVED_FEED_NAME REDIS_SCRIPT_LIBRARIES NEW_INCARNATION
+          COUNTED_NODES FORWARDED_ORIGINS COMPRESSED_FRAMES
+          """,
+          """
+          REPLY_KINDS PROPORTIONAL_SWEEP SHORT_SCORE_MOVES PIN_OWNERS AUTHORS
+          ADMIN_ONLY_COMMANDS ONLY_CLIENTS_WRITE PURGE_FOLLOWS_EVERY_VALUE MISSING_KEYS
+          MERGING_REWIND MOMENT_HINTS PATH_HISTORY REWIND_AS WATCH_SINCE LOGGED_PROTOCOL RDB_15
+          JSON_PAYLOADS LENIENT_STREAM_IMPORT
+          """);
+
+  /** The features of the next version. A new feature goes here. */
+  private static final String UNRELEASED =
+      "CORRECTED_JSON_FILTERS UNSIGNED_JSON_ARITHMETIC IMPORTED_EMPTY_ROOTS";
+
+  @Test
+  void everyFeatureHasItsPinnedVersion() {
+    List<String> pinned = new ArrayList<>();
+    for (int version = 1; version <= RELEASED.size(); version++) {
+      pinned.addAll(withVersion(RELEASED.get(version - 1), version));
+    }
+    pinned.addAll(withVersion(UNRELEASED, RELEASED.size() + 1));
+
+    assertThat(Stream.of(Feature.values()).map(feature -> feature + " " + feature.since()))
+        .as("a new feature belongs in UNRELEASED, with version %d", RELEASED.size() + 1)
+        .containsExactlyInAnyOrderElementsOf(pinned);
+  }
+
+  private static List<String> withVersion(String names, int version) {
+    return Stream.of(names.split("\\s+", -1))
+        .filter(name -> !name.isEmpty())
+        .map(name -> name + " " + version)
+        .toList();
+  }
+}

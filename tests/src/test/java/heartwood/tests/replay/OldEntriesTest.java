@@ -1,0 +1,90 @@
+package heartwood.tests.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.command.InternalCommand;
+import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.replication.CommandHeader;
+import heartwood.server.replication.EntryFormat;
+import heartwood.server.version.ClusterVersion;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Nodes of two releases apply the same entries during an upgrade, and must compute the same bytes.
+ * If a released version fails here, do not record it again: put the change behind a new Feature.
+ */
+class OldEntriesTest {
+  private static final CommandTable TABLE = ReplayCommands.table();
+  private static final Set<String> COLLECTIONS =
+      Set.of("hash", "list", "set", "sorted-set", "geo", "stream", "json");
+
+  static IntStream versions() {
+    return IntStream.rangeClosed(0, ClusterVersion.LATEST);
+  }
+
+  @ParameterizedTest
+  @MethodSource("versions")
+  void entriesReplayToTheRecordedRepliesAndDigests(int version) throws Exception {
+    Replayer.requireSameResults(version);
+  }
+
+  @ParameterizedTest
+  @MethodSource("versions")
+  void everyWriteCommandIsRecorded(int version) throws IOException {
+    Set<CommandSpec> recorded = recordedCommands(version, "");
+
+    assertThat(writeCommands(version).filter(command -> !recorded.contains(command)))
+        .as("writes that the recording of version %d lacks; see docs/testing.md", version)
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("versions")
+  void everyWriteOfACollectionIsRecordedOnALargeOne(int version) throws IOException {
+    Set<CommandSpec> recorded = recordedCommands(version, " large:");
+
+    assertThat(writeCommands(version).filter(command -> !recorded.contains(command)))
+        .filteredOn(command -> COLLECTIONS.contains(command.facts().group()))
+        .as("writes without a key large:… in version %d; see docs/testing.md", version)
+        .isEmpty();
+  }
+
+  private static Stream<CommandSpec> writeCommands(int version) {
+    return Stream.concat(TABLE.all().stream(), Stream.of(InternalCommand.values()).map(TABLE::get))
+        .filter(command -> command.isWrite() && command.facts().clusterVersion() <= version);
+  }
+
+  /** The commands that contain a text and succeeded at a version, both as sent and as logged. */
+  private static Set<CommandSpec> recordedCommands(int version, String text) throws IOException {
+    Set<CommandSpec> commands = new HashSet<>();
+    for (Recording.Step step : Recording.read(version).steps()) {
+      boolean counts = step.command().contains(text) && !step.reply().startsWith("-");
+      for (byte[] payload : step.writes()) {
+        if (counts && EntryFormat.version(payload) == version) {
+          Arguments sent = Arguments.of(step.command().split(" ", -1));
+          Optional.ofNullable(TABLE.lookup(sent)).ifPresent(commands::add);
+          int offset = EntryFormat.HEADER_BYTES;
+          for (int i = 0; i < EntryFormat.commandCount(payload); i++) {
+            commands.add(TABLE.requireId(CommandHeader.commandId(payload, offset)));
+            offset =
+                new Arguments().decode(payload, CommandHeader.argumentsOffset(payload, offset));
+          }
+          if (step.command().contains(" XRESTORE ")) { // It exists only inside IMPORT APPLY.
+            commands.add(TABLE.get(InternalCommand.RESTORE_STREAM_PART));
+          }
+        }
+      }
+    }
+    return commands;
+  }
+}

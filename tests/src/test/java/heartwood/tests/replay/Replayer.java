@@ -1,0 +1,120 @@
+package heartwood.tests.replay;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import heartwood.raft.message.LogEntry;
+import heartwood.resp.ReplySink;
+import heartwood.resp.netty.ByteBufReplySink;
+import heartwood.server.config.LiveConfig;
+import heartwood.server.config.ServerConfig;
+import heartwood.server.keyspace.Keyspace;
+import heartwood.server.recovery.ReplayCommands;
+import heartwood.server.replication.Replay;
+import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.report.CommandObserver;
+import heartwood.server.report.SlowLog;
+import heartwood.storage.memory.MemoryTables;
+import heartwood.storage.version.VersionedStore;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Applies a recording to this build's state machine, as a follower does. Stateless. */
+public final class Replayer {
+  /** Holds a whole recording, because checkpoints into memory tables are slow. */
+  private static final long OVERLAY_BYTES = 1L << 30;
+
+  /** The reply of each slice of a REWIND but the last. No client gets it. */
+  private static final String UNFINISHED = "+UNFINISHED\r\n";
+
+  private Replayer() {}
+
+  /** Replays one cluster version, for tests that need a JVM with other classes. */
+  public static void main(String[] args) throws IOException, ReflectiveOperationException {
+    requireSameResults(Integer.parseInt(args[0]));
+  }
+
+  /** Throws an {@link AssertionError} if a reply or a digest is not the recorded one. */
+  static void requireSameResults(int version) throws IOException, ReflectiveOperationException {
+    Recording recording = Recording.read(version);
+    List<String> differences = new ArrayList<>();
+    try (VersionedStore store =
+        VersionedStore.openStepped(
+            new MemoryTables(), Keyspace.rowKinds(), OVERLAY_BYTES, () -> Long.MAX_VALUE)) {
+      SlowLog unused =
+          new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
+      Replay replay = new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
+      ByteBuf replies = captureReplies(replay);
+      for (Recording.Step step : recording.steps()) {
+        replies.clear();
+        for (LogEntry entry : step.entries()) {
+          try {
+            replay.apply(entry, Long.MAX_VALUE);
+          } catch (RuntimeException e) {
+            throw new AssertionError(describe(version, step), e);
+          }
+        }
+        String reply = Recording.shortened(replies.toString(ISO_8859_1).replace(UNFINISHED, ""));
+        boolean isSameReply =
+            step.writes().isEmpty()
+                || compared(reply, step.command(), version)
+                    .equals(compared(step.reply(), step.command(), version));
+        if (!isSameReply || store.digest() != step.digest()) {
+          differences.add(
+              describe(version, step)
+                  + result(step.digest(), step.reply(), recording.build())
+                  + result(store.digest(), reply, "this build"));
+        }
+        if (store.digest() != step.digest()) {
+          break; // All later digests differ too.
+        }
+      }
+    }
+    if (!differences.isEmpty()) {
+      throw new AssertionError(String.join("\n", differences));
+    }
+  }
+
+  /** The part of a reply that must be the same for the client and in the state machine. */
+  private static String compared(String reply, String command, int version) {
+    if (version == 0 && reply.startsWith("-")) {
+      // 0.1.0 reworded some errors. Only from version 1 on can a script store their text.
+      return reply.split(" ", 2)[0];
+    }
+    if (command.startsWith("ACL ")) { // The connection removes the revision of the change.
+      return reply.replaceFirst("^\\*2\r\n:\\d+\r\n", "");
+    }
+    if (command.equals("EXEC")) { // The connection adds an OK for each SELECT.
+      return reply.replaceAll("^\\*\\d+\r\n|\\+OK\r\n", "");
+    }
+    return reply;
+  }
+
+  /** A follower discards its replies. This replaces its silent sinks by ones that keep them. */
+  private static ByteBuf captureReplies(Replay replay) throws ReflectiveOperationException {
+    Field stateField = Replay.class.getDeclaredField("state");
+    stateField.setAccessible(true);
+    Object state = stateField.get(replay);
+    ByteBuf replies = Unpooled.buffer();
+    for (Field field : ReplicatedKeyspace.class.getDeclaredFields()) {
+      field.setAccessible(true);
+      if (field.get(state) instanceof ReplySink silent) {
+        field.set(state, new ByteBufReplySink(replies, silent.version()));
+      }
+    }
+    return replies;
+  }
+
+  private static String describe(int version, Recording.Step step) {
+    List<Long> indexes = step.entries().stream().map(LogEntry::index).toList();
+    return "cluster version " + version + " differs at entries " + indexes + ": " + step.command();
+  }
+
+  private static String result(long digest, String reply, String build) {
+    return "\n  %s: digest %016x, reply %s".formatted(build, digest, reply.replace("\r\n", " "));
+  }
+}

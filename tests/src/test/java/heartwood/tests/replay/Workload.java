@@ -1,0 +1,155 @@
+package heartwood.tests.replay;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
+
+import heartwood.server.command.Arguments;
+import heartwood.server.command.CommandSpec;
+import heartwood.server.command.CommandTable;
+import heartwood.server.recovery.ReplayCommands;
+import heartwood.tests.docs.DocPages;
+import heartwood.testsupport.commands.CommandFamily;
+import heartwood.testsupport.commands.RandomCommands;
+import heartwood.testsupport.commands.RandomJsonCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The commands of a new recording: those of {@code workload.txt}, and the examples, scripts and
+ * random commands of other tests. Each character of a word is one byte. Confined to one thread.
+ */
+final class Workload {
+  private static final Path ENGINE = DocPages.root().resolve("server/engine/src/test/resources");
+  private static final int COMMANDS_PER_FAMILY = 150;
+  private static final Pattern WORD = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|[^ ]+");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(..)|(.))");
+  private static final Pattern REPEAT = Pattern.compile("<<(\\d+):(.*?)>>");
+
+  private final CommandTable table = ReplayCommands.table();
+  private final List<List<String>> commands = new ArrayList<>();
+
+  private Workload() {}
+
+  static List<List<String>> of(int version) throws IOException {
+    Workload workload = new Workload();
+    for (int reached = 0; reached <= version; reached++) {
+      if (reached > 0) {
+        workload.add("UPGRADE " + reached);
+      }
+      workload.addFile("each-version.txt", reached);
+    }
+    workload.addFile("workload.txt", version);
+    workload.addExamples();
+    workload.addScripts();
+    workload.addRandomCommands(version);
+    return workload.commands;
+  }
+
+  private void addFile(String name, int version) throws IOException {
+    String now = Long.toString(System.currentTimeMillis());
+    int since = 0;
+    for (String line : Files.readAllLines(Recording.FOLDER.resolve(name), ISO_8859_1)) {
+      if (line.startsWith("since ")) {
+        since = Integer.parseInt(words(line).get(1));
+      } else if (since <= version && !line.startsWith("//")) {
+        add(REPEAT.matcher(line.replace("$NOW", now)).replaceAll(Workload::repeated));
+      }
+    }
+  }
+
+  private void addExamples() throws IOException {
+    Path examples = ENGINE.resolve("heartwood/server/command/data/write-examples.txt");
+    String given = "";
+    for (String line : Files.readAllLines(examples, ISO_8859_1)) {
+      if (line.startsWith("given")) {
+        given = line.substring("given".length());
+      } else if (!line.isEmpty() && !line.startsWith("//")) {
+        add((given + "; " + line.replaceFirst("^fits ", "")).replace("#", "" + commands.size()));
+      }
+    }
+  }
+
+  private void addScripts() throws IOException {
+    try (Stream<Path> files = Files.walk(ENGINE)) {
+      for (Path script : files.filter(f -> f.toString().endsWith(".script")).sorted().toList()) {
+        for (String block : Files.readString(script, ISO_8859_1).split("\n\n+", -1)) {
+          add("SELECT 0; FLUSHALL" + (block.contains("FUNCTION") ? "; FUNCTION FLUSH" : ""));
+          block
+              .lines()
+              .filter(line -> line.startsWith("> "))
+              .filter(line -> !line.contains("while true")) // These take seconds.
+              .forEach(line -> addLogged(words(line.substring(2))));
+        }
+      }
+    }
+  }
+
+  private void addRandomCommands(long seed) {
+    RandomCommands random = new RandomCommands(seed);
+    for (CommandFamily family : CommandFamily.values()) {
+      addFamily(family.commands(random, seed, feature -> true));
+    }
+    addFamily(() -> random.random.nextBoolean() ? random.timed() : random.timeless());
+    RandomJsonCommands json = new RandomJsonCommands(random);
+    Stream.generate(json::write).limit(COMMANDS_PER_FAMILY).map(List::of).forEach(commands::add);
+  }
+
+  private void addFamily(Supplier<byte[][]> family) {
+    add("SELECT 0; FLUSHALL");
+    for (int i = 0; i < COMMANDS_PER_FAMILY; i++) {
+      addLogged(Stream.of(family.get()).map(word -> new String(word, ISO_8859_1)).toList());
+    }
+    add("DISCARD");
+  }
+
+  /**
+   * A script can store what it reads, so reads must replay alike too. In a script they are logged,
+   * and blocking commands do not wait.
+   */
+  private void addLogged(List<String> words) {
+    CommandSpec spec = table.lookup(Arguments.of(words.toArray(String[]::new)));
+    List<String> command = new ArrayList<>(words);
+    if (spec != null && (spec.isRead() || spec.blocking() != null)) {
+      command.addAll(0, List.of("EVAL", "return redis.pcall(unpack(ARGV))", "0"));
+    }
+    commands.add(command);
+  }
+
+  private void add(String line) {
+    Stream.of(line.split("; ", -1))
+        .filter(command -> !command.isBlank())
+        .forEach(command -> commands.add(words(command)));
+  }
+
+  private static List<String> words(String line) {
+    return WORD.matcher(line)
+        .results()
+        .map(
+            word ->
+                word.group(1) == null
+                    ? word.group()
+                    : ESCAPE.matcher(word.group(1)).replaceAll(Workload::unescaped))
+        .toList();
+  }
+
+  private static String unescaped(MatchResult escape) {
+    String hex = escape.group(1);
+    return Matcher.quoteReplacement(
+        hex == null ? escape.group(2) : Character.toString(Integer.parseInt(hex, 16)));
+  }
+
+  private static String repeated(MatchResult repeat) {
+    return IntStream.rangeClosed(1, Integer.parseInt(repeat.group(1)))
+        .mapToObj(i -> Matcher.quoteReplacement(repeat.group(2).replace("%", "" + i)))
+        .collect(joining());
+  }
+}

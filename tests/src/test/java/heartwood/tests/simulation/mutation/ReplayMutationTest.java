@@ -1,0 +1,63 @@
+package heartwood.tests.simulation.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.tests.docs.DocPages;
+import heartwood.tests.replay.Replayer;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Plants changes that would split a cluster during an upgrade. The replay must notice each. */
+@Tag("long")
+@Tag("slow")
+class ReplayMutationTest {
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          0, types/string/StringValue, CHUNK_BYTES = 4032, CHUNK_BYTES = 4000
+          0, types/hash/HashValue, HAS_FULL_FIELD = 2, HAS_FULL_FIELD = 8
+          1, types/list/ListTree, MAX_PARTS = 16, MAX_PARTS = 17
+          2, types/string/hyperloglog/SparseRegisters, MAX_BYTES = 3000, MAX_BYTES = 6000
+          3, types/stream/PendingEntry, IS_RELEASED = 2, IS_RELEASED = 4
+          4, types/json/value/NameIndex, MEMBERS_A_BUCKET = 128, MEMBERS_A_BUCKET = 64
+          4, keyspace/author/AuthorTable, MAX_LEASE_MILLIS = 60_000, MAX_LEASE_MILLIS = 50_000
+          3, version/Feature, SHORT_SCORE_MOVES(4), SHORT_SCORE_MOVES(3)
+          2, version/Feature, SETS_STAY_IN_PLACE(3), SETS_STAY_IN_PLACE(2)
+          3, version/Feature, IDLE_SETBIT(3), IDLE_SETBIT(4)
+          """)
+  void replayDetectsTheMutant(
+      int version, String type, String snippet, String replacement, @TempDir Path classes)
+      throws Exception {
+    String source = "server/engine/src/main/java/heartwood/server/" + type + ".java";
+    Mutant mutant = new Mutant(replacement, source, snippet, replacement, Mutant.Mode.NODE);
+    new MutantCompiler(DocPages.root()).compile(mutant, classes);
+    Path output = classes.resolve("output.txt");
+
+    Process replay =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classes + File.pathSeparator + System.getProperty("java.class.path"),
+                Replayer.class.getName(),
+                "" + version)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(replay.waitFor(5, TimeUnit.MINUTES)).as("the replay ended").isTrue();
+    } finally {
+      replay.destroyForcibly();
+    }
+
+    assertThat(Files.readString(output))
+        .contains("cluster version " + version + " differs at entries", "this build: digest");
+  }
+}
