@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import heartwood.storage.Directories;
 import heartwood.tests.rig.LocalCluster;
+import heartwood.testsupport.RealServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ class RdbFolderImportTest extends MigrationRig {
     Files.copy(file, directory.resolve("dump.rdb"));
     Redis redis;
     try {
-      redis = new Redis(directory);
+      redis = new Redis(RealServer.REDIS_8_8, directory);
     } catch (IOException | UncheckedIOException refusedByRedis) {
       importWithoutRedis(file);
       return;

@@ -3,14 +3,13 @@ package heartwood.tests.replay;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import heartwood.raft.message.LogEntry;
-import heartwood.resp.ReplySink;
+import heartwood.resp.RespVersion;
 import heartwood.resp.netty.ByteBufReplySink;
 import heartwood.server.config.LiveConfig;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.keyspace.Keyspace;
 import heartwood.server.recovery.ReplayCommands;
-import heartwood.server.replication.Replay;
-import heartwood.server.replication.ReplicatedKeyspace;
+import heartwood.server.replication.apply.Replay;
 import heartwood.server.report.CommandObserver;
 import heartwood.server.report.SlowLog;
 import heartwood.storage.memory.MemoryTables;
@@ -18,7 +17,6 @@ import heartwood.storage.version.VersionedStore;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +32,12 @@ public final class Replayer {
   private Replayer() {}
 
   /** Replays one cluster version, for tests that need a JVM with other classes. */
-  public static void main(String[] args) throws IOException, ReflectiveOperationException {
+  public static void main(String[] args) throws IOException {
     requireSameResults(Integer.parseInt(args[0]));
   }
 
   /** Throws an {@link AssertionError} if a reply or a digest is not the recorded one. */
-  static void requireSameResults(int version) throws IOException, ReflectiveOperationException {
+  static void requireSameResults(int version) throws IOException {
     Recording recording = Recording.read(version);
     List<String> differences = new ArrayList<>();
     try (VersionedStore store =
@@ -48,7 +46,10 @@ public final class Replayer {
       SlowLog unused =
           new SlowLog(new LiveConfig(ServerConfig.defaults(), null), Clock.systemUTC());
       Replay replay = new Replay(store, ReplayCommands.table(), new CommandObserver(unused));
-      ByteBuf replies = captureReplies(replay);
+      ByteBuf replies = Unpooled.buffer();
+      replay.captureReplies(
+          new ByteBufReplySink(replies, RespVersion.RESP2),
+          new ByteBufReplySink(replies, RespVersion.RESP3));
       for (Recording.Step step : recording.steps()) {
         replies.clear();
         for (LogEntry entry : step.entries()) {
@@ -92,21 +93,6 @@ public final class Replayer {
       return reply.replaceAll("^\\*\\d+\r\n|\\+OK\r\n", "");
     }
     return reply;
-  }
-
-  /** A follower discards its replies. This replaces its silent sinks by ones that keep them. */
-  private static ByteBuf captureReplies(Replay replay) throws ReflectiveOperationException {
-    Field stateField = Replay.class.getDeclaredField("state");
-    stateField.setAccessible(true);
-    Object state = stateField.get(replay);
-    ByteBuf replies = Unpooled.buffer();
-    for (Field field : ReplicatedKeyspace.class.getDeclaredFields()) {
-      field.setAccessible(true);
-      if (field.get(state) instanceof ReplySink silent) {
-        field.set(state, new ByteBufReplySink(replies, silent.version()));
-      }
-    }
-    return replies;
   }
 
   private static String describe(int version, Recording.Step step) {

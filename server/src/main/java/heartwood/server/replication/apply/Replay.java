@@ -45,6 +45,11 @@ public final class Replay {
     state.applyUpTo(entry, lastRevision);
   }
 
+  /** Writes each reply to the sink of its command's protocol. By default replies are discarded. */
+  public void captureReplies(ReplySink resp2, ReplySink resp3) {
+    state.captureReplies(resp2, resp3);
+  }
+
   /** Must be called after other code has written to the store. */
   public void reload() {
     state.load(state.store());

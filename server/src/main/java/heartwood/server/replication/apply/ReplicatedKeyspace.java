@@ -81,8 +81,8 @@ public final class ReplicatedKeyspace implements StateMachine {
   private final FeedReaders feeds;
   private final CommitListeners listeners;
   private final Arguments arguments = new Arguments();
-  private final ReplySink silent = new SilentSink();
-  private final ReplySink silentResp3 = new SilentSink(RespVersion.RESP3);
+  private ReplySink silent = new SilentSink();
+  private ReplySink silentResp3 = new SilentSink(RespVersion.RESP3);
   private final DigestRing digests = new DigestRing();
   private final AppliedView applied = new AppliedView();
 
@@ -287,8 +287,14 @@ public final class ReplicatedKeyspace implements StateMachine {
     return state.store().preloader().isPossible() ? CPU_CLOCK : System::nanoTime;
   }
 
+  /** See {@link Replay#captureReplies}. */
+  void captureReplies(ReplySink resp2, ReplySink resp3) {
+    silent = resp2;
+    silentResp3 = resp3;
+  }
+
   /** Applies an entry of a backup without the commands and expiries that follow a revision. */
-  void applyUpTo(LogEntry entry, long revision) {
+  public void applyUpTo(LogEntry entry, long revision) {
     lastRevision = revision;
     apply(entry, null);
     lastRevision = Long.MAX_VALUE;

@@ -12,6 +12,7 @@ import heartwood.rdb.ValueVisitor;
 import heartwood.server.command.CommandLine;
 import heartwood.server.command.RealRedis;
 import heartwood.server.command.TreeSink;
+import heartwood.testsupport.RealServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,12 @@ class RdbFolderTest implements FileVisitor {
     keys.removeIf(each -> each.expiry != 0 && each.expiry < System.currentTimeMillis());
     String name = file.getFileName().toString();
     try (RealRedis redis =
-        RealRedis.start("--dir", System.getProperty("rdb.folder"), "--dbfilename", name)) {
+        RealRedis.start(
+            RealServer.REDIS_8_8,
+            "--dir",
+            System.getProperty("rdb.folder"),
+            "--dbfilename",
+            name)) {
       while (redis.send("DBSIZE").startsWith("-LOADING")) {
         Thread.onSpinWait();
       }
