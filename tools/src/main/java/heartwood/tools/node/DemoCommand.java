@@ -5,6 +5,7 @@ import heartwood.server.ServerNode;
 import heartwood.server.config.ServerConfig;
 import heartwood.server.threads.Daemons;
 import heartwood.tools.cli.LineEditor;
+import heartwood.tools.cli.PipedCommands;
 import heartwood.tools.client.ClientOptions;
 import heartwood.tools.client.RedisClient;
 import heartwood.tools.cluster.ClusterFiles;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description =
-        "Runs three nodes in one JVM, with sample data and a shell. Deletes everything at the end.",
+        "Runs three nodes in one JVM, with sample data and a shell. Deletes everything at the end."
+            + " If commands are piped into it, it runs them and ends.",
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
   @Option(
@@ -98,9 +100,8 @@ public final class DemoCommand implements Callable<Integer> {
         startLoad(cluster);
       }
       welcome(cluster, directory, isTemporary, commandCount);
-      stay(client);
+      return serve(client);
     }
-    return ExitCode.OK;
   }
 
   private static void goTo(Duration ago, AdjustableClock clock, DemoCluster cluster)
@@ -114,15 +115,20 @@ public final class DemoCommand implements Callable<Integer> {
     Daemons.start("load", new SampleLoad(ports));
   }
 
-  private void stay(RedisClient client) throws IOException, InterruptedException {
+  /** Returns the exit code when the demo is to end. */
+  private int serve(RedisClient client) throws IOException, InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     if (duration != null) {
       never.await(duration.toMillis(), TimeUnit.MILLISECONDS);
-    } else if (isWithoutShell || !Terminals.isInput() || !Terminals.isOutput()) {
-      never.await();
+    } else if (!isWithoutShell && Terminals.isInput() && Terminals.isOutput()) {
+      return LineEditor.run(client);
+    } else if (!isWithoutShell && PipedCommands.await()) {
+      return PipedCommands.run(client);
     } else {
-      LineEditor.run(client);
+      System.out.println("Press Ctrl-C to stop.");
+      never.await();
     }
+    return ExitCode.OK;
   }
 
   private static void welcome(

@@ -1,0 +1,65 @@
+package heartwood.tools.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import heartwood.resp.Reply;
+import heartwood.tools.client.ClientOptions;
+import heartwood.tools.client.RedisClient;
+import heartwood.tools.cluster.FreeBasePort;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the demo does with its standard input, when the launcher starts it. */
+@Tag("long")
+@Tag("slow")
+class DemoInputTest {
+  private final int basePort = FreeBasePort.find(1);
+
+  @Test
+  void runsPipedCommandsAndEnds() throws Exception {
+    Process demo = start("");
+    try {
+      demo.getOutputStream().write("SET a 1\nINCR a\nGET greeting".getBytes(UTF_8));
+      demo.getOutputStream().close();
+
+      assertThat(demo.inputReader(UTF_8).lines()).endsWith("OK", "(integer) 2", "\"good evening\"");
+      assertThat(demo.waitFor()).isZero();
+    } finally {
+      demo.destroy();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"</dev/null", "<&-", "0>/dev/null"})
+  void keepsRunningIfTheInputIsEmptyClosedOrUnreadable(String redirection) throws Exception {
+    Process demo = start(redirection);
+    try (RedisClient client = new RedisClient(ClientOptions.of("127.0.0.1", basePort + 101))) {
+      assertThat(
+              demo.inputReader(UTF_8).lines().limit(50).anyMatch("Press Ctrl-C to stop."::equals))
+          .isTrue();
+      assertThat(client.call("EXISTS", "greeting")).isEqualTo(new Reply.IntegerReply(1));
+    } finally {
+      demo.destroy();
+      demo.waitFor();
+    }
+  }
+
+  private Process start(String redirection) throws IOException {
+    String command = "exec sh dist/src/main/tree/bin/heartwood demo --nodes 1 --base-port %d %s";
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-c", command.formatted(basePort, redirection));
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("HEARTWOOD_CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("HEARTWOOD_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
+    Process demo = builder.redirectErrorStream(true).start();
+    // JUnit's time limit cannot interrupt a read from the process.
+    CompletableFuture.delayedExecutor(3, TimeUnit.MINUTES).execute(demo::destroy);
+    return demo;
+  }
+}
