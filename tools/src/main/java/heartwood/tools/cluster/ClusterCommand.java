@@ -110,7 +110,10 @@ public final class ClusterCommand implements Runnable {
       ClusterTls.turnOn(files);
     }
     files.setDev(isDev);
-    MemberStatus leader = new LocalCluster(files, warmUpSeconds).start();
+    boolean isNew = !files.isFormed();
+    LocalCluster cluster = new LocalCluster(files, warmUpSeconds);
+    MemberStatus elected = cluster.start();
+    MemberStatus leader = isNew ? cluster.settle(elected) : elected;
     List<String> ports =
         files.members().stream().map(member -> String.valueOf(member.redirectPort())).toList();
     List<String> proxyPorts =

@@ -26,6 +26,7 @@ final class LocalCluster {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration QUIET_TIME = Duration.ofSeconds(5);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
   private static final int POLL_MILLIS = 50;
   private static final int LAST_LINE_COUNT = 8;
@@ -71,6 +72,34 @@ final class LocalCluster {
       throw e;
     }
     started.forEach(this::awaitListening);
+    return leader;
+  }
+
+  /**
+   * Makes a new cluster predictable for a tutorial or a script: the first node leads, and the
+   * cluster version has risen, so that all commands work. The cluster is usable without that, so
+   * this gives up after a while. Returns the leader.
+   */
+  MemberStatus settle(MemberStatus elected) {
+    NodeFiles first = files.nodes().get(0);
+    String version = String.valueOf(files.config(first).get(Directives.CLUSTER_VERSION_MAX));
+    ClientOptions options = files.client(first).withTimeout(SETTLE_TIMEOUT);
+    long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+    MemberStatus leader = elected;
+    while (System.nanoTime() < deadline) {
+      try (RedisClient client = new RedisClient(options.at(leader.host(), leader.port()))) {
+        if (leader.port() != options.port()) {
+          client.call("RAFT", "TRANSFER", String.valueOf(first.number()));
+        } else if (version.equals(
+            Words.infoFields(client.call("INFO", "raft")).get("raft_cluster_version"))) {
+          break;
+        }
+      } catch (IOException e) {
+        // Look for the leader again.
+      }
+      Waiting.pause(POLL_MILLIS);
+      leader = awaitLeader(List.of());
+    }
     return leader;
   }
 
