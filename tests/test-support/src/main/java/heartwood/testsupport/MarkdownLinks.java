@@ -21,6 +21,7 @@ public final class MarkdownLinks {
   public static List<String> broken(Path root) throws IOException {
     List<Path> pages = new ArrayList<>(pagesIn(root));
     pages.addAll(pagesIn(root.resolve("docs")));
+    pages.addAll(pagesIn(root.resolve("docs/examples")));
     List<String> broken = new ArrayList<>();
     for (Path page : pages) {
       Matcher link = LINK.matcher(Files.readString(page));

@@ -71,7 +71,8 @@ final class FileTree {
           path, Files.readAllBytes(source), Files.isExecutable(source) ? EXECUTABLE : READABLE);
     }
     try (Stream<Path> children = Files.list(source)) {
-      for (Path child : children.toList()) {
+      // Running the manual's examples leaves their libraries in the checkout.
+      for (Path child : children.filter(each -> !each.endsWith("node_modules")).toList()) {
         addCopy(path + "/" + child.getFileName(), child);
       }
     }
